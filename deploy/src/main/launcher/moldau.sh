@@ -188,7 +188,7 @@ esac
 if [ "$1" = --train ]; then
     work_dir=$(mktemp -d) || exit 1
     # shellcheck disable=SC2086
-    "$java_bin" $common $options "-XX:AOTCacheOutput=$2" -Xlog:disable -cp "$self" io.moldau.cli.Training "$work_dir"
+    "$java_bin" $common $options "-XX:AOTCacheOutput=$2" -Xlog:disable -cp "$self" io.moldau.cli.aot.AotTraining "$work_dir"
     status=$?
     rm -rf "$work_dir"
     exit $status

@@ -35,7 +35,7 @@ import org.openjdk.jmh.annotations.Warmup;
 public class AppendBenchmark {
     private static final int BATCHES = 256;
 
-    @Param public Side side;
+    @Param public LogImplementation side;
 
     @Param({"100", "1000"})
     public int recordBytes;
@@ -47,36 +47,36 @@ public class AppendBenchmark {
     private final ByteBuffer[] batches = new ByteBuffer[BATCHES];
     private int records;
     private int sequence;
-    private Path folder;
+    private Path directory;
     private MeasuredLog log;
 
     @Setup(Level.Trial)
-    public void build() {
-        records = Batches.recordsPerBatch(recordBytes);
+    public void buildBatches() {
+        records = BenchmarkBatches.recordsPerBatch(recordBytes);
         long nowMs = System.currentTimeMillis();
         for (int i = 0; i < BATCHES; i++) {
-            var batch = Batches.build(records, recordBytes, idempotent, nowMs);
-            batches[i] = MeasuredLog.place(side, batch);
+            var batch = BenchmarkBatches.build(records, recordBytes, idempotent, nowMs);
+            batches[i] = MeasuredLog.copyFor(side, batch);
         }
     }
 
     @Setup(Level.Iteration)
     public void open() {
-        CpuProfiler.exempt(() -> {
-            folder = Folders.make("append");
+        CpuProfiler.exclude(() -> {
+            directory = BenchmarkDirectories.create("append");
             sequence = 0;
-            log = MeasuredLog.open(side, folder);
+            log = MeasuredLog.open(side, directory);
         });
     }
 
     /// Resets the batches to what a producer sends: base offset 0 and the next sequence numbers.
     @Setup(Level.Invocation)
-    public void renew() {
-        CpuProfiler.exempt(() -> {
+    public void resetBatches() {
+        CpuProfiler.exclude(() -> {
             for (var batch : batches) {
                 batch.putLong(0, 0);
                 if (idempotent) {
-                    Batches.renumber(batch, sequence, crc);
+                    BenchmarkBatches.setBaseSequence(batch, sequence, crc);
                     sequence += records;
                 }
             }
@@ -85,9 +85,9 @@ public class AppendBenchmark {
 
     @TearDown(Level.Iteration)
     public void close() {
-        CpuProfiler.exempt(() -> {
+        CpuProfiler.exclude(() -> {
             log.close();
-            Folders.remove(folder);
+            BenchmarkDirectories.delete(directory);
         });
     }
 

@@ -1,8 +1,8 @@
 package io.moldau.benchmarks;
 
 import io.moldau.log.LogConfig;
+import io.moldau.log.clean.IoThrottler;
 import io.moldau.log.clean.LogCleaner;
-import io.moldau.log.clean.Pace;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Random;
@@ -52,25 +52,25 @@ public class CompactionBenchmark {
     @Param({"500000", "4000000"})
     public int keys;
 
-    private Path pristine;
-    private Path folder;
-    private OurLog ours;
-    private KafkaLog theirs;
-    private SkimpyOffsetMap map;
+    private Path templateDirectory;
+    private Path directory;
+    private MoldauLog moldauLog;
+    private KafkaLog kafkaLog;
+    private SkimpyOffsetMap offsetMap;
 
     @Setup(Level.Trial)
     public void fill() throws Exception {
-        pristine = Folders.make("compaction");
+        templateDirectory = BenchmarkDirectories.create("compaction");
         var random = new Random(SEED);
-        var log = OurLog.open(pristine, config());
+        var log = MoldauLog.open(templateDirectory, config());
         long nowMs = System.currentTimeMillis();
         for (long written = 0; written < LOG_BYTES; ) {
-            var batch = Batches.keyed(random, keys, RECORDS_PER_BATCH, VALUE_BYTES, nowMs);
+            var batch = BenchmarkBatches.buildKeyed(random, keys, RECORDS_PER_BATCH, VALUE_BYTES, nowMs);
             written += batch.remaining();
             log.append(batch, nowMs);
         }
         log.directory().close();
-        map = new SkimpyOffsetMap(MAP_BYTES);
+        offsetMap = new SkimpyOffsetMap(MAP_BYTES);
     }
 
     private static LogConfig config() {
@@ -82,59 +82,59 @@ public class CompactionBenchmark {
 
     @Setup(Level.Invocation)
     public void copy() {
-        folder = Folders.make("compacting");
-        CpuProfiler.exempt(() -> Folders.copy(pristine, folder));
+        directory = BenchmarkDirectories.create("compacting");
+        CpuProfiler.exclude(() -> BenchmarkDirectories.copy(templateDirectory, directory));
     }
 
     @TearDown(Level.Invocation)
     public void close() {
-        CpuProfiler.exempt(() -> {
-            if (ours != null) {
-                ours.close();
+        CpuProfiler.exclude(() -> {
+            if (moldauLog != null) {
+                moldauLog.close();
             }
-            if (theirs != null) {
-                theirs.close();
+            if (kafkaLog != null) {
+                kafkaLog.close();
             }
-            Folders.remove(folder);
+            BenchmarkDirectories.delete(directory);
         });
     }
 
     @TearDown(Level.Trial)
     public void remove() {
-        Folders.remove(pristine);
+        BenchmarkDirectories.delete(templateDirectory);
     }
 
     @Benchmark
     public Object moldau() {
-        ours = OurLog.open(folder, config());
-        var log = ours.log();
+        moldauLog = MoldauLog.open(directory, config());
+        var log = moldauLog.log();
         var job = log.cleaning().begin(System.currentTimeMillis(), log.logEndOffset());
         return new LogCleaner(
                         job,
                         new LogCleaner.Memory(MAP_BYTES, IO_BYTES, LOAD_FACTOR),
                         SEED,
-                        Pace.UNBOUND,
+                        IoThrottler.UNLIMITED,
                         (group, cleaned) -> log.cleaning().replace(job, group, cleaned))
                 .clean();
     }
 
     @Benchmark
     public Object kafka() throws Exception {
-        theirs =
+        kafkaLog =
                 KafkaLog.open(
-                        folder,
+                        directory,
                         Map.of(
                                 "cleanup.policy",
                                 "compact",
                                 "segment.bytes",
                                 Integer.toString(SEGMENT_BYTES)),
                         true);
-        var log = theirs.log();
+        var log = kafkaLog.log();
         var _ = log.updateHighWatermark(log.logEndOffset());
         var cleaner =
                 new Cleaner(
                         0,
-                        map,
+                        offsetMap,
                         IO_BYTES,
                         Integer.MAX_VALUE,
                         LOAD_FACTOR,

@@ -15,17 +15,17 @@ import org.openjdk.jmh.results.ScalarResult;
 /// Reports the CPU time of the benchmark thread per operation, in nanoseconds, including kernel
 /// time. On a shared machine this is more reliable than wall-clock time.
 public final class CpuProfiler implements InternalProfiler {
-    private static final LongAdder EXEMPT_NANOS = new LongAdder();
+    private static final LongAdder EXCLUDED_NANOS = new LongAdder();
 
     private long startNanos;
 
     /// Runs setup or teardown work on the benchmark thread and excludes its CPU time from the
     /// result.
-    static void exempt(Runnable preparation) {
+    static void exclude(Runnable task) {
         var threads = ManagementFactory.getThreadMXBean();
-        long begin = threads.getCurrentThreadCpuTime();
-        preparation.run();
-        EXEMPT_NANOS.add(threads.getCurrentThreadCpuTime() - begin);
+        long beforeNanos = threads.getCurrentThreadCpuTime();
+        task.run();
+        EXCLUDED_NANOS.add(threads.getCurrentThreadCpuTime() - beforeNanos);
     }
 
     @Override
@@ -35,18 +35,18 @@ public final class CpuProfiler implements InternalProfiler {
 
     @Override
     public void beforeIteration(BenchmarkParams benchmark, IterationParams iteration) {
-        startNanos = spentNanos();
+        startNanos = cpuNanos();
     }
 
     @Override
     public Collection<? extends Result<?>> afterIteration(
             BenchmarkParams benchmark, IterationParams iteration, IterationResult result) {
         double perOperation =
-                (spentNanos() - startNanos) / (double) result.getMetadata().getAllOps();
+                (cpuNanos() - startNanos) / (double) result.getMetadata().getAllOps();
         return List.of(new ScalarResult("cpu", perOperation, "ns/op", AggregationPolicy.AVG));
     }
 
-    private static long spentNanos() {
+    private static long cpuNanos() {
         var threads = ManagementFactory.getThreadMXBean();
         long nanos = 0;
         for (var thread : threads.getThreadInfo(threads.getAllThreadIds())) {
@@ -54,6 +54,6 @@ public final class CpuProfiler implements InternalProfiler {
                 nanos += Math.max(0, threads.getThreadCpuTime(thread.getThreadId()));
             }
         }
-        return nanos - EXEMPT_NANOS.sum();
+        return nanos - EXCLUDED_NANOS.sum();
     }
 }

@@ -14,30 +14,30 @@ import java.nio.file.Path;
 /// @param firstTimestampMs the timestamp of the first batch; it increases by 1 ms per batch
 record FilledLog(Path root, int records, int batchBytes, long endOffset, long firstTimestampMs) {
     static FilledLog write(String name, long bytes, int recordBytes) {
-        var root = Folders.make(name);
-        int records = Batches.recordsPerBatch(recordBytes);
-        long firstMs = System.currentTimeMillis() - bytes / Batches.BATCH_BYTES - 1;
+        var root = BenchmarkDirectories.create(name);
+        int records = BenchmarkBatches.recordsPerBatch(recordBytes);
+        long firstMs = System.currentTimeMillis() - bytes / BenchmarkBatches.BATCH_BYTES - 1;
         long written = 0;
         int batchBytes = 0;
-        var ours = OurLog.open(root);
+        var moldauLog = MoldauLog.open(root);
         for (long nowMs = firstMs; written < bytes; nowMs++) {
-            var batch = Batches.build(records, recordBytes, false, nowMs);
+            var batch = BenchmarkBatches.build(records, recordBytes, false, nowMs);
             batchBytes = batch.remaining();
             written += batchBytes;
-            ours.append(batch, nowMs);
+            moldauLog.append(batch, nowMs);
         }
-        long end = ours.log().logEndOffset();
-        ours.directory().close();
+        long end = moldauLog.log().logEndOffset();
+        moldauLog.directory().close();
         return new FilledLog(root, records, batchBytes, end, firstMs);
     }
 
-    Path folder() {
-        return root.resolve(OurLog.PARTITION.toString());
+    Path partitionDirectory() {
+        return root.resolve(MoldauLog.PARTITION.toString());
     }
 
     /// Deletes the indexes, checkpoints and clean shutdown marker, so that opening the log requires
     /// a full recovery.
-    void forgetAllButRecords() {
+    void deleteAllButRecords() {
         try (var paths = Files.walk(root)) {
             for (var path : paths.filter(Files::isRegularFile).toList()) {
                 var name = path.getFileName().toString();
@@ -51,6 +51,6 @@ record FilledLog(Path root, int records, int batchBytes, long endOffset, long fi
     }
 
     void remove() {
-        Folders.remove(root);
+        BenchmarkDirectories.delete(root);
     }
 }

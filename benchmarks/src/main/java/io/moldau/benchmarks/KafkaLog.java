@@ -29,16 +29,16 @@ record KafkaLog(KafkaScheduler scheduler, BrokerTopicStats stats, UnifiedLog log
         return open(root, Map.of(), true);
     }
 
-    /// @param clean whether the last shutdown was clean
-    static KafkaLog open(Path root, Map<String, String> config, boolean clean) {
+    /// @param lastShutdownClean whether the last shutdown was clean
+    static KafkaLog open(Path root, Map<String, String> config, boolean lastShutdownClean) {
         try {
-            var folder = Files.createDirectories(root.resolve(OurLog.PARTITION.toString()));
+            var directory = Files.createDirectories(root.resolve(MoldauLog.PARTITION.toString()));
             var scheduler = new KafkaScheduler(1);
             scheduler.startup();
             var stats = new BrokerTopicStats();
             var log =
                     UnifiedLog.create(
-                            folder.toFile(),
+                            directory.toFile(),
                             new LogConfig(config),
                             0L,
                             0L,
@@ -49,7 +49,7 @@ record KafkaLog(KafkaScheduler scheduler, BrokerTopicStats stats, UnifiedLog log
                             new ProducerStateManagerConfig(PRODUCER_EXPIRATION_MS, true),
                             PRODUCER_CHECK_MS,
                             new LogDirFailureChannel(1),
-                            clean,
+                            lastShutdownClean,
                             Optional.empty());
             return new KafkaLog(scheduler, stats, log);
         } catch (IOException e) {
@@ -81,7 +81,7 @@ record KafkaLog(KafkaScheduler scheduler, BrokerTopicStats stats, UnifiedLog log
     }
 
     @Override
-    public Object offsetFor(long timestampMs) {
+    public Object offsetForTimestamp(long timestampMs) {
         return log.fetchOffsetByTimestamp(timestampMs, Optional.empty());
     }
 

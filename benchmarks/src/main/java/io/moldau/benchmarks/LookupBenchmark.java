@@ -29,9 +29,9 @@ import org.openjdk.jmh.annotations.Warmup;
 public class LookupBenchmark {
     private static final long LOG_BYTES = 512 << 20;
     private static final int RECORD_BYTES = 100;
-    private static final int NEAR_BATCHES = 200;
+    private static final int TAIL_BATCHES = 200;
 
-    @Param public Side side;
+    @Param public LogImplementation side;
 
     @Param({"anywhere", "nearEnd"})
     public String where;
@@ -39,14 +39,14 @@ public class LookupBenchmark {
     private final SplittableRandom random = new SplittableRandom(42);
     private FilledLog filled;
     private MeasuredLog log;
-    private long from;
+    private long minOffset;
 
     @Setup(Level.Trial)
     public void open() {
         filled = FilledLog.write("lookup", LOG_BYTES, RECORD_BYTES);
-        from =
+        minOffset =
                 where.equals("nearEnd")
-                        ? filled.endOffset() - (long) NEAR_BATCHES * filled.records()
+                        ? filled.endOffset() - (long) TAIL_BATCHES * filled.records()
                         : 0;
         log = MeasuredLog.open(side, filled.root());
     }
@@ -57,17 +57,17 @@ public class LookupBenchmark {
         filled.remove();
     }
 
-    private long anOffset() {
-        return random.nextLong(from, filled.endOffset());
+    private long randomOffset() {
+        return random.nextLong(minOffset, filled.endOffset());
     }
 
     @Benchmark
     public int offset() {
-        return log.read(anOffset(), Batches.BATCH_BYTES, null);
+        return log.read(randomOffset(), BenchmarkBatches.BATCH_BYTES, null);
     }
 
     @Benchmark
     public Object timestamp() {
-        return log.offsetFor(filled.firstTimestampMs() + anOffset() / filled.records());
+        return log.offsetForTimestamp(filled.firstTimestampMs() + randomOffset() / filled.records());
     }
 }

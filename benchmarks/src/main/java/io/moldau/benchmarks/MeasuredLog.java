@@ -7,19 +7,19 @@ import java.nio.file.Path;
 interface MeasuredLog extends AutoCloseable {
     /// Opens or creates the partition in the directory `root`. An existing log must have been
     /// closed cleanly.
-    static MeasuredLog open(Side side, Path root) {
-        return switch (side) {
-            case MOLDAU -> OurLog.open(root);
+    static MeasuredLog open(LogImplementation implementation, Path root) {
+        return switch (implementation) {
+            case MOLDAU -> MoldauLog.open(root);
             case KAFKA -> KafkaLog.open(root);
         };
     }
 
     /// Copies a batch to the kind of memory in which each broker passes it to its log: the direct
     /// buffer of the socket read for Moldau, the heap for Kafka.
-    static ByteBuffer place(Side side, ByteBuffer batch) {
-        return switch (side) {
-            case MOLDAU -> Batches.direct(batch);
-            case KAFKA -> Batches.heap(batch);
+    static ByteBuffer copyFor(LogImplementation implementation, ByteBuffer batch) {
+        return switch (implementation) {
+            case MOLDAU -> BenchmarkBatches.directCopy(batch);
+            case KAFKA -> BenchmarkBatches.heapCopy(batch);
         };
     }
 
@@ -33,7 +33,7 @@ interface MeasuredLog extends AutoCloseable {
     int read(long offset, int maxBytes, ByteBuffer target);
 
     /// Returns the first record whose timestamp is at least `timestampMs`.
-    Object offsetFor(long timestampMs);
+    Object offsetForTimestamp(long timestampMs);
 
     @Override
     void close();

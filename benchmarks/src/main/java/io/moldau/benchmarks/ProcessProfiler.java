@@ -31,10 +31,10 @@ public final class ProcessProfiler implements InternalProfiler {
 
     /// Matches the parts of a name that differ between threads of one kind: numbers and Ratis's
     /// prefixes.
-    private static final Pattern OWN =
+    private static final Pattern INSTANCE_PARTS =
             Pattern.compile("^\\S+@group-\\w+(->\\S+?(?=-[A-Z]))?-|[\\d#]+");
 
-    private static final double RARE = 0.02;
+    private static final double REPORTED_WAKES_MIN = 0.02;
 
     private long cpuNanos;
     private long allocated;
@@ -57,26 +57,26 @@ public final class ProcessProfiler implements InternalProfiler {
             BenchmarkParams benchmark, IterationParams iteration, IterationResult result) {
         double operations = result.getMetadata().getAllOps();
         var results = new ArrayList<Result<?>>();
-        results.add(figure("process.cpu", (cpuNanos() - cpuNanos) / 1e3 / operations, "us/op"));
-        results.add(figure("process.allocated", (allocated() - allocated) / operations, "B/op"));
-        var kinds = new TreeMap<String, Double>();
-        var names = names();
-        double all = 0;
-        for (var now : wakes().entrySet()) {
-            double woken = (now.getValue() - wakes.getOrDefault(now.getKey(), 0L)) / operations;
-            all += woken;
-            kinds.merge(names.getOrDefault(now.getKey(), "the JVM's own"), woken, Double::sum);
+        results.add(scalar("process.cpu", (cpuNanos() - cpuNanos) / 1e3 / operations, "us/op"));
+        results.add(scalar("process.allocated", (allocated() - allocated) / operations, "B/op"));
+        var wakesByKind = new TreeMap<String, Double>();
+        var kindById = threadKinds();
+        double totalWakes = 0;
+        for (var entry : wakes().entrySet()) {
+            double wakesPerOperation = (entry.getValue() - wakes.getOrDefault(entry.getKey(), 0L)) / operations;
+            totalWakes += wakesPerOperation;
+            wakesByKind.merge(kindById.getOrDefault(entry.getKey(), "the JVM's own"), wakesPerOperation, Double::sum);
         }
-        results.add(figure("process.wakes", all, "1/op"));
-        kinds.forEach((kind, woken) -> {
-            if (woken >= RARE) {
-                results.add(figure("process.wakes." + kind, woken, "1/op"));
+        results.add(scalar("process.wakes", totalWakes, "1/op"));
+        wakesByKind.forEach((kind, wakesPerOperation) -> {
+            if (wakesPerOperation >= REPORTED_WAKES_MIN) {
+                results.add(scalar("process.wakes." + kind, wakesPerOperation, "1/op"));
             }
         });
         return results;
     }
 
-    private static ScalarResult figure(String name, double value, String unit) {
+    private static ScalarResult scalar(String name, double value, String unit) {
         return new ScalarResult(name, value, unit, AggregationPolicy.AVG);
     }
 
@@ -100,7 +100,7 @@ public final class ProcessProfiler implements InternalProfiler {
             for (var thread : threads.toList()) {
                 wakes.put(Long.valueOf(thread.getFileName().toString()), wakes(thread));
             }
-        } catch (IOException unreadable) {
+        } catch (IOException e) {
             return Map.of();
         }
         return wakes;
@@ -113,15 +113,15 @@ public final class ProcessProfiler implements InternalProfiler {
                     .mapToLong(
                             line -> Long.parseLong(line.substring(line.indexOf(':') + 1).strip()))
                     .sum();
-        } catch (IOException ended) {
+        } catch (IOException e) {
             return 0;
         }
     }
 
-    private static Map<Long, String> names() {
-        var names = new HashMap<Long, String>();
+    private static Map<Long, String> threadKinds() {
+        var kindById = new HashMap<Long, String>();
         try {
-            var printed =
+            var threadDump =
                     (String)
                             ManagementFactory.getPlatformMBeanServer()
                                     .invoke(
@@ -130,15 +130,15 @@ public final class ProcessProfiler implements InternalProfiler {
                                             "threadPrint",
                                             new Object[] {new String[0]},
                                             new String[] {String[].class.getName()});
-            var threads = THREAD.matcher(printed);
+            var threads = THREAD.matcher(threadDump);
             while (threads.find()) {
-                names.put(
+                kindById.put(
                         Long.valueOf(threads.group(2)),
-                        OWN.matcher(threads.group(1)).replaceAll("").replace(' ', '-'));
+                        INSTANCE_PARTS.matcher(threads.group(1)).replaceAll("").replace(' ', '-'));
             }
-        } catch (JMException unnamed) {
+        } catch (JMException e) {
             return Map.of();
         }
-        return names;
+        return kindById;
     }
 }

@@ -4,10 +4,10 @@ import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
-import io.moldau.metadata.MetadataCommand.NameCluster;
 import io.moldau.metadata.MetadataCommand.PartitionCommit;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.MetadataCommand.RegisterNode;
+import io.moldau.metadata.MetadataCommand.SetClusterId;
 import io.moldau.metadata.MetadataCommand.TopicCommits;
 import io.moldau.metadata.Outcome;
 import io.moldau.quorum.MetadataQuorum;
@@ -48,7 +48,7 @@ import org.openjdk.jmh.annotations.Warmup;
         jvmArgsAppend = {"-Xmx1g", "-XX:+UseSerialGC"})
 @State(Scope.Benchmark)
 public class QuorumBenchmark {
-    private static final int ROUND = 256;
+    private static final int COMMITS_PER_INVOCATION = 256;
     private static final int GROUPS = 20;
     private static final Uuid TOPIC = new Uuid(7, 7);
 
@@ -62,47 +62,47 @@ public class QuorumBenchmark {
     @Param({"50", "1"})
     public int partitions;
 
-    private Path folder;
+    private Path directory;
     private QuorumNodes nodes;
     private long offset;
 
     @Setup(Level.Trial)
     public void start() throws IOException {
-        folder = Folders.make("quorum");
-        nodes = QuorumNodes.start(folder, voters);
+        directory = BenchmarkDirectories.create("quorum");
+        nodes = QuorumNodes.start(directory, voters);
         // Stop the nodes at JVM exit, because the profilers take their last readings after the last
         // teardown.
         Runtime.getRuntime().addShutdownHook(new Thread(this::stop));
         var first = nodes.all().getFirst();
-        decide(first, new NameCluster(QuorumNodes.CLUSTER));
+        submitAndWait(first, new SetClusterId(QuorumNodes.CLUSTER));
         for (int id = 1; id <= voters; id++) {
-            decide(
+            submitAndWait(
                     first,
-                    RegisterNode.lone(
+                    RegisterNode.standalone(
                             id, Uuid.randomUuid(), Uuid.randomUuid(), List.of(), null, -1));
         }
-        decide(first, new RaiseFeatureLevel(QuorumNodes.CLUSTER, ClusterImage.FEATURE_LEVEL));
-        decide(first, CreateTopic.placed("orders", TOPIC, partitions, 1, Map.of(), 1));
+        submitAndWait(first, new RaiseFeatureLevel(QuorumNodes.CLUSTER, ClusterImage.FEATURE_LEVEL));
+        submitAndWait(first, CreateTopic.withAutomaticPlacement("orders", TOPIC, partitions, 1, Map.of(), 1));
         nodes.all().forEach(node -> node.readBarrier().join());
     }
 
-    private static void decide(MetadataQuorum node, MetadataCommand command) {
-        if (node.submit(command).join() instanceof Outcome.Refused refused) {
-            throw new IllegalStateException(refused.message());
+    private static void submitAndWait(MetadataQuorum node, MetadataCommand command) {
+        if (node.submit(command).join() instanceof Outcome.Rejected rejected) {
+            throw new IllegalStateException(rejected.message());
         }
     }
 
     private void stop() {
         nodes.close();
-        Folders.remove(folder);
+        BenchmarkDirectories.delete(directory);
     }
 
     @Benchmark
-    @OperationsPerInvocation(ROUND)
+    @OperationsPerInvocation(COMMITS_PER_INVOCATION)
     public void commit() throws InterruptedException {
         var permits = new Semaphore(underWay);
         var failed = new AtomicReference<Throwable>();
-        for (int i = 0; i < ROUND; i++) {
+        for (int i = 0; i < COMMITS_PER_INVOCATION; i++) {
             permits.acquire();
             var _ =
                     nodes.all()

@@ -3,11 +3,11 @@ package io.moldau.benchmarks;
 import io.moldau.peer.PeerAddress;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerServer;
-import io.moldau.quorum.Identity;
-import io.moldau.quorum.Member;
 import io.moldau.quorum.MetadataQuorum;
 import io.moldau.quorum.QuorumConfig;
 import io.moldau.quorum.QuorumConfig.Group;
+import io.moldau.quorum.QuorumIdentity;
+import io.moldau.quorum.QuorumMember;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -23,19 +23,19 @@ record QuorumNodes(List<MetadataQuorum> all, List<PeerServer> servers, List<Peer
         implements AutoCloseable {
     static final String CLUSTER = "measured";
 
-    static QuorumNodes start(Path folder, int count) throws IOException {
+    static QuorumNodes start(Path directory, int count) throws IOException {
         var servers = new ArrayList<PeerServer>();
         var channels = new ArrayList<PeerChannels>();
-        var members = new ArrayList<Member>();
+        var members = new ArrayList<QuorumMember>();
         for (int id = 1; id <= count; id++) {
             var anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
             var server = PeerServer.open(anyPort, Optional.empty());
             servers.add(server);
             channels.add(PeerChannels.open(Optional.empty()));
             members.add(
-                    new Member(
+                    new QuorumMember(
                             id,
-                            Identity.at(folder(folder, id)).directoryId(),
+                            QuorumIdentity.readOrCreate(nodeDirectory(directory, id)).directoryId(),
                             new PeerAddress("127.0.0.1", server.address().getPort())));
         }
         var starting =
@@ -44,9 +44,9 @@ record QuorumNodes(List<MetadataQuorum> all, List<PeerServer> servers, List<Peer
                                 CompletableFuture.supplyAsync(
                                         () ->
                                                 MetadataQuorum.start(
-                                                        QuorumConfig.of(folder(folder, id), id)
+                                                        QuorumConfig.of(nodeDirectory(directory, id), id)
                                                                 .withGroup(
-                                                                        new Group.Founding(
+                                                                        new Group.Bootstrapping(
                                                                                 CLUSTER, members))
                                                                 .withPeers(
                                                                         servers.get(id - 1),
@@ -60,7 +60,7 @@ record QuorumNodes(List<MetadataQuorum> all, List<PeerServer> servers, List<Peer
                 starting.stream().map(CompletableFuture::join).toList(), servers, channels);
     }
 
-    private static Path folder(Path parent, int id) {
+    private static Path nodeDirectory(Path parent, int id) {
         return parent.resolve("node-" + id);
     }
 

@@ -35,7 +35,7 @@ public class ReadBenchmark {
     private static final long LOG_BYTES = 256 << 20;
     private static final int RECORD_BYTES = 1000;
 
-    @Param public Side side;
+    @Param public LogImplementation side;
 
     @Param({"65536", "1048576"})
     public int fetchBytes;
@@ -50,7 +50,7 @@ public class ReadBenchmark {
     private MeasuredLog log;
     private @Nullable ByteBuffer target;
     private long[] offsets;
-    private int turn;
+    private int readerIndex;
 
     @Setup(Level.Trial)
     public void open() {
@@ -73,11 +73,11 @@ public class ReadBenchmark {
     /// completely.
     @Benchmark
     public long read() {
-        turn = turn + 1 < readers ? turn + 1 : 0;
-        long offset = offsets[turn];
+        readerIndex = readerIndex + 1 < readers ? readerIndex + 1 : 0;
+        long offset = offsets[readerIndex];
         int bytes = log.read(offset, fetchBytes, copied ? target.clear() : null);
         offset = nextOffset(offset, bytes / filled.batchBytes());
-        offsets[turn] = offset;
+        offsets[readerIndex] = offset;
         return offset;
     }
 

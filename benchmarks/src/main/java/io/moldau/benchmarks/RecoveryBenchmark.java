@@ -41,8 +41,8 @@ public class RecoveryBenchmark {
     }
 
     @Setup(Level.Invocation)
-    public void forget() {
-        data.forgetAllButRecords();
+    public void deleteIndexes() {
+        data.deleteAllButRecords();
     }
 
     @TearDown(Level.Invocation)
@@ -57,15 +57,15 @@ public class RecoveryBenchmark {
 
     @Benchmark
     public long moldau() {
-        var ours = OurLog.open(data.root());
-        opened = ours;
-        return ours.log().logEndOffset();
+        var moldauLog = MoldauLog.open(data.root());
+        opened = moldauLog;
+        return moldauLog.log().logEndOffset();
     }
 
     @Benchmark
     public long kafka() {
-        var theirs = KafkaLog.open(data.root(), Map.of(), false);
-        opened = theirs;
-        return theirs.log().logEndOffset();
+        var kafkaLog = KafkaLog.open(data.root(), Map.of(), false);
+        opened = kafkaLog;
+        return kafkaLog.log().logEndOffset();
     }
 }

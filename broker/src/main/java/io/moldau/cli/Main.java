@@ -1,6 +1,32 @@
 package io.moldau.cli;
 
 import io.moldau.broker.logging.Logging;
+import io.moldau.cli.admin.AclsCommand;
+import io.moldau.cli.admin.ClientsCommand;
+import io.moldau.cli.admin.ClusterCommand;
+import io.moldau.cli.admin.ConfigsCommand;
+import io.moldau.cli.admin.GenerateCommand;
+import io.moldau.cli.admin.GroupsCommand;
+import io.moldau.cli.admin.NodesCommand;
+import io.moldau.cli.admin.TopicsCommand;
+import io.moldau.cli.admin.TransactionsCommand;
+import io.moldau.cli.admin.UsersCommand;
+import io.moldau.cli.common.CliErrors;
+import io.moldau.cli.common.CliException;
+import io.moldau.cli.common.CliSession;
+import io.moldau.cli.common.CliSessionProvider;
+import io.moldau.cli.common.ExitStatus;
+import io.moldau.cli.common.MoldauVersion;
+import io.moldau.cli.compat.KafkaTool;
+import io.moldau.cli.compat.KafkaToolArgs;
+import io.moldau.cli.compat.LegacyFlags;
+import io.moldau.cli.node.ConfigCheckCommand;
+import io.moldau.cli.node.DevCommand;
+import io.moldau.cli.node.StartCommand;
+import io.moldau.cli.node.StraysCommand;
+import io.moldau.cli.records.ConsumeCommand;
+import io.moldau.cli.records.ProduceCommand;
+import io.moldau.cli.top.TopCommand;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -18,7 +44,7 @@ import picocli.CommandLine.ParameterException;
         name = "moldau",
         description = "A Kafka-compatible broker with a built-in metadata quorum, and its command-line tools.",
         mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
+        versionProvider = MoldauVersion.class,
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",
@@ -27,7 +53,7 @@ import picocli.CommandLine.ParameterException;
             "5 data directory in use, not writable or rejected, 6 data of another cluster or node,",
             "7 no Java 25, 8 invariant violation."
         })
-public final class Main implements Callable<Integer>, InSession {
+public final class Main implements Callable<Integer>, CliSessionProvider {
     private static final Optional<String> NO_ADVICE = Optional.empty();
     private static final List<String> COMMANDS =
             List.of(
@@ -49,15 +75,15 @@ public final class Main implements Callable<Integer>, InSession {
                     "strays",
                     "generate");
 
-    private final Session session;
+    private final CliSession session;
 
-    private Main(Session session) {
+    private Main(CliSession session) {
         this.session = session;
     }
 
     public static void main(String[] args) {
         Locale.setDefault(Locale.ROOT); // Libraries format numbers with the default locale.
-        var session = Session.ofProcess();
+        var session = CliSession.ofProcess();
         if (args.length > 0
                 && !args[0].equals("start")
                 && System.getenv("MOLDAU_LOG_LEVEL") == null) {
@@ -102,26 +128,26 @@ public final class Main implements Callable<Integer>, InSession {
     /// Runs one command line in this process.
     ///
     /// @return the exit status, see README.md
-    public static int run(Session session, String... given) {
-        if (new KafkaLine(List.of(given)).isOfKafkasTool()) {
-            return runAsKafkasTool(session, given);
+    public static int run(CliSession session, String... args) {
+        if (new KafkaToolArgs(List.of(args)).isKafkaTool()) {
+            return runKafkaTool(session, args);
         }
-        return execute(session, given);
+        return execute(session, args);
     }
 
-    private static int execute(Session session, String... args) {
-        var line = new CommandLine(new Main(session));
+    private static int execute(CliSession session, String... args) {
+        var commandLine = new CommandLine(new Main(session));
         for (var name : isCommand(args) ? List.of(args[0]) : COMMANDS) {
-            line.addSubcommand(name, command(name));
+            commandLine.addSubcommand(name, command(name));
         }
         if (!isCommand(args)) {
             for (var extra : ServiceLoader.load(ExtraCommand.class)) {
-                line.addSubcommand(extra.name(), extra.command());
+                commandLine.addSubcommand(extra.name(), extra.command());
             }
         }
-        line.setCaseInsensitiveEnumValuesAllowed(true);
-        line.setOut(new PrintWriter(session.rawOut(), true, StandardCharsets.UTF_8));
-        line.setExecutionStrategy(parsed -> {
+        commandLine.setCaseInsensitiveEnumValuesAllowed(true);
+        commandLine.setOut(new PrintWriter(session.rawOut(), true, StandardCharsets.UTF_8));
+        commandLine.setExecutionStrategy(parsed -> {
             // Only help, which picocli styles itself, is printed unfiltered.
             var command = parsed.asCommandLineList().getLast();
             if (command.getSubcommands().isEmpty() && !command.isUsageHelpRequested()) {
@@ -129,26 +155,26 @@ public final class Main implements Callable<Integer>, InSession {
             }
             return new CommandLine.RunLast().execute(parsed);
         });
-        line.setErr(new PrintWriter(session.err(), true, StandardCharsets.UTF_8));
-        line.setExecutionExceptionHandler((failure, _, _) -> explain(session, failure));
-        line.setParameterExceptionHandler((misuse, given) -> explain(session, misuse, given));
-        return line.execute(args);
+        commandLine.setErr(new PrintWriter(session.err(), true, StandardCharsets.UTF_8));
+        commandLine.setExecutionExceptionHandler((failure, _, _) -> reportFailure(session, failure));
+        commandLine.setParameterExceptionHandler((usageError, arguments) -> reportFailure(session, usageError, arguments));
+        return commandLine.execute(args);
     }
 
     /// `moldau kafka-topics --list` prints what Kafka's tool of that name prints.
-    private static int runAsKafkasTool(Session session, String... args) {
-        var line = new KafkaLine(List.of(args));
-        var advice = line.has("--zookeeper") ? OlderFlags.advice(List.of(args)) : NO_ADVICE;
+    private static int runKafkaTool(CliSession session, String... args) {
+        var toolArgs = new KafkaToolArgs(List.of(args));
+        var advice = toolArgs.has("--zookeeper") ? LegacyFlags.suggestion(List.of(args)) : NO_ADVICE;
         try {
             if (advice.isPresent()) {
                 throw CliException.usage(advice.get());
             }
-            if (!line.hasAction() || line.has("--help")) {
-                return execute(session, line.command(), "--help");
+            if (!toolArgs.hasAction() || toolArgs.has("--help")) {
+                return execute(session, toolArgs.command(), "--help");
             }
-            return KafkaTool.run(session, line);
+            return KafkaTool.run(session, toolArgs);
         } catch (Exception failure) {
-            return explain(session, failure);
+            return reportFailure(session, failure);
         }
     }
 
@@ -159,42 +185,42 @@ public final class Main implements Callable<Integer>, InSession {
     }
 
     @Override
-    public Session session() {
+    public CliSession session() {
         return session;
     }
 
-    private static int explain(Session session, Exception failure) {
-        var said = Failures.explained(failure);
+    private static int reportFailure(CliSession session, Exception failure) {
+        var error = CliErrors.toCliException(failure);
         session.out().flush();
-        session.err().println("moldau: " + said.getMessage());
-        return said.exitStatus();
+        session.err().println("moldau: " + error.getMessage());
+        return error.exitStatus();
     }
 
-    private static int explain(Session session, ParameterException misuse, String[] args) {
+    private static int reportFailure(CliSession session, ParameterException usageError, String[] args) {
         session.err()
                 .println(
                         "moldau: "
-                                + OlderFlags.advice(List.of(args))
-                                        .orElseGet(() -> misunderstood(misuse)));
+                                + LegacyFlags.suggestion(List.of(args))
+                                        .orElseGet(() -> usageMessage(usageError)));
         return ExitStatus.USAGE;
     }
 
-    private static String misunderstood(ParameterException misuse) {
-        var sentence = new ArrayList<String>();
-        sentence.add(misuse.getMessage().replace('\n', ' ').strip());
+    private static String usageMessage(ParameterException usageError) {
+        var sentences = new ArrayList<String>();
+        sentences.add(usageError.getMessage().replace('\n', ' ').strip());
         var suggestions =
-                misuse instanceof CommandLine.UnmatchedArgumentException unmatched
+                usageError instanceof CommandLine.UnmatchedArgumentException unmatched
                         ? unmatched.getSuggestions()
                         : List.<String>of();
         if (!suggestions.isEmpty()) {
-            sentence.add("Did you mean " + String.join(" or ", suggestions) + "?");
+            sentences.add("Did you mean " + String.join(" or ", suggestions) + "?");
         }
-        sentence.add(
-                "Try: " + misuse.getCommandLine().getCommandSpec().qualifiedName() + " --help");
-        return String.join(" ", sentence.stream().map(Main::ended).toList());
+        sentences.add(
+                "Try: " + usageError.getCommandLine().getCommandSpec().qualifiedName() + " --help");
+        return String.join(" ", sentences.stream().map(Main::withPeriod).toList());
     }
 
-    private static String ended(String sentence) {
+    private static String withPeriod(String sentence) {
         return sentence.matches(".*[.?!]") || sentence.startsWith("Try:")
                 ? sentence
                 : sentence + ".";

@@ -24,12 +24,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Kafka's own clients with `enable.metrics.push=true`, which is their default.
 class ClientMetricsTest {
-    @TempDir Path folder;
-    private MeasuredNode node;
+    @TempDir Path directory;
+    private MonitoredNodeFixture node;
 
     @BeforeEach
     void start() throws Exception {
-        node = new MeasuredNode(folder);
+        node = new MonitoredNodeFixture(directory);
     }
 
     @AfterEach
@@ -53,7 +53,7 @@ class ClientMetricsTest {
     }
 
     @Test
-    void whatClientsSendIsShownByClient() throws Exception {
+    void exportsPushedMetricsPerClient() throws Exception {
         subscribe("*");
         try (var producer =
                         new KafkaProducer<>(
@@ -84,7 +84,7 @@ class ClientMetricsTest {
 
     /// A client that received an empty subscription at startup must still pick up a later one.
     @Test
-    void aClientThatWasAskedForNothingHearsOfItWhenItIsAskedForMore() throws Exception {
+    void aClientWithAnEmptySubscriptionReceivesALaterOne() throws Exception {
         subscribe("");
         try (var producer =
                 new KafkaProducer<>(

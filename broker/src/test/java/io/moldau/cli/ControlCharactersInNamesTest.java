@@ -2,6 +2,7 @@ package io.moldau.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.cli.common.CliSession;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -20,11 +21,11 @@ class ControlCharactersInNamesTest {
     private static final String NAME = "a\u001b[2J\u001b[31m\u009b\r\n\tb\u202e";
     private static final String REPLACED = "a?[2J?[31m????b?".replace('?', '\ufffd');
 
-    private static MeasuredNode node;
+    private static MonitoredNodeFixture node;
 
     @BeforeAll
-    static void start(@TempDir Path folder) throws Exception {
-        node = new MeasuredNode(folder);
+    static void start(@TempDir Path directory) throws Exception {
+        node = new MonitoredNodeFixture(directory);
         node.run("topics", "create", "orders", "-p", "1");
         node.commit(NAME, "orders", 0);
     }
@@ -47,27 +48,27 @@ class ControlCharactersInNamesTest {
                 "kafka-consumer-groups --describe --all-groups",
                 "kafka-configs --describe --entity-type groups"
             })
-    void replacesThem(String line) {
+    void textOutputReplacesControlCharacters(String line) {
         assertThat(run(line))
                 .contains(REPLACED)
                 .doesNotContain("\u001b[2J", "\u009b", "\r", "\u202e");
     }
 
     @Test
-    void jsonEscapesThem() {
+    void jsonOutputEscapesControlCharacters() {
         assertThat(run("groups list --format json"))
                 .contains("a\\u001b[2J\\u001b[31m\\u009b\\r\\n\\tb\\u202e");
     }
 
     private static String run(String line) {
         var bytes = new ByteArrayOutputStream();
-        var stream = LineFixture.printingTo(bytes);
+        var stream = CliFixture.printingTo(bytes);
         var arguments =
                 new ArrayList<>(
                         List.of((line + " --bootstrap-server " + node.broker()).split(" ", -1)));
         arguments.replaceAll(argument -> argument.replace("NAME", NAME));
         Main.run(
-                new Session(InputStream.nullInputStream(), stream, stream, true),
+                new CliSession(InputStream.nullInputStream(), stream, stream, true),
                 arguments.toArray(String[]::new));
         return bytes.toString(StandardCharsets.UTF_8);
     }

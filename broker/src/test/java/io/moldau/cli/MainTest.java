@@ -2,6 +2,8 @@ package io.moldau.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.cli.common.CliSession;
+import io.moldau.cli.common.ExitStatus;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -20,7 +22,7 @@ class MainTest {
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
     @Test
-    void saysAtOnceThatNoBrokerAnswers() throws IOException {
+    void failsImmediatelyIfNoBrokerIsListening() throws IOException {
         // given
         int closedPort = closedPort();
         var begin = Instant.now();
@@ -54,7 +56,7 @@ class MainTest {
                 "cluster info --format xml",
                 "produce t -k a -K :"
             })
-    void answersWhatItDoesNotUnderstandInOneSentence(String line) {
+    void reportsAUsageErrorInOneLine(String line) {
         // when
         int status = run(line.split(" ", -1));
 
@@ -65,7 +67,7 @@ class MainTest {
     }
 
     @Test
-    void suggestsTheCommandThatWasMeant() {
+    void suggestsACommandForATypo() {
         // when
         run("topics", "creat", "orders");
 
@@ -76,7 +78,7 @@ class MainTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"", "--help", "topics", "topics create --help", "kafka-topics", "--version"})
-    void helpsOnStandardOutput(String line) {
+    void printsHelpToStandardOutput(String line) {
         // when
         int status = run(line.isEmpty() ? new String[0] : line.split(" ", -1));
 
@@ -88,7 +90,7 @@ class MainTest {
 
     private int run(String... args) {
         var session =
-                new Session(
+                new CliSession(
                         new ByteArrayInputStream(new byte[0]),
                         new PrintStream(out, true, StandardCharsets.UTF_8),
                         new PrintStream(err, true, StandardCharsets.UTF_8),

@@ -29,26 +29,26 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A node that exports its metrics to an OpenTelemetry collector.
 class MetricsPushTest {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     /// The latest received metrics, by name.
-    private final Map<String, Metric> taken = new ConcurrentHashMap<>();
+    private final Map<String, Metric> received = new ConcurrentHashMap<>();
 
     private volatile byte[] response = {};
     private final AtomicInteger requests = new AtomicInteger();
 
-    private HttpServer collector = listening(0);
+    private HttpServer collector = startCollector(0);
 
     @AfterEach
     void stop() {
         collector.stop(0);
     }
 
-    private HttpServer listening(int port) {
+    private HttpServer startCollector(int port) {
         try {
             var at = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
             var server = HttpServer.create(at, 0);
-            server.createContext("/v1/metrics", this::take);
+            server.createContext("/v1/metrics", this::handleExport);
             server.start();
             return server;
         } catch (IOException e) {
@@ -56,29 +56,29 @@ class MetricsPushTest {
         }
     }
 
-    private void take(HttpExchange exchange) throws IOException {
+    private void handleExport(HttpExchange exchange) throws IOException {
         try (exchange;
                 var body = new GZIPInputStream(exchange.getRequestBody())) {
             var request = ExportMetricsServiceRequest.parseFrom(body);
-            boolean isKnown =
+            boolean authenticated =
                     "Basic a+b=".equals(exchange.getRequestHeaders().getFirst("Authorization"));
-            if (isKnown) {
+            if (authenticated) {
                 request.getResourceMetricsList().stream()
                         .flatMap(resource -> resource.getScopeMetricsList().stream())
                         .flatMap(scope -> scope.getMetricsList().stream())
-                        .forEach(metric -> taken.put(metric.getName(), metric));
+                        .forEach(metric -> received.put(metric.getName(), metric));
             }
-            var answer = response;
+            var responseBody = response;
             exchange.sendResponseHeaders(
-                    isKnown ? 200 : 401, answer.length == 0 ? -1 : answer.length);
-            exchange.getResponseBody().write(answer);
+                    authenticated ? 200 : 401, responseBody.length == 0 ? -1 : responseBody.length);
+            exchange.getResponseBody().write(responseBody);
             requests.incrementAndGet();
         }
     }
 
-    private MeasuredNode node() throws Exception {
-        return new MeasuredNode(
-                folder,
+    private MonitoredNodeFixture node() throws Exception {
+        return new MonitoredNodeFixture(
+                directory,
                 Clock.system(),
                 Map.of(
                         "otel.exporter.otlp.endpoint",
@@ -90,7 +90,7 @@ class MetricsPushTest {
     }
 
     /// Returns the names of the metrics that have a value in `/metrics`.
-    private static Set<String> onThePage(MeasuredNode node) throws IOException {
+    private static Set<String> scrapedNames(MonitoredNodeFixture node) throws IOException {
         var lines = node.metrics();
         var values =
                 lines.stream()
@@ -106,20 +106,20 @@ class MetricsPushTest {
     }
 
     @Test
-    void sendsAllThatThePageHas() throws Exception {
+    void exportsEveryMetricOfTheScrapeEndpoint() throws Exception {
         try (var node = node()) {
             node.run("topics", "create", "orders", "-p", "1");
             node.produce("orders", 0, false);
             node.commit("billing", "orders", 5);
-            var onThePage = onThePage(node);
+            var scraped = scrapedNames(node);
 
-            await().untilAsserted(() -> assertThat(taken.keySet()).containsAll(onThePage));
+            await().untilAsserted(() -> assertThat(received.keySet()).containsAll(scraped));
 
-            assertThat(taken.get("kafka_consumergroup_lag").getGauge().getDataPoints(0))
+            assertThat(received.get("kafka_consumergroup_lag").getGauge().getDataPoints(0))
                     .matches(lag -> lag.getAsDouble() == 5 && lag.getAttributesCount() == 3);
-            assertThat(taken.get("kafka_server_brokertopicmetrics_messagesin").getSum())
+            assertThat(received.get("kafka_server_brokertopicmetrics_messagesin").getSum())
                     .matches(records -> records.getIsMonotonic());
-            assertThat(taken.get("moldau_request_seconds").getHistogram().getDataPoints(0))
+            assertThat(received.get("moldau_request_seconds").getHistogram().getDataPoints(0))
                     .matches(times ->
                             times.getBucketCountsCount() == times.getExplicitBoundsCount() + 1);
         }
@@ -152,7 +152,7 @@ class MetricsPushTest {
     }
 
     @Test
-    void saysOnceThatNobodyTakesThemAndGoesOnWhenSomebodyDoes() throws Exception {
+    void logsAFailedExportOnceAndResumes() throws Exception {
         int port = collector.getAddress().getPort();
         collector.stop(0);
         var stderr = System.err;
@@ -162,9 +162,9 @@ class MetricsPushTest {
             await().until(() -> log.toString(StandardCharsets.UTF_8).contains("nobody takes"));
             node.run("topics", "create", "orders", "-p", "1"); // The node retries in the meantime.
 
-            collector = listening(port);
+            collector = startCollector(port);
 
-            await().untilAsserted(() -> assertThat(taken).containsKey("kafka_brokers"));
+            await().untilAsserted(() -> assertThat(received).containsKey("kafka_brokers"));
         } finally {
             System.setErr(stderr);
         }

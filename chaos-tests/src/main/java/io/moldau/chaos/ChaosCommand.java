@@ -1,8 +1,8 @@
 package io.moldau.chaos;
 
 import io.moldau.chaos.check.CheckCommand;
-import io.moldau.chaos.drill.RunCommand;
 import io.moldau.chaos.fuzz.FuzzCommand;
+import io.moldau.chaos.harness.RunCommand;
 import io.moldau.chaos.sim.SimCommand;
 import io.moldau.cli.ExtraCommand;
 import java.util.concurrent.Callable;

@@ -19,7 +19,7 @@ public final class ClusterImage {
     public static final int NO_CONTROLLER = -1;
 
     /// The number of producer IDs that one [MetadataCommand.AllocateProducerIds] allocates.
-    public static final int PRODUCER_ID_BLOCK = 1000;
+    public static final int PRODUCER_ID_BLOCK_SIZE = 1000;
 
     /// The highest feature level that this build supports; see [FeatureLevel].
     public static final int FEATURE_LEVEL = FeatureLevel.NEWEST;
@@ -47,9 +47,9 @@ public final class ClusterImage {
 
     /// The replicated part of the image. It is equal on any two nodes at the same applied index.
     ///
-    /// @param dottedNames the names of topics that contain '.' or '_', keyed by the name with each
+    /// @param namesByCollisionKey the names of topics that contain '.' or '_', keyed by the name with each
     ///     '.' replaced by '_'
-    record Parts(
+    public record Parts(
             String clusterId,
             int featureLevel,
             long lastNodeEpoch,
@@ -57,14 +57,14 @@ public final class ClusterImage {
             PMap<Integer, NodeImage> nodes,
             PMap<String, TopicImage> topics,
             PMap<Uuid, TopicImage> topicsById,
-            PMap<String, String> dottedNames,
+            PMap<String, String> namesByCollisionKey,
             PMap<ConfigResource, PMap<String, String>> configs,
             PMap<String, GroupImage> groups,
             PMap<String, ConsumerGroupImage> consumerGroups,
             TransactionsImage transactions,
             PMap<String, UserImage> users,
             PMap<String, TokenImage> tokens,
-            AccessRules accessRules,
+            Acls acls,
             PMap<QuotaEntity, PMap<QuotaKey, Double>> quotas) {
         static final Parts EMPTY =
                 new Parts(
@@ -82,7 +82,7 @@ public final class ClusterImage {
                         TransactionsImage.EMPTY,
                         HashTreePMap.empty(),
                         HashTreePMap.empty(),
-                        AccessRules.EMPTY,
+                        Acls.EMPTY,
                         HashTreePMap.empty());
     }
 
@@ -281,8 +281,8 @@ public final class ClusterImage {
         return parts.tokens;
     }
 
-    public AccessRules accessRules() {
-        return parts.accessRules;
+    public Acls acls() {
+        return parts.acls;
     }
 
     /// Returns the client quotas by entity. Returns the same instance until a command changes a
@@ -291,7 +291,7 @@ public final class ClusterImage {
         return parts.quotas;
     }
 
-    Parts parts() {
+    public Parts parts() {
         return parts;
     }
 }

@@ -19,7 +19,7 @@ public interface CommittedOffsets {
     Map<TopicPartition, OffsetAndMetadata> all(String group);
 
     /// Returns the retained offset history of a group, oldest entry first.
-    default List<PastOffsets> past(String group) {
+    default List<OffsetHistoryEntry> offsetHistory(String group) {
         return List.of();
     }
 

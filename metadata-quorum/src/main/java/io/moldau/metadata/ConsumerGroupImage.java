@@ -53,13 +53,13 @@ public record ConsumerGroupImage(
     /// An assignment protocol that a classic member supports, with the member's metadata for it.
     public record Protocol(String name, ByteString metadata) {}
 
-    static ConsumerGroupImage empty(String groupId) {
+    public static ConsumerGroupImage empty(String groupId) {
         return new ConsumerGroupImage(groupId, 0, 0, HashTreePMap.empty());
     }
 
-    ConsumerGroupImage with(ChangeConsumerGroup change) {
+    public ConsumerGroupImage with(ChangeConsumerGroup change) {
         var changed =
-                change.isWhole()
+                change.replacesAllMembers()
                         ? HashTreePMap.<String, Member>empty()
                         : members.minusAll(change.removed());
         for (var member : change.changed()) {

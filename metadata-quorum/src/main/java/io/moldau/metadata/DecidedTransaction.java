@@ -7,16 +7,16 @@ import org.pcollections.PSet;
 ///
 /// @param producer the producer ID and epoch of the transaction's records
 /// @param markerEpoch the epoch of the markers; the next epoch if the markers fence the producer
-/// @param unmarked the partitions whose leaders have not yet confirmed that the marker is committed
+/// @param pendingMarkers the partitions whose leaders have not yet confirmed that the marker is committed
 public record DecidedTransaction(
         String transactionalId,
         ProducerEpoch producer,
         short markerEpoch,
         boolean isCommit,
-        PSet<PartitionId> unmarked) {
+        PSet<PartitionId> pendingMarkers) {
 
-    DecidedTransaction with(PSet<PartitionId> stillUnmarked) {
+    public DecidedTransaction with(PSet<PartitionId> remaining) {
         return new DecidedTransaction(
-                transactionalId, producer, markerEpoch, isCommit, stillUnmarked);
+                transactionalId, producer, markerEpoch, isCommit, remaining);
     }
 }

@@ -5,7 +5,7 @@ package io.moldau.metadata;
 ///
 /// - 1: the first release
 /// - 2: [MetadataCommand.RaiseFeatureLevel], [MetadataCommand.CommitBlock],
-///   [MetadataCommand.ChangeIsrs], [OffsetBlock] in snapshots, transactions
+///   [MetadataCommand.AlterPartitionBatch], [OffsetBlock] in snapshots, transactions
 /// - 3: users, ACLs, quotas, consumer groups (KIP-848)
 /// - 4: expected partitions, in which a producer's next transaction starts without a command
 /// - 5: no expected partitions; later offset commits and deletions take precedence over pending

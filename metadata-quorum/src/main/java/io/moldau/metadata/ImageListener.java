@@ -4,5 +4,5 @@ package io.moldau.metadata;
 @FunctionalInterface
 public interface ImageListener {
     /// Called on the apply thread, in log order. Must return quickly and must not block.
-    void published(ClusterImage before, ClusterImage after);
+    void onImageChanged(ClusterImage before, ClusterImage after);
 }

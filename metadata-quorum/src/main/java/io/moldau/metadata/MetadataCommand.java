@@ -15,13 +15,13 @@ public sealed interface MetadataCommand {
 
     /// Sets the cluster ID. This is the first command of every cluster; a different ID is rejected
     /// afterwards.
-    record NameCluster(String clusterId) implements MetadataCommand {}
+    record SetClusterId(String clusterId) implements MetadataCommand {}
 
     /// Finalizes a higher feature level if every registered node supports it. The level cannot be
     /// lowered again.
     ///
     /// @param clusterId the current cluster ID. Nodes of the first release decode this command as a
-    ///     repeated [NameCluster], which has no effect, so a node that restarts with that release
+    ///     repeated [SetClusterId], which has no effect, so a node that restarts with that release
     ///     while the command is in flight does not fail
     record RaiseFeatureLevel(String clusterId, int level) implements MetadataCommand {}
 
@@ -57,7 +57,7 @@ public sealed interface MetadataCommand {
             implements MetadataCommand {
 
         /// Creates the registration of a standalone node.
-        public static RegisterNode lone(
+        public static RegisterNode standalone(
                 int nodeId,
                 Uuid incarnation,
                 Uuid directoryId,
@@ -87,7 +87,7 @@ public sealed interface MetadataCommand {
 
     /// Starts the controlled shutdown of a node: its leaderships move to other in-sync replicas.
     /// May be repeated until no transfer is pending.
-    record BeginShutdown(int nodeId, long nodeEpoch) implements MetadataCommand {}
+    record BeginControlledShutdown(int nodeId, long nodeEpoch) implements MetadataCommand {}
 
     /// Unregisters a node. It remains in the replica lists of its partitions until they are
     /// reassigned.
@@ -95,7 +95,7 @@ public sealed interface MetadataCommand {
 
     /// Prevents a node from being a voter of the metadata quorum, or allows it again. The setting
     /// persists across restarts.
-    record ObserveOnly(int nodeId, boolean observerOnly) implements MetadataCommand {}
+    record SetObserverOnly(int nodeId, boolean observerOnly) implements MetadataCommand {}
 
     /// Creates a topic.
     ///
@@ -115,7 +115,7 @@ public sealed interface MetadataCommand {
             implements MetadataCommand {
 
         /// Creates the command for a topic whose replicas are placed automatically.
-        public static CreateTopic placed(
+        public static CreateTopic withAutomaticPlacement(
                 String name,
                 Uuid topicId,
                 int partitionCount,
@@ -150,7 +150,7 @@ public sealed interface MetadataCommand {
     record AlterConfigs(ConfigResource resource, List<ConfigChange> changes, boolean replaceAll)
             implements MetadataCommand {}
 
-    /// Allocates a block of [ClusterImage#PRODUCER_ID_BLOCK] producer IDs to a node.
+    /// Allocates a block of [ClusterImage#PRODUCER_ID_BLOCK_SIZE] producer IDs to a node.
     record AllocateProducerIds(int nodeId, long nodeEpoch) implements MetadataCommand {}
 
     /// Commits offsets of one group. The outcome lists the topics that no longer exist.
@@ -191,7 +191,7 @@ public sealed interface MetadataCommand {
     ///
     /// @param epoch the group epoch; see [ConsumerGroupImage]
     /// @param removed the IDs of the removed members
-    /// @param isWhole true if `changed` contains all members of the group
+    /// @param replacesAllMembers true if `changed` contains all members of the group
     /// @param coordinatorEpoch see [CommitOffsets]
     record ChangeConsumerGroup(
             String group,
@@ -199,7 +199,7 @@ public sealed interface MetadataCommand {
             long stateTimestampMs,
             List<ConsumerGroupImage.Member> changed,
             List<String> removed,
-            boolean isWhole,
+            boolean replacesAllMembers,
             int coordinatorEpoch)
             implements MetadataCommand {}
 
@@ -208,13 +208,13 @@ public sealed interface MetadataCommand {
     ///
     /// @param leaderEpoch the sender's leader epoch
     /// @param partitionEpoch the partition epoch known to the sender; a stale one is rejected
-    record ChangeIsr(
+    record AlterPartition(
             Uuid topicId, int partition, int leaderEpoch, int partitionEpoch, List<IsrMember> isr)
             implements MetadataCommand {}
 
-    /// Several [ChangeIsr] commands from one node, applied as if they were submitted in order. From
+    /// Several [AlterPartition] commands from one node, applied as if they were submitted in order. From
     /// feature level 2, commands that are queued together are batched in this form.
-    record ChangeIsrs(List<ChangeIsr> changes) implements MetadataCommand {}
+    record AlterPartitionBatch(List<AlterPartition> changes) implements MetadataCommand {}
 
     /// Removes a replica from the ISR at the request of its node, because the disk failed or is
     /// full, or the log is corrupt. If it was the leader, another eligible replica is elected if
@@ -225,9 +225,9 @@ public sealed interface MetadataCommand {
     /// does not move.
     ///
     /// @param leaderEpoch the leader epoch known to the sender; any but the current one is rejected
-    /// @param lost true if the replica may have lost records that it had acknowledged
-    record GiveUpReplica(
-            int nodeId, long nodeEpoch, Uuid topicId, int partition, int leaderEpoch, boolean lost)
+    /// @param recordsLost true if the replica may have lost records that it had acknowledged
+    record LeaveIsr(
+            int nodeId, long nodeEpoch, Uuid topicId, int partition, int leaderEpoch, boolean recordsLost)
             implements MetadataCommand {}
 
     /// Runs leader elections for some or all partitions.
@@ -242,16 +242,16 @@ public sealed interface MetadataCommand {
     /// Assigns a producer ID and epoch to a transactional ID. Fences the previous producer with
     /// this transactional ID and aborts its open transaction.
     ///
-    /// @param known the producer's current ID and epoch if it requests an epoch bump (KIP-360);
+    /// @param currentProducer the producer's current ID and epoch if it requests an epoch bump (KIP-360);
     ///     null for a new producer
     /// @param nowMs the wall-clock time
-    record BeginProducer(
-            String transactionalId, int timeoutMs, @Nullable ProducerEpoch known, long nowMs)
+    record InitProducerId(
+            String transactionalId, int timeoutMs, @Nullable ProducerEpoch currentProducer, long nowMs)
             implements MetadataCommand {}
 
     /// Adds partitions and consumer groups to a transaction, like Kafka's AddPartitionsToTxn and
     /// AddOffsetsToTxn requests. Starts a transaction if none is open.
-    record JoinTransaction(
+    record AddPartitionsToTxn(
             String transactionalId,
             ProducerEpoch producer,
             List<PartitionId> partitions,
@@ -261,12 +261,12 @@ public sealed interface MetadataCommand {
 
     /// Adds offsets that take effect if the transaction commits.
     ///
-    /// @param joins true to add the group to the transaction implicitly; if false, it must have
+    /// @param addsGroup true to add the group to the transaction implicitly; if false, it must have
     ///     been added before
-    record CommitInTransaction(
+    record TxnOffsetCommit(
             String transactionalId,
             ProducerEpoch producer,
-            boolean joins,
+            boolean addsGroup,
             OffsetBlock offsets,
             long nowMs)
             implements MetadataCommand {}
@@ -275,21 +275,21 @@ public sealed interface MetadataCommand {
     /// committed records become visible to `read_committed` consumers once the partition leaders
     /// have written the markers.
     ///
-    /// @param nextEpoch true to bump the producer epoch, which fences the current one (KIP-890)
+    /// @param bumpEpoch true to bump the producer epoch, which fences the current one (KIP-890)
     record EndTransaction(
             String transactionalId,
             ProducerEpoch producer,
             boolean isCommit,
-            boolean nextEpoch,
+            boolean bumpEpoch,
             long nowMs)
             implements MetadataCommand {}
 
     /// Confirms that partition leaders have written transaction markers and that these are
     /// committed.
-    record NoteMarkers(List<Marker> markers) implements MetadataCommand {}
+    record ConfirmTxnMarkers(List<TxnMarker> markers) implements MetadataCommand {}
 
     /// Removes transactional IDs that have been inactive since `unusedSinceMs`.
-    record ForgetProducers(List<String> transactionalIds, long unusedSinceMs)
+    record ExpireTransactionalIds(List<String> transactionalIds, long unusedSinceMs)
             implements MetadataCommand {}
 
     /// A change to users, delegation tokens, ACLs or quotas. A cluster below
@@ -300,9 +300,9 @@ public sealed interface MetadataCommand {
     /// Atomically sets and deletes SCRAM credentials of a user. A user without credentials is
     /// removed.
     ///
-    /// @param taken the mechanisms whose credentials to delete; each must exist
+    /// @param deletions the mechanisms whose credentials to delete; each must exist
     record AlterUser(
-            String name, Map<ScramMechanism, SaltedCredential> given, Set<ScramMechanism> taken)
+            String name, Map<ScramMechanism, SaltedCredential> upsertions, Set<ScramMechanism> deletions)
             implements SecurityCommand {}
 
     /// Creates a user if it does not exist. An existing user keeps its credentials, and becomes an
@@ -319,13 +319,13 @@ public sealed interface MetadataCommand {
             implements SecurityCommand {}
 
     /// Removes the delegation tokens that expired before the given time.
-    record ForgetTokens(long expiredBeforeMs) implements SecurityCommand {}
+    record RemoveExpiredTokens(long expiredBeforeMs) implements SecurityCommand {}
 
     /// Creates an ACL. Has no effect if it already exists.
-    record AddAccessRule(AclBinding rule) implements SecurityCommand {}
+    record CreateAcl(AclBinding acl) implements SecurityCommand {}
 
     /// Deletes an ACL. Has no effect if it does not exist.
-    record RemoveAccessRule(AclBinding rule) implements SecurityCommand {}
+    record DeleteAcl(AclBinding acl) implements SecurityCommand {}
 
     /// Changes the quotas of one entity.
     record AlterQuotas(QuotaEntity entity, List<QuotaChange> changes) implements SecurityCommand {}
@@ -336,7 +336,7 @@ public sealed interface MetadataCommand {
     record QuotaChange(QuotaKey key, @Nullable Double value) {}
 
     /// The marker of one transaction in one partition.
-    record Marker(ProducerEpoch producer, PartitionId partition) {}
+    record TxnMarker(ProducerEpoch producer, PartitionId partition) {}
 
     /// The coordinator epoch of group commands that were not sent by a coordinator. Skips the epoch
     /// check.

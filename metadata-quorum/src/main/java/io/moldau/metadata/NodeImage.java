@@ -39,7 +39,7 @@ public record NodeImage(
         return endpoint(NodeEndpoint.CONTROLLER_ONLY) == null;
     }
 
-    NodeImage withState(boolean nowFenced, boolean nowShuttingDown) {
+    public NodeImage withState(boolean newFenced, boolean newShuttingDown) {
         return new NodeImage(
                 id,
                 incarnation,
@@ -48,13 +48,13 @@ public record NodeImage(
                 endpoints,
                 clusterAddress,
                 rack,
-                nowFenced,
-                nowShuttingDown,
+                newFenced,
+                newShuttingDown,
                 observerOnly,
                 featureLevel);
     }
 
-    NodeImage withObserverOnly(boolean now) {
+    public NodeImage withObserverOnly(boolean newObserverOnly) {
         return new NodeImage(
                 id,
                 incarnation,
@@ -65,7 +65,7 @@ public record NodeImage(
                 rack,
                 fenced,
                 shuttingDown,
-                now,
+                newObserverOnly,
                 featureLevel);
     }
 

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Offsets of one group, serialized into one byte array. From feature level 2, the log stores each
 /// commit as a block, and snapshots store one block per group and topic. Nodes forward a block
-/// without parsing its rows; when it is applied, it is decoded once into [CommittedRows].
+/// without parsing its rows; when it is applied, it is decoded once into [CommittedOffsetRows].
 ///
 /// ```
 /// block: group | commit time | expire time | coordinator epoch | topic count | 16-byte topic ID * topic count | rows * topic count
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// run are relative to the block's timestamps.
 public final class OffsetBlock {
     /// The first feature level that uses this format.
-    static final int SINCE_LEVEL = 2;
+    public static final int SINCE_LEVEL = 2;
 
     private static final VarHandle LONG =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -55,39 +55,39 @@ public final class OffsetBlock {
     private final long expireTimestampMs;
     private final int coordinatorEpoch;
     private final int topicCount;
-    private final int idsAt;
+    private final int topicIdsPosition;
 
     /// @param bytes the serialized block, which must not be modified afterwards
     /// @throws RuntimeException if the header is truncated
-    OffsetBlock(byte[] bytes) {
+    public OffsetBlock(byte[] bytes) {
         this.bytes = bytes;
         var in = new Cursor(bytes, 0);
-        group = in.string();
-        commitTimestampMs = in.number();
-        expireTimestampMs = in.number();
-        coordinatorEpoch = (int) in.number();
-        topicCount = (int) in.number();
-        idsAt = in.at;
+        group = in.readString();
+        commitTimestampMs = in.readVarlong();
+        expireTimestampMs = in.readVarlong();
+        coordinatorEpoch = (int) in.readVarlong();
+        topicCount = (int) in.readVarlong();
+        topicIdsPosition = in.position;
     }
 
     /// Reads Kafka's zigzag varints: seven bits per byte, least significant group first, with the
     /// sign in the lowest bit.
     private static final class Cursor {
         private final byte[] bytes;
-        private int at;
+        private int position;
 
-        private Cursor(byte[] bytes, int at) {
+        private Cursor(byte[] bytes, int startPosition) {
             this.bytes = bytes;
-            this.at = at;
+            this.position = startPosition;
         }
 
-        long number() {
-            long value = bytes[at++];
+        long readVarlong() {
+            long value = bytes[position++];
             if (value < 0) {
                 value &= 0x7f;
                 int shift = 7;
-                long next = bytes[at++];
-                for (; next < 0; next = bytes[at++]) {
+                long next = bytes[position++];
+                for (; next < 0; next = bytes[position++]) {
                     value |= (next & 0x7f) << shift;
                     shift += 7;
                 }
@@ -96,10 +96,10 @@ public final class OffsetBlock {
             return (value >>> 1) ^ -(value & 1);
         }
 
-        String string() {
-            int length = (int) number();
-            at += length;
-            return new String(bytes, at - length, length, StandardCharsets.UTF_8);
+        String readString() {
+            int length = (int) readVarlong();
+            position += length;
+            return new String(bytes, position - length, length, StandardCharsets.UTF_8);
         }
     }
 
@@ -112,9 +112,9 @@ public final class OffsetBlock {
     }
 
     /// Serializes all offsets of a group for one topic, which may have different commit times.
-    static OffsetBlock of(String group, PartitionOffsets offsets) {
+    public static OffsetBlock of(String group, PartitionOffsets offsets) {
         var commits = new ArrayList<PartitionCommit>();
-        var kept = new ArrayList<OffsetAndMetadata>();
+        var values = new ArrayList<OffsetAndMetadata>();
         offsets.forEach((partition, committed) -> {
             commits.add(
                     new PartitionCommit(
@@ -122,18 +122,18 @@ public final class OffsetBlock {
                             committed.offset(),
                             committed.leaderEpoch(),
                             committed.metadata()));
-            kept.add(committed);
+            values.add(committed);
         });
         var topic = new TopicCommits(offsets.topicId(), "", commits);
-        var first = kept.getFirst();
-        var whole =
+        var first = values.getFirst();
+        var header =
                 new CommitOffsets(
                         group,
                         first.commitTimestampMs(),
                         first.expireTimestampMs(),
                         List.of(topic),
                         MetadataCommand.ANY_COORDINATOR);
-        return of(whole, List.of(Rows.of(topic).committedAsIn(kept)));
+        return of(header, List.of(Rows.of(topic).withTimestampsOf(values)));
     }
 
     private static OffsetBlock of(CommitOffsets commit, List<Rows> topics) {
@@ -166,59 +166,59 @@ public final class OffsetBlock {
 
     /// Consecutive rows with the same timestamps.
     ///
-    /// @param commitMs the commit time relative to the previous run
-    /// @param expireMs the expiry time relative to the previous run
-    private record Run(int rows, long commitMs, long expireMs) {
-        static List<Run> of(List<OffsetAndMetadata> kept) {
+    /// @param commitDeltaMs the commit time relative to the previous run
+    /// @param expireDeltaMs the expiry time relative to the previous run
+    private record Run(int rows, long commitDeltaMs, long expireDeltaMs) {
+        static List<Run> of(List<OffsetAndMetadata> values) {
             var runs = new ArrayList<Run>();
-            var before = kept.getFirst();
-            for (int row = 0; row < kept.size(); ) {
-                var first = kept.get(row);
+            var previous = values.getFirst();
+            for (int row = 0; row < values.size(); ) {
+                var first = values.get(row);
                 int end = row + 1;
-                while (end < kept.size() && isAlike(first, kept.get(end))) {
+                while (end < values.size() && hasSameTimestamps(first, values.get(end))) {
                     end++;
                 }
                 runs.add(
                         new Run(
                                 end - row,
-                                first.commitTimestampMs() - before.commitTimestampMs(),
-                                first.expireTimestampMs() - before.expireTimestampMs()));
-                before = first;
+                                first.commitTimestampMs() - previous.commitTimestampMs(),
+                                first.expireTimestampMs() - previous.expireTimestampMs()));
+                previous = first;
                 row = end;
             }
             return runs;
         }
 
-        private static boolean isAlike(OffsetAndMetadata one, OffsetAndMetadata other) {
-            return one.commitTimestampMs() == other.commitTimestampMs()
-                    && one.expireTimestampMs() == other.expireTimestampMs();
+        private static boolean hasSameTimestamps(OffsetAndMetadata first, OffsetAndMetadata other) {
+            return first.commitTimestampMs() == other.commitTimestampMs()
+                    && first.expireTimestampMs() == other.expireTimestampMs();
         }
     }
 
     /// The rows of one topic, prepared for serialization.
     ///
     /// @param runs empty if all rows have the block's timestamps
-    private record Rows(List<PartitionCommit> commits, int form, List<Run> runs) {
+    private record Rows(List<PartitionCommit> commits, int flags, List<Run> runs) {
         static Rows of(TopicCommits topic) {
-            int form = 0;
+            int flags = 0;
             int last = -1;
-            boolean ascends = true;
+            boolean ascending = true;
             for (var commit : topic.partitions()) {
-                form |= commit.leaderEpoch() == NO_EPOCH ? 0 : WITH_EPOCHS;
-                form |= commit.metadata().isEmpty() ? 0 : WITH_METADATA;
-                ascends &= commit.partition() > last;
+                flags |= commit.leaderEpoch() == NO_EPOCH ? 0 : WITH_EPOCHS;
+                flags |= commit.metadata().isEmpty() ? 0 : WITH_METADATA;
+                ascending &= commit.partition() > last;
                 last = commit.partition();
             }
             return new Rows(
-                    ascends ? topic.partitions() : sorted(topic.partitions()), form, List.of());
+                    ascending ? topic.partitions() : sorted(topic.partitions()), flags, List.of());
         }
 
         /// Adds runs if the timestamps of the rows differ.
         ///
-        /// @param kept the committed offset of each row; the first one has the block's timestamps
-        Rows committedAsIn(List<OffsetAndMetadata> kept) {
-            var found = Run.of(kept);
-            return found.size() == 1 ? this : new Rows(commits, form | WITH_RUNS, found);
+        /// @param values the committed offset of each row; the first one has the block's timestamps
+        Rows withTimestampsOf(List<OffsetAndMetadata> values) {
+            var timestampRuns = Run.of(values);
+            return timestampRuns.size() == 1 ? this : new Rows(commits, flags | WITH_RUNS, timestampRuns);
         }
 
         /// Sorts by partition and keeps the last of several commits for one partition. This is the
@@ -245,17 +245,17 @@ public final class OffsetBlock {
             for (var run : runs) {
                 size +=
                         sizeOfVarint(run.rows())
-                                + sizeOfVarlong(run.commitMs())
-                                + sizeOfVarlong(run.expireMs());
+                                + sizeOfVarlong(run.commitDeltaMs())
+                                + sizeOfVarlong(run.expireDeltaMs());
             }
-            int before = 0;
+            int previous = 0;
             for (var commit : commits) {
-                size += sizeOfVarint(commit.partition() - before) + sizeOfVarlong(commit.offset());
-                before = commit.partition();
-                if ((form & WITH_EPOCHS) != 0) {
+                size += sizeOfVarint(commit.partition() - previous) + sizeOfVarlong(commit.offset());
+                previous = commit.partition();
+                if ((flags & WITH_EPOCHS) != 0) {
                     size += sizeOfVarint(commit.leaderEpoch());
                 }
-                if ((form & WITH_METADATA) != 0) {
+                if ((flags & WITH_METADATA) != 0) {
                     int length = commit.metadata().getBytes(StandardCharsets.UTF_8).length;
                     size += sizeOfVarint(length) + length;
                 }
@@ -265,26 +265,26 @@ public final class OffsetBlock {
 
         void write(ByteBuffer out) {
             writeVarint(commits.size(), out);
-            out.put((byte) form);
-            int before = 0;
+            out.put((byte) flags);
+            int previous = 0;
             var nextRuns = runs.iterator();
-            int left = runs.isEmpty() ? commits.size() : 0;
+            int remaining = runs.isEmpty() ? commits.size() : 0;
             for (var commit : commits) {
-                if (left == 0) {
+                if (remaining == 0) {
                     var run = nextRuns.next();
                     writeVarint(run.rows(), out);
-                    writeVarlong(run.commitMs(), out);
-                    writeVarlong(run.expireMs(), out);
-                    left = run.rows();
+                    writeVarlong(run.commitDeltaMs(), out);
+                    writeVarlong(run.expireDeltaMs(), out);
+                    remaining = run.rows();
                 }
-                left--;
-                writeVarint(commit.partition() - before, out);
-                before = commit.partition();
+                remaining--;
+                writeVarint(commit.partition() - previous, out);
+                previous = commit.partition();
                 writeVarlong(commit.offset(), out);
-                if ((form & WITH_EPOCHS) != 0) {
+                if ((flags & WITH_EPOCHS) != 0) {
                     writeVarint(commit.leaderEpoch(), out);
                 }
-                if ((form & WITH_METADATA) != 0) {
+                if ((flags & WITH_METADATA) != 0) {
                     var metadata = commit.metadata().getBytes(StandardCharsets.UTF_8);
                     writeVarint(metadata.length, out);
                     out.put(metadata);
@@ -294,7 +294,7 @@ public final class OffsetBlock {
     }
 
     /// Returns the internal array, which must not be modified.
-    byte[] bytes() {
+    public byte[] bytes() {
         return bytes;
     }
 
@@ -306,56 +306,56 @@ public final class OffsetBlock {
         return commitTimestampMs;
     }
 
-    int coordinatorEpoch() {
+    public int coordinatorEpoch() {
         return coordinatorEpoch;
     }
 
-    int topicCount() {
+    public int topicCount() {
         return topicCount;
     }
 
-    Uuid topicId(int topic) {
-        int at = idsAt + topic * ID_BYTES;
-        return new Uuid((long) LONG.get(bytes, at), (long) LONG.get(bytes, at + Long.BYTES));
+    public Uuid topicId(int topic) {
+        int startPosition = topicIdsPosition + topic * ID_BYTES;
+        return new Uuid((long) LONG.get(bytes, startPosition), (long) LONG.get(bytes, startPosition + Long.BYTES));
     }
 
-    interface Reader {
+    public interface Reader {
         /// Receives some partitions of one topic. A topic with many partitions takes several calls.
-        void rows(Uuid topicId, CommittedRows rows);
+        void onRows(Uuid topicId, CommittedOffsetRows rows);
     }
 
-    void read(Reader reader) {
-        var in = new Cursor(bytes, idsAt + topicCount * ID_BYTES);
+    public void read(Reader reader) {
+        var in = new Cursor(bytes, topicIdsPosition + topicCount * ID_BYTES);
         for (int topic = 0; topic < topicCount; topic++) {
             readTopic(in, topicId(topic), reader);
         }
     }
 
     private void readTopic(Cursor in, Uuid topicId, Reader reader) {
-        int left = (int) in.number();
-        int form = in.bytes[in.at++];
+        int remaining = (int) in.readVarlong();
+        int flags = in.bytes[in.position++];
         int partition = 0;
-        int run = (form & WITH_RUNS) == 0 ? left : 0;
+        int run = (flags & WITH_RUNS) == 0 ? remaining : 0;
         long commitMs = commitTimestampMs;
         long expireMs = expireTimestampMs;
-        while (left > 0) {
+        while (remaining > 0) {
             if (run == 0) {
-                run = (int) in.number();
-                commitMs += in.number();
-                expireMs += in.number();
+                run = (int) in.readVarlong();
+                commitMs += in.readVarlong();
+                expireMs += in.readVarlong();
             }
-            int count = Math.min(run, CommittedRows.MAX);
-            var rows = new CommittedRows(count, commitMs, expireMs, topicId);
+            int count = Math.min(run, CommittedOffsetRows.MAX_ROWS);
+            var rows = new CommittedOffsetRows(count, commitMs, expireMs, topicId);
             for (int row = 0; row < count; row++) {
-                partition += (int) in.number();
-                long offset = in.number();
-                int leaderEpoch = (form & WITH_EPOCHS) == 0 ? NO_EPOCH : (int) in.number();
-                var metadata = (form & WITH_METADATA) == 0 ? "" : in.string();
+                partition += (int) in.readVarlong();
+                long offset = in.readVarlong();
+                int leaderEpoch = (flags & WITH_EPOCHS) == 0 ? NO_EPOCH : (int) in.readVarlong();
+                var metadata = (flags & WITH_METADATA) == 0 ? "" : in.readString();
                 rows.set(row, partition, offset, leaderEpoch, metadata);
             }
-            reader.rows(topicId, rows);
+            reader.onRows(topicId, rows);
             run -= count;
-            left -= count;
+            remaining -= count;
         }
     }
 
@@ -371,19 +371,19 @@ public final class OffsetBlock {
         return offsets;
     }
 
-    Set<PartitionId> partitions() {
+    public Set<PartitionId> partitions() {
         return offsets().keySet();
     }
 
     /// Returns a copy without the offsets of `removed`. Only for the block of a single commit.
     OffsetBlock without(Set<PartitionId> removed) {
-        var kept = new LinkedHashMap<Uuid, List<PartitionCommit>>();
+        var retained = new LinkedHashMap<Uuid, List<PartitionCommit>>();
         read((topicId, rows) -> {
             for (int row = 0; row < rows.count(); row++) {
                 int partition = rows.partition(row);
                 if (!removed.contains(new PartitionId(topicId, partition))) {
                     var value = rows.get(partition);
-                    kept.computeIfAbsent(topicId, _ -> new ArrayList<>())
+                    retained.computeIfAbsent(topicId, _ -> new ArrayList<>())
                             .add(
                                     new PartitionCommit(
                                             partition,
@@ -394,7 +394,7 @@ public final class OffsetBlock {
             }
         });
         var topics = new ArrayList<TopicCommits>();
-        kept.forEach((topicId, commits) -> topics.add(new TopicCommits(topicId, "", commits)));
+        retained.forEach((topicId, commits) -> topics.add(new TopicCommits(topicId, "", commits)));
         return of(
                 new CommitOffsets(
                         group, commitTimestampMs, expireTimestampMs, topics, coordinatorEpoch));

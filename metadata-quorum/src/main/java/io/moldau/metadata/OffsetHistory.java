@@ -20,13 +20,13 @@ import java.util.concurrent.TimeUnit;
 /// recently updated group is evicted first.
 ///
 /// Only the apply thread writes to it.
-final class OffsetHistory {
+public final class OffsetHistory {
     /// The first feature level that records a history. Snapshots contain it, and older nodes cannot
     /// read such snapshots.
     static final int SINCE_LEVEL = 3;
 
     private static final long INTERVAL_MS = TimeUnit.MINUTES.toMillis(1);
-    private static final int PLACES_MAX = 40;
+    private static final int ENTRIES_MAX = 40;
 
     /// The estimated memory use of an entry in addition to its serialized bytes.
     private static final int OVERHEAD_BYTES = 100;
@@ -49,19 +49,19 @@ final class OffsetHistory {
 
     /// Records the group's offsets before a commit if its latest entry is at least a minute old.
     void beforeCommit(String group, long nowMs, Map<String, PartitionOffsets> offsets) {
-        var places = groups.get(group);
-        if (places == null || nowMs - places.getLast().commitTimestampMs() >= INTERVAL_MS) {
-            note(group, offsets);
+        var entries = groups.get(group);
+        if (entries == null || nowMs - entries.getLast().commitTimestampMs() >= INTERVAL_MS) {
+            recordOffsets(group, offsets);
         }
     }
 
     /// Records the group's current offsets, unless nothing was committed since its latest entry.
-    void note(String group, Map<String, PartitionOffsets> offsets) {
-        var known = groups.get(group);
-        long lastMs = known == null ? Long.MIN_VALUE : known.getLast().commitTimestampMs();
-        long placeMs = newestMs(offsets);
-        if (placeMs > lastMs) {
-            add(group, place(placeMs, offsets));
+    void recordOffsets(String group, Map<String, PartitionOffsets> offsets) {
+        var entries = groups.get(group);
+        long lastMs = entries == null ? Long.MIN_VALUE : entries.getLast().commitTimestampMs();
+        long entryMs = newestMs(offsets);
+        if (entryMs > lastMs) {
+            add(group, toEntry(entryMs, offsets));
         }
     }
 
@@ -77,7 +77,7 @@ final class OffsetHistory {
 
     /// Serializes the offsets of all topics into one block, without the group ID, leader epochs and
     /// metadata.
-    private static OffsetBlock place(long placeMs, Map<String, PartitionOffsets> offsets) {
+    private static OffsetBlock toEntry(long entryMs, Map<String, PartitionOffsets> offsets) {
         var topics = new ArrayList<TopicCommits>();
         for (var topic : new TreeMap<>(offsets).values()) {
             var partitions = new ArrayList<PartitionCommit>();
@@ -86,73 +86,73 @@ final class OffsetHistory {
             topics.add(new TopicCommits(topic.topicId(), "", partitions));
         }
         return OffsetBlock.of(
-                new CommitOffsets("", placeMs, -1, topics, MetadataCommand.ANY_COORDINATOR));
+                new CommitOffsets("", entryMs, -1, topics, MetadataCommand.ANY_COORDINATOR));
     }
 
     /// Appends an entry to a group's history. Also used to restore the entries of a snapshot, in
     /// their stored order.
-    synchronized void add(String group, OffsetBlock place) {
+    public synchronized void add(String group, OffsetBlock entry) {
         var before = groups.remove(group);
-        var places = before == null ? new ArrayList<OffsetBlock>() : before;
-        groups.put(group, places);
-        places.add(place);
-        bytes += size(place);
-        if (places.size() > PLACES_MAX) {
-            bytes -= size(places.remove(leastTelling(places)));
+        var entries = before == null ? new ArrayList<OffsetBlock>() : before;
+        groups.put(group, entries);
+        entries.add(entry);
+        bytes += size(entry);
+        if (entries.size() > ENTRIES_MAX) {
+            bytes -= size(entries.remove(mostRedundantIndex(entries)));
         }
         while (bytes > bytesMax) {
-            forgetOldest();
+            evictOldest();
         }
     }
 
-    private static int size(OffsetBlock place) {
-        return place.bytes().length + OVERHEAD_BYTES;
+    private static int size(OffsetBlock entry) {
+        return entry.bytes().length + OVERHEAD_BYTES;
     }
 
     /// Returns the index of the entry whose neighbours are closest together relative to its age.
     /// Removing it keeps a resolution of minutes for the last hour and of hours for the last week.
-    private static int leastTelling(List<OffsetBlock> places) {
-        long nowMs = places.getLast().commitTimestampMs();
-        int least = 1;
-        double leastGap = Double.MAX_VALUE;
-        for (int i = 1; i < places.size() - 1; i++) {
+    private static int mostRedundantIndex(List<OffsetBlock> entries) {
+        long nowMs = entries.getLast().commitTimestampMs();
+        int bestIndex = 1;
+        double smallestRelativeGap = Double.MAX_VALUE;
+        for (int i = 1; i < entries.size() - 1; i++) {
             double gap =
-                    places.get(i + 1).commitTimestampMs() - places.get(i - 1).commitTimestampMs();
-            double ageMs = nowMs - places.get(i).commitTimestampMs();
-            if (gap / ageMs < leastGap) {
-                leastGap = gap / ageMs;
-                least = i;
+                    entries.get(i + 1).commitTimestampMs() - entries.get(i - 1).commitTimestampMs();
+            double ageMs = nowMs - entries.get(i).commitTimestampMs();
+            if (gap / ageMs < smallestRelativeGap) {
+                smallestRelativeGap = gap / ageMs;
+                bestIndex = i;
             }
         }
-        return least;
+        return bestIndex;
     }
 
-    private void forgetOldest() {
-        var quietest = groups.entrySet().iterator().next();
-        bytes -= size(quietest.getValue().removeFirst());
-        if (quietest.getValue().isEmpty()) {
-            groups.remove(quietest.getKey());
+    private void evictOldest() {
+        var leastRecent = groups.entrySet().iterator().next();
+        bytes -= size(leastRecent.getValue().removeFirst());
+        if (leastRecent.getValue().isEmpty()) {
+            groups.remove(leastRecent.getKey());
         }
     }
 
     /// Returns a group's history, oldest entry first.
-    synchronized List<PastOffsets> of(String group) {
+    synchronized List<OffsetHistoryEntry> of(String group) {
         return groups.getOrDefault(group, List.of()).stream().map(OffsetHistory::read).toList();
     }
 
-    private static PastOffsets read(OffsetBlock place) {
+    private static OffsetHistoryEntry read(OffsetBlock entry) {
         var offsets = new HashMap<PartitionId, Long>();
-        place.read((topicId, rows) -> {
+        entry.read((topicId, rows) -> {
             for (int row = 0; row < rows.count(); row++) {
                 int partition = rows.partition(row);
                 offsets.put(new PartitionId(topicId, partition), rows.get(partition).offset());
             }
         });
-        return new PastOffsets(place.commitTimestampMs(), Map.copyOf(offsets));
+        return new OffsetHistoryEntry(entry.commitTimestampMs(), Map.copyOf(offsets));
     }
 
     /// Returns all entries by group for a snapshot, least recently updated group first.
-    Map<String, List<OffsetBlock>> all() {
+    public Map<String, List<OffsetBlock>> all() {
         return groups;
     }
 }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Only the apply thread writes; readers take no lock. Deleting a topic deletes its offsets, so a
 /// new topic with the same name does not inherit them.
-final class OffsetTable implements CommittedOffsets {
+public final class OffsetTable implements CommittedOffsets {
     private final ConcurrentMap<String, ConcurrentMap<String, PartitionOffsets>> groups =
             new ConcurrentHashMap<>();
 
@@ -67,38 +67,38 @@ final class OffsetTable implements CommittedOffsets {
     }
 
     @Override
-    public List<PastOffsets> past(String group) {
+    public List<OffsetHistoryEntry> offsetHistory(String group) {
         return history.of(group);
     }
 
     /// Records a history entry for a group that is about to become empty or lose its offsets.
-    private void remember(String group, ClusterImage before) {
+    private void recordHistory(String group, ClusterImage before) {
         var topics = groups.get(group);
         if (topics != null && before.featureLevel() >= OffsetHistory.SINCE_LEVEL) {
-            history.note(group, topics);
+            history.recordOffsets(group, topics);
         }
     }
 
     /// Updates the offsets for a `command` that was accepted on the image `before`.
-    void follow(MetadataCommand command, ClusterImage before) {
+    public void apply(MetadataCommand command, ClusterImage before) {
         switch (command) {
             case CommitOffsets commit -> commit(OffsetBlock.of(commit), before);
             case CommitBlock(var block) -> commit(block, before);
             case DeleteOffsets delete -> {
-                remember(delete.group(), before);
+                recordHistory(delete.group(), before);
                 delete(delete);
             }
             case DeleteGroup(var group, _) -> {
-                remember(group, before);
+                recordHistory(group, before);
                 groups.remove(group);
             }
             case SaveGroup(var group, _) when group.members().isEmpty() ->
-                    remember(group.groupId(), before);
-            case ChangeConsumerGroup change when isEmpty(change, before) ->
-                    remember(change.group(), before);
-            case DeleteTopic(var topicId) -> forgetTopic(before.topicName(topicId));
-            case EndTransaction end when end.isCommit() -> commitOpen(end, before);
-            case MetadataCommand.NameCluster _,
+                    recordHistory(group.groupId(), before);
+            case ChangeConsumerGroup change when becomesEmpty(change, before) ->
+                    recordHistory(change.group(), before);
+            case DeleteTopic(var topicId) -> removeTopic(before.topicName(topicId));
+            case EndTransaction end when end.isCommit() -> commitPendingOffsets(end, before);
+            case MetadataCommand.SetClusterId _,
                     MetadataCommand.RaiseFeatureLevel _,
                     MetadataCommand.RequireFeatureLevel _,
                     MetadataCommand.RegisterNode _,
@@ -108,27 +108,27 @@ final class OffsetTable implements CommittedOffsets {
                     MetadataCommand.AllocateProducerIds _,
                     MetadataCommand.SaveGroup _,
                     MetadataCommand.ChangeConsumerGroup _,
-                    MetadataCommand.ChangeIsr _,
-                    MetadataCommand.ChangeIsrs _,
-                    MetadataCommand.GiveUpReplica _,
+                    MetadataCommand.AlterPartition _,
+                    MetadataCommand.AlterPartitionBatch _,
+                    MetadataCommand.LeaveIsr _,
                     MetadataCommand.UnfenceNode _,
                     MetadataCommand.FenceNode _,
-                    MetadataCommand.BeginShutdown _,
+                    MetadataCommand.BeginControlledShutdown _,
                     MetadataCommand.UnregisterNode _,
-                    MetadataCommand.ObserveOnly _,
+                    MetadataCommand.SetObserverOnly _,
                     MetadataCommand.ElectLeaders _,
                     MetadataCommand.AlterReassignments _,
-                    MetadataCommand.BeginProducer _,
-                    MetadataCommand.JoinTransaction _,
-                    MetadataCommand.CommitInTransaction _,
+                    MetadataCommand.InitProducerId _,
+                    MetadataCommand.AddPartitionsToTxn _,
+                    MetadataCommand.TxnOffsetCommit _,
                     MetadataCommand.EndTransaction _,
-                    MetadataCommand.NoteMarkers _,
-                    MetadataCommand.ForgetProducers _,
+                    MetadataCommand.ConfirmTxnMarkers _,
+                    MetadataCommand.ExpireTransactionalIds _,
                     MetadataCommand.SecurityCommand _ -> {}
         }
     }
 
-    private static boolean isEmpty(ChangeConsumerGroup change, ClusterImage before) {
+    private static boolean becomesEmpty(ChangeConsumerGroup change, ClusterImage before) {
         var group = before.consumerGroup(change.group());
         return group != null
                 && !change.removed().isEmpty()
@@ -136,14 +136,14 @@ final class OffsetTable implements CommittedOffsets {
     }
 
     private void commit(OffsetBlock block, ClusterImage image) {
-        var present = groups.get(block.group());
-        if (present != null && image.featureLevel() >= OffsetHistory.SINCE_LEVEL) {
-            history.beforeCommit(block.group(), block.commitTimestampMs(), present);
+        var existing = groups.get(block.group());
+        if (existing != null && image.featureLevel() >= OffsetHistory.SINCE_LEVEL) {
+            history.beforeCommit(block.group(), block.commitTimestampMs(), existing);
         }
         block.read((topicId, rows) -> {
             var topic = image.topic(topicId);
             if (topic != null && topic.hasPartition(rows.partition(0))) {
-                offsets(block.group(), topic.name(), topic.id())
+                getOrCreateOffsets(block.group(), topic.name(), topic.id())
                         .put(rows, topic.partitions().size());
             }
         });
@@ -151,7 +151,7 @@ final class OffsetTable implements CommittedOffsets {
 
     /// Commits the pending offsets of a transaction. A retry finds no open transaction and has no
     /// effect.
-    private void commitOpen(EndTransaction end, ClusterImage before) {
+    private void commitPendingOffsets(EndTransaction end, ClusterImage before) {
         var transaction = before.transactions().get(end.transactionalId());
         if (transaction != null && transaction.open() != null) {
             transaction
@@ -163,7 +163,7 @@ final class OffsetTable implements CommittedOffsets {
         }
     }
 
-    private PartitionOffsets offsets(String group, String topic, Uuid topicId) {
+    private PartitionOffsets getOrCreateOffsets(String group, String topic, Uuid topicId) {
         var topics = groups.get(group);
         if (topics == null) {
             topics = new ConcurrentHashMap<>(4);
@@ -197,7 +197,7 @@ final class OffsetTable implements CommittedOffsets {
         }
     }
 
-    private void forgetTopic(@Nullable String topic) {
+    private void removeTopic(@Nullable String topic) {
         if (topic == null) {
             return;
         }
@@ -206,16 +206,16 @@ final class OffsetTable implements CommittedOffsets {
     }
 
     /// Restores offsets from a snapshot.
-    void restore(String group, String topic, Uuid topicId, CommittedRows rows) {
-        offsets(group, topic, topicId).put(rows, Integer.MAX_VALUE);
+    public void restore(String group, String topic, Uuid topicId, CommittedOffsetRows rows) {
+        getOrCreateOffsets(group, topic, topicId).put(rows, Integer.MAX_VALUE);
     }
 
-    OffsetHistory history() {
+    public OffsetHistory history() {
         return history;
     }
 
     /// Returns a group's offsets by topic, or an empty map.
-    Map<String, PartitionOffsets> topics(String group) {
+    public Map<String, PartitionOffsets> topics(String group) {
         var topics = groups.get(group);
         return topics == null ? Map.of() : topics;
     }

@@ -20,22 +20,22 @@ public record OpenTransaction(
         PSet<PartitionId> partitions,
         PMap<String, PVector<PendingCommit>> offsets) {
 
-    static OpenTransaction begun(long nowMs) {
+    static OpenTransaction startedAt(long nowMs) {
         return new OpenTransaction(nowMs, HashTreePSet.empty(), HashTreePMap.empty());
     }
 
-    OpenTransaction with(Collection<PartitionId> added) {
+    public OpenTransaction with(Collection<PartitionId> added) {
         return new OpenTransaction(startedAtMs, partitions.plusAll(added), offsets);
     }
 
-    OpenTransaction withGroup(String group) {
+    public OpenTransaction withGroup(String group) {
         return offsets.containsKey(group)
                 ? this
                 : new OpenTransaction(
                         startedAtMs, partitions, offsets.plus(group, TreePVector.empty()));
     }
 
-    OpenTransaction with(PendingCommit commit) {
+    public OpenTransaction with(PendingCommit commit) {
         var group = commit.block().group();
         var before = offsets.getOrDefault(group, TreePVector.empty());
         return new OpenTransaction(
@@ -44,7 +44,7 @@ public record OpenTransaction(
 
     /// Applies `change` to each commit of `group`, and removes commits that have no partition left.
     /// The group remains part of the transaction.
-    OpenTransaction withChanged(String group, UnaryOperator<PendingCommit> change) {
+    public OpenTransaction withChanged(String group, UnaryOperator<PendingCommit> change) {
         var before = offsets.get(group);
         if (before == null) {
             return this;
@@ -61,7 +61,7 @@ public record OpenTransaction(
     }
 
     /// Returns a copy without the given partitions of a deleted topic.
-    OpenTransaction without(Collection<PartitionId> gone) {
-        return new OpenTransaction(startedAtMs, partitions.minusAll(gone), offsets);
+    OpenTransaction without(Collection<PartitionId> deleted) {
+        return new OpenTransaction(startedAtMs, partitions.minusAll(deleted), offsets);
     }
 }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// node computes the same one.
 public sealed interface Outcome {
     /// @param message the details, intended for the `ErrorMessage` field of a Kafka response
-    record Refused(Errors error, String message) implements Outcome {}
+    record Rejected(Errors error, String message) implements Outcome {}
 
     /// The command was accepted. It is durable when the future of its submission completes.
     sealed interface Accepted extends Outcome {}
@@ -26,26 +26,26 @@ public sealed interface Outcome {
     record ProducerIdsAllocated(long firstId, int count) implements Accepted {}
 
     /// The producer ID and epoch that the transactional producer must use from now on.
-    record ProducerBegun(ProducerEpoch producer) implements Accepted {}
+    record ProducerEpochAssigned(ProducerEpoch producer) implements Accepted {}
 
     /// @param unknownTopics the topics that no longer exist; no offsets were committed for them
     record OffsetsCommitted(List<Uuid> unknownTopics) implements Accepted {}
 
-    /// @param waiting the number of partitions that the node still leads although they have another
+    /// @param pendingTransfers the number of partitions that the node still leads although they have another
     ///     live replica, which may join the ISR soon
-    record ShutdownBegun(int waiting) implements Accepted {}
+    record ControlledShutdownStarted(int pendingTransfers) implements Accepted {}
 
     /// The per-partition results of [MetadataCommand.ElectLeaders] or
     /// [MetadataCommand.AlterReassignments]. An election for all partitions omits those that did
     /// not need one.
-    record PartitionsAnswered(List<PartitionAnswer> answers) implements Accepted {}
+    record PartitionOutcomes(List<PartitionOutcome> results) implements Accepted {}
 
     /// @param error `NONE` on success
-    record PartitionAnswer(String topic, int partition, Errors error, @Nullable String message) {}
+    record PartitionOutcome(String topic, int partition, Errors error, @Nullable String message) {}
 
     /// The partition with its resulting ISR and partition epoch.
     record IsrChanged(PartitionImage partition) implements Accepted {}
 
     /// The outcome of each command of a batch, in order.
-    record EachDecided(List<Outcome> outcomes) implements Accepted {}
+    record BatchOutcome(List<Outcome> outcomes) implements Accepted {}
 }

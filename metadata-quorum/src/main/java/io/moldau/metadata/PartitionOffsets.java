@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 /// reference to the rows of its latest commit.
 ///
 /// There is one writer; readers take no lock.
-final class PartitionOffsets {
+public final class PartitionOffsets {
     private final Uuid topicId;
-    private volatile AtomicReferenceArray<@Nullable CommittedRows> slots =
+    private volatile AtomicReferenceArray<@Nullable CommittedOffsetRows> slots =
             new AtomicReferenceArray<>(1);
 
     /// The number of partitions with an offset. Other threads may read a stale value.
@@ -22,19 +22,19 @@ final class PartitionOffsets {
         this.topicId = topicId;
     }
 
-    Uuid topicId() {
+    public Uuid topicId() {
         return topicId;
     }
 
     @Nullable OffsetAndMetadata get(int partition) {
-        var now = slots;
-        var rows = partition >= 0 && partition < now.length() ? now.get(partition) : null;
+        var current = slots;
+        var rows = partition >= 0 && partition < current.length() ? current.get(partition) : null;
         return rows == null ? null : rows.get(partition);
     }
 
-    /// @param end the topic's partition count; rows for partitions at or above it are ignored
-    void put(CommittedRows rows, int end) {
-        int last = Math.min(rows.partition(rows.count() - 1), end - 1);
+    /// @param partitionCount the topic's partition count; rows for partitions at or above it are ignored
+    void put(CommittedOffsetRows rows, int partitionCount) {
+        int last = Math.min(rows.partition(rows.count() - 1), partitionCount - 1);
         if (last >= slots.length()) {
             grow(last + 1);
         }
@@ -68,24 +68,24 @@ final class PartitionOffsets {
     }
 
     /// Visits the offsets in ascending order of partition.
-    void forEach(Visitor visitor) {
-        var now = slots;
-        for (int partition = 0; partition < now.length(); partition++) {
-            var committed = now.get(partition);
+    public void forEach(Visitor visitor) {
+        var current = slots;
+        for (int partition = 0; partition < current.length(); partition++) {
+            var committed = current.get(partition);
             if (committed != null) {
                 visitor.visit(partition, committed.get(partition));
             }
         }
     }
 
-    interface Visitor {
+    public interface Visitor {
         void visit(int partition, OffsetAndMetadata committed);
     }
 
-    private void grow(int atLeast) {
+    private void grow(int minLength) {
         var grown =
-                new AtomicReferenceArray<@Nullable CommittedRows>(
-                        Math.max(atLeast, slots.length() * 2));
+                new AtomicReferenceArray<@Nullable CommittedOffsetRows>(
+                        Math.max(minLength, slots.length() * 2));
         for (int i = 0; i < slots.length(); i++) {
             grown.set(i, slots.get(i));
         }

@@ -17,26 +17,26 @@ public record PendingCommit(OffsetBlock block, long sequence, Set<PartitionId> p
         partitions = Set.copyOf(partitions);
     }
 
-    static PendingCommit of(OffsetBlock block, long sequence) {
+    public static PendingCommit of(OffsetBlock block, long sequence) {
         return new PendingCommit(block, sequence, block.partitions());
     }
 
     /// Returns the partitions whose offsets will not take effect.
-    Set<PartitionId> superseded() {
+    public Set<PartitionId> superseded() {
         var superseded = new HashSet<>(partitions);
         superseded.removeAll(block.partitions());
         return superseded;
     }
 
     /// Drops the offsets of `overwritten`. These partitions stay unstable, as in Kafka.
-    PendingCommit supersededIn(Set<PartitionId> overwritten) {
+    public PendingCommit supersededIn(Set<PartitionId> overwritten) {
         return Collections.disjoint(overwritten, partitions)
                 ? this
                 : new PendingCommit(block.without(overwritten), sequence, partitions);
     }
 
     /// Drops the offsets of `removed`. These partitions are no longer unstable.
-    PendingCommit without(Set<PartitionId> removed) {
+    public PendingCommit without(Set<PartitionId> removed) {
         if (Collections.disjoint(removed, partitions)) {
             return this;
         }

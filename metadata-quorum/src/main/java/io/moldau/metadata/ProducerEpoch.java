@@ -5,13 +5,13 @@ package io.moldau.metadata;
 public record ProducerEpoch(long producerId, short epoch) {
     /// The highest epoch that a producer may use. The one above it is reserved for transaction
     /// markers.
-    static final short LAST = Short.MAX_VALUE - 1;
+    static final short MAX_EPOCH = Short.MAX_VALUE - 1;
 
-    boolean isLast() {
-        return epoch >= LAST;
+    public boolean isExhausted() {
+        return epoch >= MAX_EPOCH;
     }
 
-    ProducerEpoch next() {
+    public ProducerEpoch next() {
         return new ProducerEpoch(producerId, (short) (epoch + 1));
     }
 }

@@ -30,11 +30,11 @@ public record QuotaEntity(@Nullable Name user, @Nullable Name clientId, @Nullabl
         return new QuotaEntity(null, clientId, null);
     }
 
-    public static QuotaEntity ofClientOfUser(Name user, Name clientId) {
+    public static QuotaEntity ofUserAndClient(Name user, Name clientId) {
         return new QuotaEntity(user, clientId, null);
     }
 
-    public static QuotaEntity ofAddress(Name ip) {
+    public static QuotaEntity ofIp(Name ip) {
         return new QuotaEntity(null, null, ip);
     }
 }

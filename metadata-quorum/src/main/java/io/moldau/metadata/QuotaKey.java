@@ -15,26 +15,26 @@ public enum QuotaKey {
     /// New connections per second. This is the only quota for IP entities.
     CONNECTION_CREATION_RATE("connection_creation_rate", Integer.MAX_VALUE);
 
-    private final String text;
-    private final boolean isWhole;
+    private final String configName;
+    private final boolean isInteger;
     private final double max;
 
-    QuotaKey(String text) {
-        this.text = text;
-        this.isWhole = false;
+    QuotaKey(String configName) {
+        this.configName = configName;
+        this.isInteger = false;
         this.max = Double.MAX_VALUE;
     }
 
     /// Creates a key whose value must be an integer of at most `max`.
-    QuotaKey(String text, long max) {
-        this.text = text;
-        this.isWhole = true;
+    QuotaKey(String configName, long max) {
+        this.configName = configName;
+        this.isInteger = true;
         this.max = max;
     }
 
-    public static Optional<QuotaKey> named(String name) {
+    public static Optional<QuotaKey> forName(String name) {
         for (var key : values()) {
-            if (key.text.equals(name)) {
+            if (key.configName.equals(name)) {
                 return Optional.of(key);
             }
         }
@@ -42,17 +42,17 @@ public enum QuotaKey {
     }
 
     /// Returns true if the value must be an integer.
-    boolean isWhole() {
-        return isWhole;
+    public boolean isInteger() {
+        return isInteger;
     }
 
-    double max() {
+    public double max() {
         return max;
     }
 
     /// Returns the Kafka configuration name.
     @Override
     public String toString() {
-        return text;
+        return configName;
     }
 }

@@ -17,7 +17,7 @@ public record TokenImage(
         long issueTimestampMs,
         long maxTimestampMs,
         long expiryTimestampMs) {
-    TokenImage expiringAt(long timestampMs) {
+    public TokenImage expiringAt(long timestampMs) {
         return new TokenImage(
                 id, owner, requester, renewers, issueTimestampMs, maxTimestampMs, timestampMs);
     }
@@ -27,12 +27,12 @@ public record TokenImage(
     }
 
     /// Returns true if the principal is the owner, the requester or a renewer.
-    public boolean concerns(KafkaPrincipal somebody) {
-        return isRenewedBy(somebody) || requester.equals(somebody);
+    public boolean isOwnerRequesterOrRenewer(KafkaPrincipal principal) {
+        return isRenewableBy(principal) || requester.equals(principal);
     }
 
     /// Returns true if the principal may renew or expire the token.
-    public boolean isRenewedBy(KafkaPrincipal somebody) {
-        return owner.equals(somebody) || renewers.contains(somebody);
+    public boolean isRenewableBy(KafkaPrincipal principal) {
+        return owner.equals(principal) || renewers.contains(principal);
     }
 }

@@ -24,25 +24,25 @@ public record TransactionImage(
         long changedAtMs,
         @Nullable OpenTransaction open,
         PSet<PartitionId> expected,
-        @Nullable Past past) {
+        @Nullable LastOperation past) {
 
     /// The only feature level at which the end of a transaction sets `expected`.
-    static final int EXPECTING_LEVEL = 4;
+    public static final int EXPECTED_PARTITIONS_LEVEL = 4;
 
-    static final PSet<PartitionId> NONE_EXPECTED = HashTreePSet.empty();
+    public static final PSet<PartitionId> NONE_EXPECTED = HashTreePSet.empty();
 
     /// The producer's last operation, kept so that a retry gets the same response.
-    public record Past(ProducerEpoch producer, Step step) {}
+    public record LastOperation(ProducerEpoch producer, OperationType type) {}
 
     /// The operations that a producer may retry.
-    public enum Step {
+    public enum OperationType {
         REPLACED,
         COMMITTED,
         ABORTED
     }
 
     /// Returns true if a transaction has been open for longer than its timeout.
-    public boolean isOverdue(long nowMs) {
+    public boolean isTimedOut(long nowMs) {
         return open != null && nowMs - open.startedAtMs() > timeoutMs;
     }
 
@@ -59,39 +59,39 @@ public record TransactionImage(
 
     /// Returns the open transaction, or one that may have started in the expected partitions
     /// without a command, or null.
-    @Nullable OpenTransaction underWay(long nowMs) {
-        return open == null && !expected.isEmpty() ? begun(nowMs) : open;
+    public @Nullable OpenTransaction openOrExpected(long nowMs) {
+        return open == null && !expected.isEmpty() ? newTransaction(nowMs) : open;
     }
 
     /// Returns the open transaction's offset commits for `group`, oldest first.
-    List<PendingCommit> pendingCommits(String group) {
+    public List<PendingCommit> pendingCommits(String group) {
         var commits = open == null ? null : open.offsets().get(group);
         return commits == null ? List.of() : commits;
     }
 
     /// Returns the open transaction, or a new one if there is none.
-    OpenTransaction openOrNext(long nowMs) {
-        return open == null ? begun(nowMs) : open;
+    public OpenTransaction openOrNew(long nowMs) {
+        return open == null ? newTransaction(nowMs) : open;
     }
 
-    private OpenTransaction begun(long nowMs) {
-        return OpenTransaction.begun(nowMs).with(expected);
+    private OpenTransaction newTransaction(long nowMs) {
+        return OpenTransaction.startedAt(nowMs).with(expected);
     }
 
-    TransactionImage with(@Nullable OpenTransaction nowOpen, long nowMs) {
+    public TransactionImage with(@Nullable OpenTransaction newOpen, long nowMs) {
         return new TransactionImage(
-                transactionalId, producer, timeoutMs, nowMs, nowOpen, expected, past);
+                transactionalId, producer, timeoutMs, nowMs, newOpen, expected, past);
     }
 
     /// Returns a copy without the given partitions of a deleted topic.
-    TransactionImage without(Collection<PartitionId> gone) {
+    TransactionImage without(Collection<PartitionId> deleted) {
         return new TransactionImage(
                 transactionalId,
                 producer,
                 timeoutMs,
                 changedAtMs,
-                open == null ? null : open.without(gone),
-                expected.minusAll(gone),
+                open == null ? null : open.without(deleted),
+                expected.minusAll(deleted),
                 past);
     }
 }

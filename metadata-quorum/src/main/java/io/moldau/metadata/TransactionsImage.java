@@ -49,7 +49,7 @@ public final class TransactionsImage {
     }
 
     /// Returns the state of the transactional ID that currently has this producer ID, or null.
-    public @Nullable TransactionImage ofProducer(long producerId) {
+    public @Nullable TransactionImage byProducerId(long producerId) {
         var id = idsByProducer.get(producerId);
         return id == null ? null : byId.get(id);
     }
@@ -64,7 +64,7 @@ public final class TransactionsImage {
     }
 
     /// Returns true if no ended transaction of the transactional ID has pending markers.
-    public boolean isMarked(String transactionalId) {
+    public boolean allMarkersWritten(String transactionalId) {
         for (var transaction : decided.values()) {
             if (transaction.transactionalId().equals(transactionalId)) {
                 return false;
@@ -78,12 +78,12 @@ public final class TransactionsImage {
         if (transaction.open() != null) {
             return "Ongoing";
         }
-        var past = transaction.past();
-        if (past == null || past.step() == TransactionImage.Step.REPLACED) {
+        var lastOperation = transaction.past();
+        if (lastOperation == null || lastOperation.type() == TransactionImage.OperationType.REPLACED) {
             return "Empty";
         }
-        var when = isMarked(transaction.transactionalId()) ? "Complete" : "Prepare";
-        return when + (past.step() == TransactionImage.Step.COMMITTED ? "Commit" : "Abort");
+        var prefix = allMarkersWritten(transaction.transactionalId()) ? "Complete" : "Prepare";
+        return prefix + (lastOperation.type() == TransactionImage.OperationType.COMMITTED ? "Commit" : "Abort");
     }
 
     /// Returns true if the partition is part of the producer's open transaction.
@@ -93,7 +93,7 @@ public final class TransactionsImage {
 
     /// Returns true if all of the partitions are part of the producer's open transaction.
     public boolean includes(ProducerEpoch producer, Collection<PartitionId> partitions) {
-        var transaction = ofProducer(producer.producerId());
+        var transaction = byProducerId(producer.producerId());
         return transaction != null
                 && transaction.producer().equals(producer)
                 && transaction.open() != null
@@ -103,7 +103,7 @@ public final class TransactionsImage {
     /// Returns true if the producer has no open transaction, but a node of feature level 4 may have
     /// started one in the partition without a command.
     public boolean expects(ProducerEpoch producer, PartitionId partition) {
-        var transaction = ofProducer(producer.producerId());
+        var transaction = byProducerId(producer.producerId());
         return transaction != null
                 && transaction.producer().equals(producer)
                 && transaction.open() == null
@@ -111,7 +111,7 @@ public final class TransactionsImage {
     }
 
     /// Returns the partitions for which open transactions have pending offsets of the group.
-    public Set<PartitionId> unstable(String group) {
+    public Set<PartitionId> unstablePartitions(String group) {
         if (!idsByGroup.containsKey(group)) {
             return Set.of();
         }
@@ -137,7 +137,7 @@ public final class TransactionsImage {
     }
 
     /// Returns the producers whose open transactions include the group.
-    List<TransactionImage> withGroup(String group) {
+    public List<TransactionImage> withGroup(String group) {
         var ids = idsByGroup.get(group);
         return ids == null ? List.of() : ids.stream().map(byId::get).toList();
     }
@@ -158,26 +158,26 @@ public final class TransactionsImage {
                 byId.plus(id, transaction),
                 producers,
                 decided,
-                groupsOf(id, before == null ? null : before.open(), transaction.open()));
+                updateGroupIndex(id, before == null ? null : before.open(), transaction.open()));
     }
 
     @SuppressWarnings("ReferenceEquality") // Unchanged structures are shared, not copied.
-    private PMap<String, PSet<String>> groupsOf(
+    private PMap<String, PSet<String>> updateGroupIndex(
             String id, @Nullable OpenTransaction before, @Nullable OpenTransaction after) {
-        var old = before == null ? HashTreePMap.<String, Object>empty() : before.offsets();
-        var now = after == null ? HashTreePMap.<String, Object>empty() : after.offsets();
+        var oldOffsets = before == null ? HashTreePMap.<String, Object>empty() : before.offsets();
+        var newOffsets = after == null ? HashTreePMap.<String, Object>empty() : after.offsets();
         var groups = idsByGroup;
-        if (old == now) {
+        if (oldOffsets == newOffsets) {
             return groups;
         }
-        for (var group : old.keySet()) {
-            if (!now.containsKey(group)) {
+        for (var group : oldOffsets.keySet()) {
+            if (!newOffsets.containsKey(group)) {
                 var rest = groups.getOrDefault(group, HashTreePSet.empty()).minus(id);
                 groups = rest.isEmpty() ? groups.minus(group) : groups.plus(group, rest);
             }
         }
-        for (var group : now.keySet()) {
-            if (!old.containsKey(group)) {
+        for (var group : newOffsets.keySet()) {
+            if (!oldOffsets.containsKey(group)) {
                 var ids = groups.getOrDefault(group, HashTreePSet.empty());
                 groups = groups.plus(group, ids.plus(id));
             }
@@ -191,7 +191,7 @@ public final class TransactionsImage {
                 byId.minus(id),
                 idsByProducer.minus(transaction.producer().producerId()),
                 decided,
-                groupsOf(id, transaction.open(), null));
+                updateGroupIndex(id, transaction.open(), null));
     }
 
     /// Stores an ended transaction, or removes it if it has no pending markers left.
@@ -199,7 +199,7 @@ public final class TransactionsImage {
         return new TransactionsImage(
                 byId,
                 idsByProducer,
-                transaction.unmarked().isEmpty()
+                transaction.pendingMarkers().isEmpty()
                         ? decided.minus(transaction.producer())
                         : decided.plus(transaction.producer(), transaction),
                 idsByGroup);
@@ -208,21 +208,21 @@ public final class TransactionsImage {
     /// Returns a copy without the partitions of a deleted topic, whose markers will never be
     /// written.
     TransactionsImage withoutTopic(Uuid topicId) {
-        Predicate<PartitionId> isGone = partition -> partition.topicId().equals(topicId);
-        var left = this;
+        Predicate<PartitionId> isDeleted = partition -> partition.topicId().equals(topicId);
+        var result = this;
         for (var transaction : decided.values()) {
-            var gone = transaction.unmarked().stream().filter(isGone).toList();
-            if (!gone.isEmpty()) {
-                left = left.put(transaction.with(transaction.unmarked().minusAll(gone)));
+            var deleted = transaction.pendingMarkers().stream().filter(isDeleted).toList();
+            if (!deleted.isEmpty()) {
+                result = result.put(transaction.with(transaction.pendingMarkers().minusAll(deleted)));
             }
         }
         for (var transaction : byId.values()) {
-            var gone = transaction.partitions().stream().filter(isGone).toList();
-            if (!gone.isEmpty()) {
-                left = left.put(transaction.without(gone));
+            var deleted = transaction.partitions().stream().filter(isDeleted).toList();
+            if (!deleted.isEmpty()) {
+                result = result.put(transaction.without(deleted));
             }
         }
-        return left;
+        return result;
     }
 
     @Override

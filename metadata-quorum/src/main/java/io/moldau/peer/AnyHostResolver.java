@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// own resolver rejects them.
 final class AnyHostResolver extends NameResolver {
     private static final String SCHEME = "moldau-peer";
-    private static final Executor LOOKUPS = Wiring.handlers("peer-resolver");
+    private static final Executor LOOKUPS = PeerTransport.handlers("peer-resolver");
 
     static {
         NameResolverRegistry.getDefaultRegistry().register(new Provider());

@@ -34,12 +34,12 @@ import org.slf4j.LoggerFactory;
 /// Creates TLS engines from the files of [PeerTls] and reloads the files when they change. New
 /// certificates apply to new connections. If the changed files are unusable, for example because
 /// only one of them has been replaced so far, the previous certificates remain in use.
-final class PeerCertificates implements PeerEngines {
+final class PeerCertificates implements PeerSslEngineFactory {
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerCertificates.class);
 
     private final PeerTls files;
     private volatile SSLContext context;
-    private List<FileTime> seen;
+    private List<FileTime> loadedModifiedTimes;
     private volatile @Nullable X509Certificate certificate;
 
     /// @throws UncheckedIOException if the files cannot be read or the key does not match the
@@ -47,7 +47,7 @@ final class PeerCertificates implements PeerEngines {
     PeerCertificates(PeerTls files) {
         this.files = files;
         try {
-            seen = times();
+            loadedModifiedTimes = modifiedTimes();
             context = load();
         } catch (IOException | GeneralSecurityException failed) {
             throw new UncheckedIOException(
@@ -99,22 +99,22 @@ final class PeerCertificates implements PeerEngines {
 
     private synchronized void refresh() {
         try {
-            var now = times();
-            if (now.equals(seen)) {
+            var now = modifiedTimes();
+            if (now.equals(loadedModifiedTimes)) {
                 return;
             }
-            seen = now;
+            loadedModifiedTimes = now;
             context = load();
             LOGGER.atInfo().log("reloaded the inter-node TLS certificates");
-        } catch (IOException | GeneralSecurityException unfit) {
+        } catch (IOException | GeneralSecurityException invalid) {
             LOGGER.atWarn()
-                    .addKeyValue("reason", unfit.getMessage())
+                    .addKeyValue("reason", invalid.getMessage())
                     .log(
                             "cannot load the changed inter-node TLS certificates; keeping the previous ones");
         }
     }
 
-    private List<FileTime> times() throws IOException {
+    private List<FileTime> modifiedTimes() throws IOException {
         var times = new ArrayList<FileTime>();
         for (var file :
                 List.of(
@@ -131,7 +131,7 @@ final class PeerCertificates implements PeerEngines {
         var pem = PemKeys.toPkcs8(Files.readString(files.privateKey(), ISO_8859_1));
         var key =
                 CertificateUtils.getPrivateKey(new ByteArrayInputStream(pem.getBytes(ISO_8859_1)));
-        if (chain.length == 0 || !belongTogether(chain[0].getPublicKey(), key)) {
+        if (chain.length == 0 || !isKeyPair(chain[0].getPublicKey(), key)) {
             throw new GeneralSecurityException(
                     "%s is not the key of %s"
                             .formatted(files.privateKey(), files.certificateChain()));
@@ -163,9 +163,9 @@ final class PeerCertificates implements PeerEngines {
     }
 
     /// Returns true if the public key verifies a signature of the private key.
-    private static boolean belongTogether(PublicKey shown, PrivateKey key)
+    private static boolean isKeyPair(PublicKey publicKey, PrivateKey key)
             throws GeneralSecurityException {
-        if (!shown.getAlgorithm().equals(key.getAlgorithm())) {
+        if (!publicKey.getAlgorithm().equals(key.getAlgorithm())) {
             return false;
         }
         var signature =
@@ -178,7 +178,7 @@ final class PeerCertificates implements PeerEngines {
         signature.initSign(key);
         signature.update((byte) 1);
         var signed = signature.sign();
-        signature.initVerify(shown);
+        signature.initVerify(publicKey);
         signature.update((byte) 1);
         try {
             return signature.verify(signed);

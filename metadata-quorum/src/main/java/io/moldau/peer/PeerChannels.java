@@ -24,12 +24,12 @@ import java.util.concurrent.TimeUnit;
 public final class PeerChannels implements AutoCloseable {
     /// The reconnect interval, which bounds how long a restarted node stays unreachable. gRPC's own
     /// initial backoff is one second.
-    private static final long REDIAL_MS = 100;
+    private static final long RECONNECT_INTERVAL_MS = 100;
 
     /// During a network partition the kernel retransmits the SYN after 1, 2, 4 and 8 seconds.
     /// Without this timeout, detecting the end of a partition could take as long as the partition
     /// lasted.
-    private static final int DIAL_TIMEOUT_MS = 1_000;
+    private static final int CONNECT_TIMEOUT_MS = 1_000;
 
     /// gRPC's minimum. Keep-alive pings close connections whose peer disappeared without closing
     /// them.
@@ -38,7 +38,7 @@ public final class PeerChannels implements AutoCloseable {
     private static final long KEEP_ALIVE_TIMEOUT_MS = 3_000;
 
     /// After this time the controller has either fenced the node, or the node is still alive.
-    private static final long LOST_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long RECENT_DISCONNECT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /// A node that restarts with the same host name and a new IP address must be found quickly. By
     /// default the JVM caches successful DNS lookups for 30 s and failed ones for 10 s.
@@ -48,16 +48,16 @@ public final class PeerChannels implements AutoCloseable {
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
     }
 
-    private final Dialler dialler;
-    private final EventLoopGroup eventLoop = Wiring.eventLoop("peer-client");
-    private final Executor handlers = Wiring.handlers("peer-callback");
+    private final PeerConnector connector;
+    private final EventLoopGroup eventLoop = PeerTransport.eventLoop("peer-client");
+    private final Executor handlers = PeerTransport.handlers("peer-callback");
     private final Map<PeerAddress, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final Set<PeerAddress> ready = ConcurrentHashMap.newKeySet();
-    private final Map<PeerAddress, Long> lostNanos = new ConcurrentHashMap<>();
+    private final Map<PeerAddress, Long> disconnectedAtNanos = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
     private PeerChannels(PeerProtection protection) {
-        this.dialler = new Dialler(protection);
+        this.connector = new PeerConnector(protection);
     }
 
     /// @throws java.io.UncheckedIOException if the certificates cannot be read
@@ -90,14 +90,14 @@ public final class PeerChannels implements AutoCloseable {
                         ? NettyChannelBuilder.forTarget(AnyHostResolver.target(address), plain)
                         : NettyChannelBuilder.forAddress(address.host(), address.port(), plain);
         var channel =
-                builder.channelFactory(() -> dialler.socketTo(address))
+                builder.channelFactory(() -> connector.socketTo(address))
                         .eventLoopGroup(eventLoop)
                         .executor(handlers)
                         .proxyDetector(_ -> null)
-                        .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, DIAL_TIMEOUT_MS)
+                        .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)
                         .disableRetry()
-                        .maxInboundMessageSize(Wiring.MAX_MESSAGE_BYTES)
-                        .flowControlWindow(Wiring.WINDOW_BYTES)
+                        .maxInboundMessageSize(PeerTransport.MAX_MESSAGE_BYTES)
+                        .flowControlWindow(PeerTransport.WINDOW_BYTES)
                         .keepAliveTime(KEEP_ALIVE_MS, TimeUnit.MILLISECONDS)
                         .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                         .keepAliveWithoutCalls(true)
@@ -108,40 +108,40 @@ public final class PeerChannels implements AutoCloseable {
 
     private void watch(PeerAddress address, ManagedChannel channel) {
         var state = channel.getState(false);
-        note(address, state);
+        recordState(address, state);
         if (state == ConnectivityState.TRANSIENT_FAILURE) {
-            redial(address, channel);
+            reconnect(address, channel);
         } else if (state != ConnectivityState.SHUTDOWN) {
             channel.notifyWhenStateChanged(state, () -> watch(address, channel));
         }
     }
 
-    private void note(PeerAddress address, ConnectivityState state) {
+    private void recordState(PeerAddress address, ConnectivityState state) {
         if (state == ConnectivityState.READY) {
             ready.add(address);
-            lostNanos.remove(address);
+            disconnectedAtNanos.remove(address);
         } else if (ready.contains(address)) {
-            lostNanos.put(address, System.nanoTime());
+            disconnectedAtNanos.put(address, System.nanoTime());
             ready.remove(address);
         }
     }
 
     /// Returns true if the connection to `address` failed recently and has not been re-established.
-    public boolean hasLost(PeerAddress address) {
+    public boolean isRecentlyDisconnected(PeerAddress address) {
         // A client that lost its connection to the same node may arrive before the channel's state
         // change callback has run.
         if (ready.contains(address) && !isReady(channels.get(address))) {
             return true;
         }
-        var since = lostNanos.get(address);
-        return since != null && System.nanoTime() - since < LOST_NANOS;
+        var since = disconnectedAtNanos.get(address);
+        return since != null && System.nanoTime() - since < RECENT_DISCONNECT_NANOS;
     }
 
     private static boolean isReady(ManagedChannel channel) {
         return channel.getState(false) == ConnectivityState.READY;
     }
 
-    private void redial(PeerAddress address, ManagedChannel channel) {
+    private void reconnect(PeerAddress address, ManagedChannel channel) {
         if (eventLoop.isShuttingDown()) {
             return;
         }
@@ -150,23 +150,23 @@ public final class PeerChannels implements AutoCloseable {
                         () -> {
                             if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
                                 channel.resetConnectBackoff();
-                                redial(address, channel);
+                                reconnect(address, channel);
                             } else {
                                 watch(address, channel);
                             }
                         },
-                        REDIAL_MS,
+                        RECONNECT_INTERVAL_MS,
                         TimeUnit.MILLISECONDS);
     }
 
     /// Opens and closes a new TCP connection to `address`, to distinguish a terminated process from
     /// an unresponsive one.
     ///
-    /// @param timeoutMs how long to wait before the result is [Probe#SILENT]
-    public CompletableFuture<Probe> probe(PeerAddress address, long timeoutMs) {
+    /// @param timeoutMs how long to wait before the result is [ProbeResult#TIMED_OUT]
+    public CompletableFuture<ProbeResult> probe(PeerAddress address, long timeoutMs) {
         return closed
-                ? CompletableFuture.completedFuture(Probe.SILENT)
-                : Probing.of(address, timeoutMs, handlers);
+                ? CompletableFuture.completedFuture(ProbeResult.TIMED_OUT)
+                : PortProber.probe(address, timeoutMs, handlers);
     }
 
     /// Closes all connections. In-flight calls fail with UNAVAILABLE.
@@ -174,6 +174,6 @@ public final class PeerChannels implements AutoCloseable {
     public void close() {
         closed = true;
         channels.values().forEach(ManagedChannel::shutdownNow);
-        Wiring.close(eventLoop);
+        PeerTransport.close(eventLoop);
     }
 }

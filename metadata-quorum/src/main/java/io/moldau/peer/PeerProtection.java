@@ -22,7 +22,7 @@ public final class PeerProtection {
                 implements Fallback {}
     }
 
-    private final Optional<PeerEngines> tls;
+    private final Optional<PeerSslEngineFactory> tls;
     private final Optional<PeerSecret> secret;
     private final boolean secretInsideTls;
     private final Fallback fallback;
@@ -30,7 +30,7 @@ public final class PeerProtection {
     private volatile boolean controllersAreOpen;
 
     private PeerProtection(
-            Optional<PeerEngines> tls,
+            Optional<PeerSslEngineFactory> tls,
             Optional<PeerSecret> secret,
             boolean secretInsideTls,
             Fallback fallback,
@@ -56,7 +56,7 @@ public final class PeerProtection {
     ///
     /// @param hint logged with each rejection: the origin of the credentials, and the remedy
     public static PeerProtection ofListener(
-            Optional<PeerEngines> tls,
+            Optional<PeerSslEngineFactory> tls,
             Optional<PeerSecret> secret,
             Fallback fallback,
             String hint) {
@@ -65,11 +65,11 @@ public final class PeerProtection {
 
     /// Whether a connection that presents no credentials is currently accepted.
     public boolean acceptsUnauthenticated() {
-        boolean certificate = tls.filter(PeerEngines::requiresCertificate).isPresent();
+        boolean certificate = tls.filter(PeerSslEngineFactory::requiresCertificate).isPresent();
         return acceptsPlain() || !(certificate || requiresSecret());
     }
 
-    public Optional<PeerEngines> tls() {
+    public Optional<PeerSslEngineFactory> tls() {
         return tls;
     }
 
@@ -91,7 +91,7 @@ public final class PeerProtection {
     }
 
     boolean requiresSecret() {
-        return secret.filter(PeerSecret::isDemanded).isPresent() && !acceptsPlain();
+        return secret.filter(PeerSecret::isRequired).isPresent() && !acceptsPlain();
     }
 
     /// Whether `service` is denied to connections that were accepted without the protection.

@@ -30,7 +30,7 @@ public final class PeerSecret {
     static final int VERSION = 1;
     static final int NONCE_BYTES = 32;
     static final int PROOF_BYTES = 32;
-    static final int GREETING_BYTES = MAGIC.length + 1 + NONCE_BYTES;
+    static final int HELLO_BYTES = MAGIC.length + 1 + NONCE_BYTES;
 
     private static final String ALGORITHM = "HmacSHA256";
 
@@ -49,13 +49,13 @@ public final class PeerSecret {
     }
 
     private final SecretKeySpec key;
-    private final boolean demanded;
+    private final boolean required;
 
-    /// @param demanded whether to reject peers that do not authenticate; false while a cluster
+    /// @param required whether to reject peers that do not authenticate; false while a cluster
     ///     enables the secret in a rolling restart
-    public PeerSecret(String secret, boolean demanded) {
+    public PeerSecret(String secret, boolean required) {
         this.key = new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), ALGORITHM);
-        this.demanded = demanded;
+        this.required = required;
     }
 
     /// The secret of nodes that share a SASL password. The password may be short, so it is
@@ -78,23 +78,23 @@ public final class PeerSecret {
 
     /// Returns a short reason if a call failed in the shared-secret or TLS handshake.
     public static Optional<String> reason(Status failed) {
-        var said = String.valueOf(failed.getDescription());
-        if (said.startsWith(Strangers.TLS_FAILED)) {
-            return said.lines().findFirst(); // gRPC appends the pipeline.
+        var description = String.valueOf(failed.getDescription());
+        if (description.startsWith(PeerRejectionLog.TLS_FAILED)) {
+            return description.lines().findFirst(); // gRPC appends the pipeline.
         }
-        if (said.contains(Strangers.Kind.ANOTHER_SECRET.ofAcceptor())) {
+        if (description.contains(PeerRejectionLog.Kind.SECRET_MISMATCH.clientMessage())) {
             return Optional.of("cluster.secret does not match");
         }
-        if (said.contains(Strangers.Kind.NO_SECRET.ofAcceptor())) {
+        if (description.contains(PeerRejectionLog.Kind.NO_SECRET.clientMessage())) {
             return Optional.of("the node has no cluster.secret");
         }
-        return said.contains(Strangers.NO_SECRET_GOAWAY)
+        return description.contains(PeerRejectionLog.NO_SECRET_GOAWAY)
                 ? Optional.of("the node requires cluster.secret, but this node has none")
                 : Optional.empty();
     }
 
-    boolean isDemanded() {
-        return demanded;
+    boolean isRequired() {
+        return required;
     }
 
     static byte[] nonce() {
@@ -103,24 +103,24 @@ public final class PeerSecret {
         return nonce;
     }
 
-    byte[] proof(Side side, byte[] diallersNonce, byte[] acceptorsNonce) {
+    byte[] proof(Side side, byte[] clientNonce, byte[] serverNonce) {
         try {
             var mac = Mac.getInstance(ALGORITHM);
             mac.init(key);
             mac.update(side.name().getBytes(StandardCharsets.US_ASCII));
-            mac.update(diallersNonce);
-            return mac.doFinal(acceptorsNonce);
+            mac.update(clientNonce);
+            return mac.doFinal(serverNonce);
         } catch (GeneralSecurityException impossible) {
             throw new IllegalStateException(impossible); // Every JDK has HmacSHA256.
         }
     }
 
-    boolean isProof(byte[] proof, Side side, byte[] diallersNonce, byte[] acceptorsNonce) {
-        return MessageDigest.isEqual(proof, proof(side, diallersNonce, acceptorsNonce));
+    boolean isValidProof(byte[] proof, Side side, byte[] clientNonce, byte[] serverNonce) {
+        return MessageDigest.isEqual(proof, proof(side, clientNonce, serverNonce));
     }
 
     @Override
     public String toString() {
-        return "PeerSecret[required=%s]".formatted(demanded);
+        return "PeerSecret[required=%s]".formatted(required);
     }
 }

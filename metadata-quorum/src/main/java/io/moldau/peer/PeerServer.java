@@ -30,9 +30,9 @@ public final class PeerServer implements AutoCloseable {
     private static final long CLOSE_TIMEOUT_MS = 500;
 
     private final MutableHandlerRegistry services = new MutableHandlerRegistry();
-    private final Set<String> quick = ConcurrentHashMap.newKeySet();
-    private final EventLoopGroup eventLoop = Wiring.eventLoop("peer-server");
-    private final Connections connections = new Connections();
+    private final Set<String> eventLoopServices = ConcurrentHashMap.newKeySet();
+    private final EventLoopGroup eventLoop = PeerTransport.eventLoop("peer-server");
+    private final AcceptedConnections connections = new AcceptedConnections();
     private final PeerProtection protection;
     private final Server server;
     private @Nullable InetSocketAddress address;
@@ -41,14 +41,14 @@ public final class PeerServer implements AutoCloseable {
         this.protection = protection;
         this.server =
                 NettyServerBuilder.forAddress(listen, InsecureServerCredentials.create())
-                        .channelFactory(this::guardedPort)
+                        .channelFactory(this::newServerChannel)
                         .bossEventLoopGroup(eventLoop)
                         .workerEventLoopGroup(eventLoop)
-                        .executor(Wiring.handlers("peer-handler"))
-                        .callExecutor(new QuickOnes())
+                        .executor(PeerTransport.handlers("peer-handler"))
+                        .callExecutor(new EventLoopExecutorSupplier())
                         .fallbackHandlerRegistry(services)
-                        .maxInboundMessageSize(Wiring.MAX_MESSAGE_BYTES)
-                        .flowControlWindow(Wiring.WINDOW_BYTES)
+                        .maxInboundMessageSize(PeerTransport.MAX_MESSAGE_BYTES)
+                        .flowControlWindow(PeerTransport.WINDOW_BYTES)
                         .permitKeepAliveTime(1, TimeUnit.SECONDS)
                         .permitKeepAliveWithoutCalls(true)
                         .build();
@@ -56,13 +56,13 @@ public final class PeerServer implements AutoCloseable {
 
     /// Each initializer appends its handlers to an accepted connection, so the first is nearest to
     /// the socket.
-    private ServerChannel guardedPort() {
-        var port = Wiring.serverSocket();
-        var gates = new ArrayList<ChannelHandler>();
-        protection.secret().ifPresent(_ -> gates.add(new SecretGate(protection)));
-        protection.tls().ifPresent(_ -> gates.add(new TlsGate(protection)));
+    private ServerChannel newServerChannel() {
+        var port = PeerTransport.serverSocket();
+        var initializers = new ArrayList<ChannelHandler>();
+        protection.secret().ifPresent(_ -> initializers.add(new SecretHandshakeInitializer(protection)));
+        protection.tls().ifPresent(_ -> initializers.add(new TlsHandshakeInitializer(protection)));
         port.pipeline().addLast(connections);
-        (protection.isSecretInsideTls() ? gates.reversed() : gates)
+        (protection.isSecretInsideTls() ? initializers.reversed() : initializers)
                 .forEach(port.pipeline()::addLast);
         return port;
     }
@@ -89,7 +89,7 @@ public final class PeerServer implements AutoCloseable {
             opened.address = (InetSocketAddress) opened.server.getListenSockets().getFirst();
             return opened;
         } catch (IOException failed) {
-            Wiring.close(opened.eventLoop);
+            PeerTransport.close(opened.eventLoop);
             throw new PeerUnavailableException(
                     ("Cannot bind the inter-node port %s:%s (%s): stop the process that uses it, or set cluster.listen to another address.")
                             .formatted(
@@ -108,14 +108,14 @@ public final class PeerServer implements AutoCloseable {
 
     /// Adds a service, or replaces the one of the same name. Its handlers may block.
     public void serve(ServerServiceDefinition service) {
-        boolean guarded = protection.isProtected(service.getServiceDescriptor().getName());
-        services.addService(guarded ? ServerInterceptors.intercept(service, connections) : service);
+        boolean isProtected = protection.isProtected(service.getServiceDescriptor().getName());
+        services.addService(isProtected ? ServerInterceptors.intercept(service, connections) : service);
     }
 
     /// Adds a service whose handlers run on the event loop and must never block. This is for
     /// streams that only pass their messages on.
-    public void serveQuick(ServerServiceDefinition service) {
-        quick.add(service.getServiceDescriptor().getName());
+    public void serveOnEventLoop(ServerServiceDefinition service) {
+        eventLoopServices.add(service.getServiceDescriptor().getName());
         serve(service);
     }
 
@@ -128,11 +128,11 @@ public final class PeerServer implements AutoCloseable {
         return Objects.requireNonNull(address, "the port was never opened");
     }
 
-    private final class QuickOnes implements ServerCallExecutorSupplier {
+    private final class EventLoopExecutorSupplier implements ServerCallExecutorSupplier {
         @Override
         public <Q, A> @Nullable Executor getExecutor(ServerCall<Q, A> call, Metadata headers) {
             var service = call.getMethodDescriptor().getServiceName();
-            return service != null && quick.contains(service) ? Runnable::run : null;
+            return service != null && eventLoopServices.contains(service) ? Runnable::run : null;
         }
     }
 
@@ -142,9 +142,9 @@ public final class PeerServer implements AutoCloseable {
         server.shutdownNow();
         try {
             server.awaitTermination(CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
-        } catch (InterruptedException hurry) {
+        } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
-        Wiring.close(eventLoop);
+        PeerTransport.close(eventLoop);
     }
 }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// which to resume.
 final class AppendPipeline implements RaftLink.AppendReplies {
     /// The limit on bytes in flight to one follower. A larger entry is sent alone.
-    private static final int UNDER_WAY_BYTES_MAX = 2 << 20;
+    private static final int IN_FLIGHT_BYTES_MAX = 2 << 20;
 
     /// The limit for one request, so that the follower starts writing before all entries have
     /// arrived.
@@ -48,15 +48,15 @@ final class AppendPipeline implements RaftLink.AppendReplies {
     private final Queue<AppendEntriesReplyProto> replies = new ConcurrentLinkedQueue<>();
     private final AtomicInteger pumping = new AtomicInteger();
     private volatile boolean broken;
-    private volatile boolean unknownThere;
+    private volatile boolean unsupported;
     private volatile long oldestNanos;
-    private volatile int waiting;
+    private volatile int inFlightCount;
 
     // Accessed only by the thread that is pumping.
-    private final Deque<Sent> underWay = new ArrayDeque<>();
-    private int underWayBytes;
+    private final Deque<Sent> inFlight = new ArrayDeque<>();
+    private int inFlightBytes;
     private TermIndex last;
-    private long told;
+    private long sentCommitIndex;
     private @Nullable AppendStream stream;
     private boolean ended;
 
@@ -85,28 +85,28 @@ final class AppendPipeline implements RaftLink.AppendReplies {
     }
 
     /// Returns true unless the follower has reported that it does not implement the stream.
-    boolean isKnownThere() {
-        return !unknownThere;
+    boolean isSupportedByFollower() {
+        return !unsupported;
     }
 
-    boolean hasUnderWay() {
-        return waiting > 0;
+    boolean hasInFlight() {
+        return inFlightCount > 0;
     }
 
     /// Returns true if the oldest in-flight append has had no response for `ms`.
     boolean isStuckFor(long ms) {
-        return waiting > 0 && System.nanoTime() - oldestNanos > TimeUnit.MILLISECONDS.toNanos(ms);
+        return inFlightCount > 0 && System.nanoTime() - oldestNanos > TimeUnit.MILLISECONDS.toNanos(ms);
     }
 
     @Override
-    public void replied(AppendEntriesReplyProto reply) {
+    public void onResponse(AppendEntriesReplyProto reply) {
         replies.add(reply);
         pump();
     }
 
     @Override
-    public void broken(boolean unknown) {
-        unknownThere |= unknown;
+    public void onClosed(boolean unimplemented) {
+        unsupported |= unimplemented;
         end();
     }
 
@@ -136,11 +136,11 @@ final class AppendPipeline implements RaftLink.AppendReplies {
                 onReply(reply);
             }
             boolean more = true;
-            while (more && !broken && underWayBytes < UNDER_WAY_BYTES_MAX) {
+            while (more && !broken && inFlightBytes < IN_FLIGHT_BYTES_MAX) {
                 more = sendNext(stream);
             }
             if (!broken) {
-                tellCommitted(stream);
+                sendCommitIndex(stream);
             }
         } catch (RaftLogIOException | RuntimeException failed) {
             LogAppender.LOG.info("{}: pipeline failed, falling back to single appends: {}", appender, failed.toString());
@@ -159,24 +159,24 @@ final class AppendPipeline implements RaftLink.AppendReplies {
         }
         // The follower syncs its log in order, so all earlier entries are durable too.
         long match = reply.getMatchIndex();
-        for (var first = underWay.peek();
+        for (var first = inFlight.peek();
                 first != null && first.lastIndex() <= match;
-                first = underWay.peek()) {
-            underWayBytes -= first.bytes();
-            underWay.remove();
+                first = inFlight.peek()) {
+            inFlightBytes -= first.bytes();
+            inFlight.remove();
         }
-        noteWaiting();
+        updateInFlightState();
         if (follower.updateMatchIndex(match)) {
             leader.onFollowerSuccessAppendEntries(follower);
         }
     }
 
-    private void noteWaiting() {
-        var first = underWay.peek();
+    private void updateInFlightState() {
+        var first = inFlight.peek();
         if (first != null) {
             oldestNanos = first.nanos();
         }
-        waiting = underWay.size();
+        inFlightCount = inFlight.size();
     }
 
     private boolean sendNext(AppendStream to) throws RaftLogIOException {
@@ -200,12 +200,12 @@ final class AppendPipeline implements RaftLink.AppendReplies {
         }
         var newest = TermIndex.valueOf(entries.getLast());
         long committed = log.getLastCommittedIndex();
-        told = Math.min(committed, follower.getMatchIndex());
+        sentCommitIndex = Math.min(committed, follower.getMatchIndex());
         var request = request(Math.min(committed, newest.getIndex())).addAllEntries(entries);
         last = newest;
-        underWay.add(new Sent(newest.getIndex(), bytes, System.nanoTime()));
-        underWayBytes += bytes;
-        noteWaiting();
+        inFlight.add(new Sent(newest.getIndex(), bytes, System.nanoTime()));
+        inFlightBytes += bytes;
+        updateInFlightState();
         follower.increaseNextIndex(newest.getIndex() + 1);
         follower.updateLastRpcSendTime(false);
         to.send(request.build());
@@ -215,13 +215,13 @@ final class AppendPipeline implements RaftLink.AppendReplies {
     /// Sends the commit index in an empty append if no append has carried it. A follower ignores a
     /// commit index beyond its synced entries, so the index is sent again after the follower
     /// responds.
-    private void tellCommitted(AppendStream to) {
-        long known = Math.min(log.getLastCommittedIndex(), follower.getMatchIndex());
+    private void sendCommitIndex(AppendStream to) {
+        long commitIndex = Math.min(log.getLastCommittedIndex(), follower.getMatchIndex());
         // Record the follower's commit index for the quorum status.
-        follower.updateCommitIndex(known);
-        if (known > told) {
-            told = known;
-            to.send(request(known).build());
+        follower.updateCommitIndex(commitIndex);
+        if (commitIndex > sentCommitIndex) {
+            sentCommitIndex = commitIndex;
+            to.send(request(commitIndex).build());
         }
     }
 
@@ -236,7 +236,7 @@ final class AppendPipeline implements RaftLink.AppendReplies {
 
     private void finish(AppendStream from) {
         ended = true;
-        waiting = 0;
+        inFlightCount = 0;
         from.close();
         follower.setNextIndex(follower.getMatchIndex() + 1);
         onEnd.run();

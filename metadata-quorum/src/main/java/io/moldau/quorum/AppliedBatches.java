@@ -24,8 +24,8 @@ final class AppliedBatches {
     ///
     /// @return false if the batch must be skipped: it is a duplicate, or an earlier batch is
     ///     missing and the submitter will resend both
-    boolean take(long submitter, long sequence) {
-        if (sequence != lastOf(submitter) + 1) {
+    boolean tryAdvance(long submitter, long sequence) {
+        if (sequence != lastSequence(submitter) + 1) {
             return false;
         }
         applied.putLast(submitter, sequence);
@@ -35,7 +35,7 @@ final class AppliedBatches {
         return true;
     }
 
-    long lastOf(long submitter) {
+    long lastSequence(long submitter) {
         return applied.getOrDefault(submitter, 0L);
     }
 
@@ -55,11 +55,11 @@ final class AppliedBatches {
         if (count < 0 || count > MAX_SUBMITTERS) {
             throw new IOException("invalid submitter count %s".formatted(count));
         }
-        var ledger = new AppliedBatches();
+        var batches = new AppliedBatches();
         for (int i = 0; i < count; i++) {
             long submitter = in.readLong();
-            ledger.applied.put(submitter, in.readLong());
+            batches.applied.put(submitter, in.readLong());
         }
-        return ledger;
+        return batches;
     }
 }

@@ -45,12 +45,12 @@ final class AppliedIndex {
     }
 
     void stop(String reason) {
-        ArrayList<Waiter> left;
+        ArrayList<Waiter> pending;
         synchronized (waiters) {
-            left = new ArrayList<>(waiters);
+            pending = new ArrayList<>(waiters);
             waiters.clear();
         }
-        left.forEach(waiter ->
+        pending.forEach(waiter ->
                 waiter.future().completeExceptionally(new QuorumUnavailableException(reason)));
     }
 }

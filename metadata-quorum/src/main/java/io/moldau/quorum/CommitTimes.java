@@ -12,16 +12,16 @@ public final class CommitTimes {
     public record Reading(long entries, long nanos) {
         /// Returns the average latency in milliseconds since an `earlier` reading, or NaN if no
         /// batch was applied.
-        public double since(Reading earlier) {
+        public double averageMsSince(Reading earlier) {
             return (nanos - earlier.nanos)
                     / (double) TimeUnit.MILLISECONDS.toNanos(1)
                     / (entries - earlier.entries);
         }
     }
 
-    void add(long took) {
+    void add(long elapsedNanos) {
         entries.increment();
-        nanos.add(took);
+        nanos.add(elapsedNanos);
     }
 
     Reading read() {

@@ -1,12 +1,12 @@
 package io.moldau.quorum;
 
-import io.moldau.metadata.BrokerOnlyPlacement;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.ImageListener;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.decision.BrokerOnlyPlacement;
 import io.moldau.peer.PeerAddress;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerServer;
@@ -37,22 +37,22 @@ import org.jspecify.annotations.Nullable;
 public final class MetadataQuorum implements MetadataStore, AutoCloseable {
     private final QuorumConfig config;
     private final QuorumDirectory directory;
-    private final PublishedState board = new PublishedState();
-    private final Failure failure = new Failure();
+    private final PublishedState published = new PublishedState();
+    private final QuorumFailure failure = new QuorumFailure();
     private final AppliedIndex applied = new AppliedIndex();
-    private final Leadership leadership = new Leadership();
+    private final LeadershipNotifier leadership = new LeadershipNotifier();
     private final RaftLink link = new RaftLink();
-    private final Submitter submitter = new Submitter(this::route, () -> image().featureLevel());
-    private final Addresses addresses = new Addresses(this::registered, this::nodeEpoch);
-    private final QuorumRuntime lives;
-    private final Membership membership;
-    private volatile @Nullable PeerServices peers;
+    private final CommandSubmitter submitter = new CommandSubmitter(this::leaderAppender, () -> image().featureLevel());
+    private final PeerAddressRegistry addresses = new PeerAddressRegistry(this::registeredAddress, this::nodeEpoch);
+    private final QuorumRuntime runtime;
+    private final QuorumMembership membership;
+    private volatile @Nullable QuorumPeerServices peers;
 
     MetadataQuorum(QuorumConfig config, QuorumDirectory directory) {
         this.config = config;
         this.directory = directory;
-        this.lives = new QuorumRuntime(config, directory, link, failure, addresses);
-        this.membership = new Membership(lives, addresses);
+        this.runtime = new QuorumRuntime(config, directory, link, failure, addresses);
+        this.membership = new QuorumMembership(runtime, addresses);
         failure.listen(submitter::stop);
         failure.listen(applied::stop);
         leadership.listen((_, _, _) -> submitter.pump());
@@ -61,7 +61,7 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
                 .voters()
                 .forEach(voter -> {
                     if (voter.address() != null) {
-                        addresses.told(voter.peerId(), voter.address());
+                        addresses.setInitialAddress(voter.peerId(), voter.address());
                     }
                 });
     }
@@ -73,21 +73,21 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
     /// @throws QuorumStartException if the data cannot be used or the thread was interrupted; the
     ///     message gives the cause and the remedy
     public static MetadataQuorum start(QuorumConfig config) {
-        return QuorumStart.start(config);
+        return QuorumStartup.start(config);
     }
 
     /// Starts Ratis, after which this node participates in the quorum.
     void open() throws IOException {
-        var outlets =
-                new StateMachineContext(board, failure, submitter, applied, leadership, lives);
+        var context =
+                new StateMachineContext(published, failure, submitter, applied, leadership, runtime);
         if (config.server() != null && config.channels() != null) {
             openTo(config.server(), config.channels());
         }
-        lives.begin(outlets);
+        runtime.start(context);
     }
 
     CompletableFuture<Outcome> firstCommand() {
-        return submit(new MetadataCommand.NameCluster(directory.identity().cluster()));
+        return submit(new MetadataCommand.SetClusterId(directory.identity().cluster()));
     }
 
     /// Connects a single-node quorum to the inter-node port, so that other nodes can join. The
@@ -97,33 +97,33 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
             throw new IllegalStateException("the quorum is already open to other nodes");
         }
         peers =
-                new PeerServices(
+                new QuorumPeerServices(
                         server,
                         channels,
                         addresses,
                         link,
                         directory.identity().cluster(),
                         config.address(),
-                        lives::localLog,
-                        this::statusForOthers);
+                        runtime::localLog,
+                        this::statusIfRunning);
     }
 
-    private @Nullable Route route() {
-        var node = lives.current();
+    private @Nullable EntryAppender leaderAppender() {
+        var node = runtime.current();
         var leader = node == null ? null : node.leader();
         if (node == null || leader == null) {
             return null;
         }
         if (leader.equals(node.id())) {
-            return node.leads() ? node.log() : null;
+            return node.isReadyLeader() ? node.log() : null;
         }
-        var open = peers;
-        return open == null ? null : open.to(leader);
+        var services = peers;
+        return services == null ? null : services.appenderTo(leader);
     }
 
     /// Returns the peer's registered address, if its node's latest registration has the same
     /// directory id.
-    private @Nullable PeerAddress registered(RaftPeerId peer) {
+    private @Nullable PeerAddress registeredAddress(RaftPeerId peer) {
         var node = image().node(PeerIds.nodeId(peer));
         var address = node == null ? null : node.clusterAddress();
         return address == null || !PeerIds.directoryId(peer).equals(node.directoryId())
@@ -172,23 +172,23 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
     /// Returns the latest image. It is never `null` and always has a cluster id.
     @Override
     public ClusterImage image() {
-        return board.image();
+        return published.image();
     }
 
     @Override
     public CommittedOffsets offsets() {
-        return board.offsets();
+        return published.offsets();
     }
 
     /// Passes the current image to `begin` and registers `listener` for every later image. No image
     /// is published on this node while `begin` runs.
     public void follow(Consumer<ClusterImage> begin, ImageListener listener) {
-        board.follow(begin, listener);
+        published.follow(begin, listener);
     }
 
     /// Registers a listener for later images.
     public void onPublished(ImageListener listener) {
-        board.listen(listener);
+        published.listen(listener);
     }
 
     /// Completes, on the apply thread, when this node has applied the entry at `index`.
@@ -202,32 +202,32 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
 
     /// Returns the index of the last entry that this node knows to be committed.
     public long committedIndex() {
-        return lives.node().division().getRaftLog().getLastCommittedIndex();
+        return runtime.node().division().getRaftLog().getLastCommittedIndex();
     }
 
     /// Returns the leader as this node knows it.
     public OptionalInt leaderId() {
-        var leader = lives.node().leader();
+        var leader = runtime.node().leader();
         return leader == null ? OptionalInt.empty() : OptionalInt.of(PeerIds.nodeId(leader));
     }
 
     /// Returns true if this node is the leader and has applied all entries that earlier leaders
     /// committed.
     public boolean isLeader() {
-        return lives.node().leads();
+        return runtime.node().isReadyLeader();
     }
 
     /// Returns the current Raft term.
     public long term() {
-        return lives.node().division().getInfo().getCurrentTerm();
+        return runtime.node().division().getInfo().getCurrentTerm();
     }
 
     /// Registers a listener for leader changes. It is also notified of the current leader.
-    public void onLeaderChanged(LeaderListener listener) {
+    public void onLeaderChanged(QuorumLeaderListener listener) {
         leadership.listen(listener);
     }
 
-    public Membership membership() {
+    public QuorumMembership membership() {
         return membership;
     }
 
@@ -235,24 +235,24 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
     /// process of the given leader has terminated. The election needs a majority as usual, but it
     /// deposes the leader if that is still alive. Does nothing if this node is not a voter or
     /// already follows another leader.
-    public void forceElection(int gone) {
-        Election.force(lives.node(), gone);
+    public void forceElection(int failedLeaderId) {
+        QuorumElections.force(runtime.node(), failedLeaderId);
     }
 
-    /// Fetches the log end offsets of the other voters. Completes within [ElectionTurn#ASK_MS] with
+    /// Fetches the log end offsets of the other voters. Completes within [ElectionOrder#STATUS_TIMEOUT_MS] with
     /// the milliseconds that this node must wait before it starts an election to replace the failed
     /// leader, or with an empty value if this node is not a voter.
-    public CompletableFuture<OptionalLong> turnAfter(int gone) {
-        var open = peers;
-        return open == null
+    public CompletableFuture<OptionalLong> electionDelayMs(int failedLeaderId) {
+        var services = peers;
+        return services == null
                 ? CompletableFuture.completedFuture(OptionalLong.empty())
-                : ElectionTurn.delayMs(lives.node().division(), gone, open::statusAt);
+                : ElectionOrder.delayMs(runtime.node().division(), failedLeaderId, services::fetchStatus);
     }
 
     /// Transfers leadership to another live voter before this node shuts down, if this node is the
     /// leader. Takes at most half a second. [#close()] does this too, but later in the shutdown.
-    public CompletableFuture<Void> handOver() {
-        return Election.handOver(lives.node());
+    public CompletableFuture<Void> transferLeadership() {
+        return QuorumElections.transferLeadership(runtime.node());
     }
 
     /// Returns the inter-node address of a quorum member or a registered node.
@@ -263,7 +263,7 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
         if (node != null && node.clusterAddress() != null) {
             return new PeerAddress(node.clusterAddress().host(), node.clusterAddress().port());
         }
-        var members = lives.node().division().getRaftConf();
+        var members = runtime.node().division().getRaftConf();
         var id =
                 Stream.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
                         .flatMap(role -> members.getAllPeers(role).stream())
@@ -275,15 +275,15 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
 
     /// Returns the leader's view of the quorum, or this node's view if no leader responds.
     public CompletableFuture<QuorumStatus> describe() {
-        var open = peers;
-        var node = lives.node();
+        var services = peers;
+        var node = runtime.node();
         var leader = node.leader();
-        if (open == null || leader == null || leader.equals(node.id())) {
+        if (services == null || leader == null || leader.equals(node.id())) {
             return CompletableFuture.completedFuture(status());
         }
         try {
-            return open.statusAt(leader).exceptionally(_ -> status());
-        } catch (NoSuchElementException nobodyKnowsWhere) {
+            return services.fetchStatus(leader).exceptionally(_ -> status());
+        } catch (NoSuchElementException unknownAddress) {
             return CompletableFuture.completedFuture(status());
         }
     }
@@ -291,7 +291,7 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
     /// Returns this node's view of the quorum. Only the leader has complete information about the
     /// other members.
     public QuorumStatus status() {
-        return StatusReport.of(lives.node().division(), System.currentTimeMillis());
+        return QuorumStatusReader.of(runtime.node().division(), System.currentTimeMillis());
     }
 
     /// Returns the commit latency totals of this node's batches.
@@ -301,12 +301,12 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
 
     /// Other nodes send requests as soon as the port is open, which may be before Ratis has
     /// started.
-    private Optional<QuorumStatus> statusForOthers() {
-        return Optional.ofNullable(lives.current()).map(_ -> status());
+    private Optional<QuorumStatus> statusIfRunning() {
+        return Optional.ofNullable(runtime.current()).map(_ -> status());
     }
 
     /// Returns the quorum's fatal error, if there is one.
-    Optional<String> failed() {
+    Optional<String> failureReason() {
         return failure.reason();
     }
 
@@ -321,18 +321,18 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
     /// leader, it transfers leadership first.
     @Override
     public void close() {
-        if (lives.current() != null) {
-            handOver().join();
+        if (runtime.current() != null) {
+            transferLeadership().join();
         }
-        failure.closing();
+        failure.markClosing();
         submitter.stop("the metadata quorum is closed");
         applied.stop("the metadata quorum is closed");
-        var open = peers;
-        if (open != null) {
-            open.close();
+        var services = peers;
+        if (services != null) {
+            services.close();
         }
         try (directory) {
-            lives.close();
+            runtime.close();
         } catch (IOException failed) {
             throw new UncheckedIOException("failed to close the metadata quorum", failed);
         }

@@ -28,16 +28,16 @@ import org.jspecify.annotations.Nullable;
 final class PipelinedAppender extends LogAppenderBase {
     /// If an append takes longer, for example on a slow disk, the pipeline ends and the append is
     /// retried.
-    private static final long ANSWER_TIMEOUT_MS = 10_000;
+    private static final long RESPONSE_TIMEOUT_MS = 10_000;
 
     private static final int FAILURES_PER_WARNING = 20;
 
     /// The backoff after a stream has ended: the follower may be down or not running Ratis.
-    private static final long STREAM_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long STREAM_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final RaftLink link;
     private volatile @Nullable AppendPipeline pipeline;
-    private volatile boolean streams = true;
+    private volatile boolean streamSupported = true;
     private volatile long streamAfterNanos = System.nanoTime();
     private int failures;
 
@@ -60,22 +60,22 @@ final class PipelinedAppender extends LogAppenderBase {
     /// Sends the current commit index on the append stream.
     ///
     /// @return false if there is no stream, in which case the caller must notify the follower
-    boolean tellCommitted() {
-        var open = pipeline;
-        if (open != null) {
-            open.pump();
+    boolean sendCommitIndex() {
+        var active = pipeline;
+        if (active != null) {
+            active.pump();
         }
-        return open != null;
+        return active != null;
     }
 
     /// Called after entries have been appended to the leader's log.
     @Override
     public void notifyLogAppender() {
-        var open = pipeline;
-        if (open == null) {
+        var active = pipeline;
+        if (active == null) {
             super.notifyLogAppender();
         } else {
-            open.pump();
+            active.pump();
         }
     }
 
@@ -88,38 +88,38 @@ final class PipelinedAppender extends LogAppenderBase {
     /// Indicates to Ratis that a heartbeat may overtake appends that are in flight.
     @Override
     public boolean hasPendingDataRequests() {
-        var open = pipeline;
-        return open != null && open.hasUnderWay();
+        var active = pipeline;
+        return active != null && active.hasInFlight();
     }
 
     @Override
     public void run() throws InterruptedException, IOException {
         try {
             while (isRunning()) {
-                var open = pipeline;
-                if (open == null) {
-                    bringTogether();
+                var active = pipeline;
+                if (active == null) {
+                    catchUp();
                 } else {
-                    watch(open);
+                    monitor(active);
                 }
                 getLeaderState().checkHealth(getFollower());
             }
         } finally {
-            var open = pipeline;
-            if (open != null) {
-                open.end();
+            var active = pipeline;
+            if (active != null) {
+                active.end();
             }
         }
     }
 
-    private void bringTogether() throws InterruptedException, IOException {
+    private void catchUp() throws InterruptedException, IOException {
         var snapshot = shouldInstallSnapshot();
         if (snapshot != null) {
             install(snapshot);
         } else if (shouldSendAppendEntries()) {
             appendOnce();
         }
-        if (streams && System.nanoTime() - streamAfterNanos >= 0 && agrees()) {
+        if (streamSupported && System.nanoTime() - streamAfterNanos >= 0 && isCaughtUp()) {
             openPipeline();
         } else if (!hasAppendEntries()) {
             getEventAwaitForSignal().await(getHeartbeatWaitTimeMs(), TimeUnit.MILLISECONDS);
@@ -127,7 +127,7 @@ final class PipelinedAppender extends LogAppenderBase {
     }
 
     /// Returns true if the follower has acknowledged everything before its next index.
-    private boolean agrees() {
+    private boolean isCaughtUp() {
         var follower = getFollower();
         return follower.getMatchIndex() >= RaftLog.LEAST_VALID_LOG_INDEX
                 && follower.getMatchIndex() + 1 == follower.getNextIndex()
@@ -150,17 +150,17 @@ final class PipelinedAppender extends LogAppenderBase {
     }
 
     private void onPipelineEnd() {
-        var gone = pipeline;
-        streams = gone == null || gone.isKnownThere();
-        streamAfterNanos = System.nanoTime() + STREAM_PAUSE_NANOS;
+        var ended = pipeline;
+        streamSupported = ended == null || ended.isSupportedByFollower();
+        streamAfterNanos = System.nanoTime() + STREAM_BACKOFF_NANOS;
         pipeline = null;
         getEventAwaitForSignal().signal();
     }
 
-    private void watch(AppendPipeline open) throws InterruptedException, IOException {
-        if (open.isStuckFor(ANSWER_TIMEOUT_MS)) {
-            LOG.warn("{}: no append response for {} ms", this, ANSWER_TIMEOUT_MS);
-            open.end();
+    private void monitor(AppendPipeline active) throws InterruptedException, IOException {
+        if (active.isStuckFor(RESPONSE_TIMEOUT_MS)) {
+            LOG.warn("{}: no append response for {} ms", this, RESPONSE_TIMEOUT_MS);
+            active.end();
             return;
         }
         long waitMs = getHeartbeatWaitTimeMs();
@@ -169,12 +169,12 @@ final class PipelinedAppender extends LogAppenderBase {
             return;
         }
         var reply = send(newAppendEntriesRequest(CallId.getAndIncrement(), true));
-        if (reply != null && !isTaken(reply)) {
-            open.end();
+        if (reply != null && !isSuccess(reply)) {
+            active.end();
         }
     }
 
-    private static boolean isTaken(AppendEntriesReplyProto reply) {
+    private static boolean isSuccess(AppendEntriesReplyProto reply) {
         return reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS;
     }
 
@@ -186,7 +186,7 @@ final class PipelinedAppender extends LogAppenderBase {
             return;
         }
         var reply = send(request);
-        if (reply == null || !isTaken(reply) || request.getEntriesCount() == 0) {
+        if (reply == null || !isSuccess(reply) || request.getEntriesCount() == 0) {
             return;
         }
         long match = request.getEntries(request.getEntriesCount() - 1).getIndex();
@@ -206,8 +206,8 @@ final class PipelinedAppender extends LogAppenderBase {
         AppendEntriesReplyProto reply;
         try {
             reply = link.calls().appendEntries(request);
-        } catch (InterruptedIOException stopping) {
-            throw stopping;
+        } catch (InterruptedIOException interrupted) {
+            throw interrupted;
         } catch (IOException unreachable) {
             onUnreachable(unreachable);
             return null;
@@ -216,7 +216,7 @@ final class PipelinedAppender extends LogAppenderBase {
         follower.updateLastRpcResponseTime();
         follower.updateLastRespondedAppendEntriesSendTime(sent);
         getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
-        onAnswer(request, reply);
+        onResponse(request, reply);
         getLeaderState().onAppendEntriesReply(this, reply);
         return reply;
     }
@@ -225,11 +225,11 @@ final class PipelinedAppender extends LogAppenderBase {
         if (failures++ % FAILURES_PER_WARNING == 0) {
             LOG.warn("{}: follower is unreachable: {}", this, reason.getMessage());
         }
-        streams = true; // The follower may restart with another version.
+        streamSupported = true; // The follower may restart with another version.
         getServer().properties().rpcSleepTime().sleep();
     }
 
-    private void onAnswer(AppendEntriesRequestProto request, AppendEntriesReplyProto reply) {
+    private void onResponse(AppendEntriesRequestProto request, AppendEntriesReplyProto reply) {
         switch (reply.getResult()) {
             case SUCCESS -> {}
             case NOT_LEADER -> onFollowerTerm(reply.getTerm());
@@ -260,10 +260,10 @@ final class PipelinedAppender extends LogAppenderBase {
                     break;
                 }
             }
-        } catch (InterruptedIOException stopping) {
-            throw stopping;
+        } catch (InterruptedIOException interrupted) {
+            throw interrupted;
         } catch (IOException | RuntimeException failed) {
-            onUnreachable(failed instanceof IOException gone ? gone : new IOException(failed));
+            onUnreachable(failed instanceof IOException ioFailure ? ioFailure : new IOException(failed));
             return;
         }
         if (reply == null) {
@@ -274,12 +274,12 @@ final class PipelinedAppender extends LogAppenderBase {
         }
         if (reply.getResult() == InstallSnapshotResult.NOT_LEADER) {
             onFollowerTerm(reply.getTerm());
-        } else if (isOver(reply.getResult())) {
+        } else if (isFinal(reply.getResult())) {
             getFollower().setAttemptedToInstallSnapshot();
         }
     }
 
-    private static boolean isOver(InstallSnapshotResult result) {
+    private static boolean isFinal(InstallSnapshotResult result) {
         return switch (result) {
             case SUCCESS, SNAPSHOT_UNAVAILABLE, ALREADY_INSTALLED, SNAPSHOT_EXPIRED -> true;
             case NOT_LEADER, IN_PROGRESS, CONF_MISMATCH, SNAPSHOT_INSTALLED, UNRECOGNIZED -> false;

@@ -3,7 +3,7 @@ package io.moldau.quorum;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.ImageListener;
-import io.moldau.metadata.MetadataState;
+import io.moldau.metadata.decision.MetadataState;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
@@ -50,7 +50,7 @@ final class PublishedState {
         }
     }
 
-    synchronized void controller(int nodeId) {
+    synchronized void setController(int nodeId) {
         replace(image.withController(nodeId));
     }
 
@@ -58,17 +58,17 @@ final class PublishedState {
         var before = image;
         image = next;
         if (next.differsFrom(before)) {
-            listeners.forEach(listener -> tell(listener, before, next));
+            listeners.forEach(listener -> notifyListener(listener, before, next));
         }
     }
 
     /// During shutdown a listener's executor stops before the quorum does. Its rejection must not
     /// fail the apply thread.
-    private static void tell(ImageListener listener, ClusterImage before, ClusterImage next) {
+    private static void notifyListener(ImageListener listener, ClusterImage before, ClusterImage next) {
         try {
-            listener.published(before, next);
-        } catch (RejectedExecutionException ended) {
-            LOGGER.atDebug().setCause(ended).log("image listener has shut down");
+            listener.onImageChanged(before, next);
+        } catch (RejectedExecutionException rejected) {
+            LOGGER.atDebug().setCause(rejected).log("image listener has shut down");
         }
     }
 }

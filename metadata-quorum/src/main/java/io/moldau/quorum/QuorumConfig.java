@@ -36,20 +36,20 @@ public record QuorumConfig(
         /// A single-node quorum.
         ///
         /// @param clusterId `null` to generate one
-        record Lone(@Nullable String clusterId) implements Group {}
+        record Standalone(@Nullable String clusterId) implements Group {}
 
         /// A new quorum with these initial voters, including this node. All of them must be given
         /// the same list.
-        record Founding(String clusterId, List<Member> voters) implements Group {
-            public Founding {
+        record Bootstrapping(String clusterId, List<QuorumMember> voters) implements Group {
+            public Bootstrapping {
                 voters = List.copyOf(voters);
             }
         }
 
-        /// An existing quorum, which the node joins as an observer, see [Membership#add].
+        /// An existing quorum, which the node joins as an observer, see [QuorumMembership#add].
         ///
         /// @param members the quorum's voters
-        record Joining(String clusterId, List<Member> members) implements Group {
+        record Joining(String clusterId, List<QuorumMember> members) implements Group {
             public Joining {
                 members = List.copyOf(members);
             }
@@ -59,28 +59,28 @@ public record QuorumConfig(
     /// A single-node quorum that uses the stored cluster id or generates one.
     public static QuorumConfig of(Path dir, int nodeId) {
         return new QuorumConfig(
-                dir, nodeId, new Group.Lone(null), null, null, null, SNAPSHOT_THRESHOLD);
+                dir, nodeId, new Group.Standalone(null), null, null, null, SNAPSHOT_THRESHOLD);
     }
 
     public QuorumConfig withClusterId(@Nullable String id) {
-        return withGroup(new Group.Lone(id));
+        return withGroup(new Group.Standalone(id));
     }
 
-    public QuorumConfig withGroup(Group belongsTo) {
+    public QuorumConfig withGroup(Group newGroup) {
         return new QuorumConfig(
-                dir, nodeId, belongsTo, server, channels, address, snapshotThreshold);
+                dir, nodeId, newGroup, server, channels, address, snapshotThreshold);
     }
 
     /// Adds the inter-node port. The caller owns the server and the channels and closes them after
     /// the quorum.
-    public QuorumConfig withPeers(PeerServer opened, PeerChannels ways) {
-        return new QuorumConfig(dir, nodeId, group, opened, ways, address, snapshotThreshold);
+    public QuorumConfig withPeers(PeerServer newServer, PeerChannels newChannels) {
+        return new QuorumConfig(dir, nodeId, group, newServer, newChannels, address, snapshotThreshold);
     }
 
     /// Adds the advertised address, so that other nodes find this one after it restarts at a new
     /// address.
-    public QuorumConfig withAddress(PeerAddress own) {
-        return new QuorumConfig(dir, nodeId, group, server, channels, own, snapshotThreshold);
+    public QuorumConfig withAddress(PeerAddress newAddress) {
+        return new QuorumConfig(dir, nodeId, group, server, channels, newAddress, snapshotThreshold);
     }
 
     public QuorumConfig withSnapshotThreshold(int entries) {

@@ -44,12 +44,12 @@ final class QuorumDirectory implements AutoCloseable {
     private static final long TERMS_AHEAD = 1000;
 
     private final Path group;
-    private volatile Identity identity;
+    private volatile QuorumIdentity identity;
     private final FileChannel lockFile;
     private final FileLock lock;
     private final RaftStorageSync storageSync;
 
-    private QuorumDirectory(Path group, Identity identity, FileChannel lockFile, FileLock lock) {
+    private QuorumDirectory(Path group, QuorumIdentity identity, FileChannel lockFile, FileLock lock) {
         this.group = group;
         this.identity = identity;
         this.lockFile = lockFile;
@@ -74,10 +74,10 @@ final class QuorumDirectory implements AutoCloseable {
                             .formatted(config.dir()));
         }
         try {
-            var identity = Identity.of(config);
+            var identity = QuorumIdentity.of(config);
             var group = config.dir().resolve(identity.groupId().toString());
             var directory = new QuorumDirectory(group, identity, lockFile, lock);
-            directory.mend();
+            directory.repair();
             return directory;
         } catch (IOException | RuntimeException failure) {
             lockFile.close();
@@ -94,7 +94,7 @@ final class QuorumDirectory implements AutoCloseable {
         }
     }
 
-    Identity identity() {
+    QuorumIdentity identity() {
         return identity;
     }
 
@@ -104,15 +104,15 @@ final class QuorumDirectory implements AutoCloseable {
         var file = current().resolve("raft-meta.conf");
         if (Files.exists(file)) {
             try (var in = Files.newInputStream(file)) {
-                var noted = LogEntryProto.parseFrom(in).getConfigurationEntry();
-                if (noted.getPeersCount() > 0) {
-                    var members = new ArrayList<>(ProtoUtils.toRaftPeers(noted.getPeersList()));
-                    members.addAll(ProtoUtils.toRaftPeers(noted.getListenersList()));
+                var stored = LogEntryProto.parseFrom(in).getConfigurationEntry();
+                if (stored.getPeersCount() > 0) {
+                    var members = new ArrayList<>(ProtoUtils.toRaftPeers(stored.getPeersList()));
+                    members.addAll(ProtoUtils.toRaftPeers(stored.getListenersList()));
                     return members;
                 }
-            } catch (InvalidProtocolBufferException damaged) {
+            } catch (InvalidProtocolBufferException corrupt) {
                 LOGGER.atWarn()
-                        .setCause(damaged)
+                        .setCause(corrupt)
                         .addKeyValue("file", file)
                         .log("stored quorum membership is corrupt");
             }
@@ -122,12 +122,12 @@ final class QuorumDirectory implements AutoCloseable {
 
     /// Persists the current members, so that this node does not start as a single-node quorum if
     /// Ratis's own copy is lost.
-    void remember(List<Member> voters, List<Member> listeners) throws IOException {
-        boolean alone = voters.size() == 1 && listeners.isEmpty() && identity.voters().isEmpty();
-        var known = identity.withMembers(voters, listeners);
-        if (!alone && !known.equals(identity)) {
-            known.write(group.toAbsolutePath().getParent());
-            identity = known;
+    void persistMembers(List<QuorumMember> voters, List<QuorumMember> observers) throws IOException {
+        boolean alone = voters.size() == 1 && observers.isEmpty() && identity.voters().isEmpty();
+        var updated = identity.withMembers(voters, observers);
+        if (!alone && !updated.equals(identity)) {
+            updated.write(group.toAbsolutePath().getParent());
+            identity = updated;
         }
     }
 
@@ -148,7 +148,7 @@ final class QuorumDirectory implements AutoCloseable {
                         .max(Comparator.comparingLong(Segment::start));
         return last.isPresent()
                 && (last.get().start() > index
-                        || LogTail.lastIndex(last.get().file(), last.get().start()) >= index);
+                        || RaftLogTail.lastIndex(last.get().file(), last.get().start()) >= index);
     }
 
     Path snapshots() {
@@ -159,15 +159,15 @@ final class QuorumDirectory implements AutoCloseable {
         return group.resolve("current");
     }
 
-    private void mend() throws IOException {
+    private void repair() throws IOException {
         deleteTemporaries(current());
         deleteTemporaries(snapshots());
         for (var segment : segments()) {
             if (segment.open()) {
-                LogTail.mend(segment.file(), segment.start());
+                RaftLogTail.repair(segment.file(), segment.start());
             }
         }
-        mendVote();
+        repairVote();
     }
 
     private static void deleteTemporaries(Path directory) throws IOException {
@@ -182,7 +182,7 @@ final class QuorumDirectory implements AutoCloseable {
     /// terms in which this node has voted are then unknown, and a second vote in one of them could
     /// elect two leaders. The node therefore resumes in a term so far ahead that it cannot have
     /// voted in it.
-    private void mendVote() throws IOException {
+    private void repairVote() throws IOException {
         var file = current().resolve("raft-meta");
         if (!Files.exists(current())) {
             return;
@@ -212,7 +212,7 @@ final class QuorumDirectory implements AutoCloseable {
             term = Math.max(term, snapshot.term());
         }
         for (var segment : segments()) {
-            term = Math.max(term, LogTail.lastTerm(segment.file(), segment.start()));
+            term = Math.max(term, RaftLogTail.lastTerm(segment.file(), segment.start()));
         }
         return term;
     }
@@ -227,13 +227,13 @@ final class QuorumDirectory implements AutoCloseable {
                 var content = SnapshotFiles.read(snapshot.file());
                 checkLogReaches(snapshot.index());
                 return new Restored(content, snapshot);
-            } catch (IOException damaged) {
+            } catch (IOException corrupt) {
                 LOGGER.atWarn()
                         .addKeyValue("file", snapshot.file())
-                        .addKeyValue("reason", damaged.getMessage())
+                        .addKeyValue("reason", corrupt.getMessage())
                         .log("renamed a corrupt metadata snapshot to .corrupt");
-                var aside = snapshot.file() + ".corrupt";
-                DurableFiles.rename(snapshot.file(), Path.of(aside));
+                var renamed = snapshot.file() + ".corrupt";
+                DurableFiles.rename(snapshot.file(), Path.of(renamed));
             }
         }
         checkLogReaches(-1);

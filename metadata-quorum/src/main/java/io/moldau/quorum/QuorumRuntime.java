@@ -15,30 +15,30 @@ import org.slf4j.LoggerFactory;
 /// Manages the Ratis server of this process. Ratis does not handle the demotion of a voter to an
 /// observer: it shuts itself down at the next leader change. A demoted node therefore restarts
 /// Ratis, which is transparent to the rest of the node.
-final class QuorumRuntime implements StateMachineContext.Standing {
+final class QuorumRuntime implements StateMachineContext.LifecycleListener {
     private static final Logger LOGGER = LoggerFactory.getLogger(QuorumRuntime.class);
 
     /// Ratis reports the reason for a shutdown only after the shutdown has completed.
-    private static final long REASON_MS = 2_500;
+    private static final long SHUTDOWN_REASON_DELAY_MS = 2_500;
 
     private final QuorumConfig config;
     private final QuorumDirectory directory;
     private final RaftLink link;
-    private final Failure failure;
-    private final Addresses addresses;
+    private final QuorumFailure failure;
+    private final PeerAddressRegistry addresses;
     private final AtomicBoolean checking = new AtomicBoolean();
-    private @Nullable StateMachineContext outlets;
+    private @Nullable StateMachineContext context;
     private volatile @Nullable RaftNode current;
     private volatile boolean closing;
     private volatile boolean restarting;
-    private volatile boolean wasDismissed;
+    private volatile boolean wasRemoved;
 
     QuorumRuntime(
             QuorumConfig config,
             QuorumDirectory directory,
             RaftLink link,
-            Failure failure,
-            Addresses addresses) {
+            QuorumFailure failure,
+            PeerAddressRegistry addresses) {
         this.config = config;
         this.directory = directory;
         this.link = link;
@@ -46,10 +46,10 @@ final class QuorumRuntime implements StateMachineContext.Standing {
         this.addresses = addresses;
     }
 
-    synchronized void begin(StateMachineContext told) throws IOException {
-        outlets = told;
-        current = RaftNode.start(config, directory, link, told);
-        membershipChanged();
+    synchronized void start(StateMachineContext initialContext) throws IOException {
+        context = initialContext;
+        current = RaftNode.start(config, directory, link, initialContext);
+        onMembershipChanged();
     }
 
     /// Returns `null` before the start and during a restart.
@@ -62,72 +62,72 @@ final class QuorumRuntime implements StateMachineContext.Standing {
         return Objects.requireNonNull(current, "the quorum has not started");
     }
 
-    Route localLog() {
+    EntryAppender localLog() {
         var node = current();
-        return node == null ? QuorumRuntime::refuse : node.log();
+        return node == null ? QuorumRuntime::reject : node.log();
     }
 
-    private static CompletableFuture<Long> refuse(Message entry) {
+    private static CompletableFuture<Long> reject(Message entry) {
         return CompletableFuture.failedFuture(
                 new QuorumUnavailableException("the metadata quorum is restarting on this node"));
     }
 
     @Override
-    public void committed() {
-        link.tellCommitted();
+    public void onCommitted() {
+        link.broadcastCommitIndex();
     }
 
     /// Ratis calls this while it holds its locks, so the check runs on another thread.
     @Override
-    public void membershipChanged() {
+    public void onMembershipChanged() {
         if (checking.compareAndSet(false, true)) {
             Thread.ofVirtual()
                     .name("quorum-membership")
                     .start(() -> {
                         checking.set(false);
-                        lookAtMembership();
+                        checkMembership();
                     });
         }
     }
 
-    private synchronized void lookAtMembership() {
+    private synchronized void checkMembership() {
         var node = current;
         if (node == null || closing) {
             return;
         }
         var membership = node.division().getRaftConf();
-        addresses.membership(membership);
+        addresses.setMembership(membership);
         if (!membership.getPreviousPeers().isEmpty()) {
             return; // A joint configuration: the change is still in progress.
         }
         try {
-            directory.remember(
-                    membership.getCurrentPeers().stream().map(Member::of).toList(),
+            directory.persistMembers(
+                    membership.getCurrentPeers().stream().map(QuorumMember::of).toList(),
                     membership.getAllPeers(RaftPeerRole.LISTENER).stream()
-                            .map(Member::of)
+                            .map(QuorumMember::of)
                             .toList());
         } catch (IOException failed) {
             LOGGER.atWarn().setCause(failed).log("failed to persist the quorum membership");
         }
-        boolean listens = membership.getPeer(node.id(), RaftPeerRole.LISTENER) != null;
+        boolean isObserver = membership.getPeer(node.id(), RaftPeerRole.LISTENER) != null;
         // A leader that restarted before its demotion is committed would leave the others in the
         // joint configuration. This check runs again after the commit.
         boolean committed =
                 membership.getLogEntryIndex()
                         <= node.division().getRaftLog().getLastCommittedIndex();
-        if (listens && committed && !node.division().getInfo().isListener()) {
-            startOver(node);
+        if (isObserver && committed && !node.division().getInfo().isListener()) {
+            restart(node);
         }
     }
 
-    private void startOver(RaftNode node) {
+    private void restart(RaftNode node) {
         LOGGER.atInfo().log("this node is no longer a voter; restarting the quorum as an observer");
         restarting = true;
         try {
             node.close();
             current =
                     RaftNode.start(
-                            config, directory, link, Objects.requireNonNull(outlets, "outlets"));
+                            config, directory, link, Objects.requireNonNull(context, "outlets"));
         } catch (IOException | RuntimeException failed) {
             failure.report(
                     "The metadata quorum failed to restart as an observer (%s): restart the node."
@@ -138,28 +138,28 @@ final class QuorumRuntime implements StateMachineContext.Standing {
     }
 
     @Override
-    public void ended(boolean dismissed) {
+    public void onShutdown(boolean removed) {
         if (closing || restarting) {
             return;
         }
-        wasDismissed |= dismissed;
-        Executor later =
+        wasRemoved |= removed;
+        Executor delayed =
                 CompletableFuture.delayedExecutor(
-                        dismissed ? 0 : REASON_MS,
+                        removed ? 0 : SHUTDOWN_REASON_DELAY_MS,
                         TimeUnit.MILLISECONDS,
                         task -> Thread.ofVirtual().name("quorum-ended").start(task));
-        later.execute(this::lookAtTheEnd);
+        delayed.execute(this::checkShutdown);
     }
 
-    private synchronized void lookAtTheEnd() {
+    private synchronized void checkShutdown() {
         var node = current;
         if (node == null || closing || node.division().getInfo().isAlive()) {
             return;
         }
         var membership = node.division().getRaftConf();
         if (membership.getPeer(node.id(), RaftPeerRole.LISTENER) != null) {
-            startOver(node);
-        } else if (wasDismissed || membership.getPeer(node.id(), RaftPeerRole.FOLLOWER) == null) {
+            restart(node);
+        } else if (wasRemoved || membership.getPeer(node.id(), RaftPeerRole.FOLLOWER) == null) {
             failure.report("This node was removed from the cluster's metadata quorum.");
         } else {
             failure.report("The metadata quorum shut down unexpectedly: restart the node.");

@@ -2,13 +2,13 @@ package io.moldau.quorum;
 
 import static io.moldau.env.Invariant.check;
 
-import io.moldau.metadata.FeatureLevelException;
-import io.moldau.metadata.MetadataState;
 import io.moldau.metadata.Outcome;
-import io.moldau.quorum.Batch.Part;
+import io.moldau.metadata.decision.FeatureLevelException;
+import io.moldau.metadata.decision.MetadataState;
 import io.moldau.quorum.QuorumDirectory.Restored;
 import io.moldau.quorum.QuorumDirectory.SnapshotFile;
 import io.moldau.quorum.SnapshotFiles.SnapshotContent;
+import io.moldau.quorum.SubmissionBatch.Part;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -46,28 +46,28 @@ import org.slf4j.LoggerFactory;
 final class QuorumStateMachine extends BaseStateMachine {
     private static final Logger LOGGER = LoggerFactory.getLogger(QuorumStateMachine.class);
     private static final long SNAPSHOT_TIMEOUT_MS = 10_000;
-    private static final Outcome REACHED = new Outcome.Done();
+    private static final Outcome BARRIER_OUTCOME = new Outcome.Done();
 
-    private record Decision(Submission submission, Outcome outcome) {}
+    private record Completion(Submission submission, Outcome outcome) {}
 
     private final @Nullable SnapshotFile restoredFrom;
-    private final StateMachineContext outlets;
+    private final StateMachineContext context;
     private final RaftStorageSync storageSync;
     private final SnapshotStorage storage = new SnapshotStorage();
     private final CompletableFuture<Void> leaderReady = new CompletableFuture<>();
     private final ClientId snapshotClient = ClientId.randomId();
     private MetadataState state;
-    private AppliedBatches ledger;
+    private AppliedBatches appliedBatches;
     private long bytesSinceSnapshot;
-    private long snapshotsAsked;
+    private long snapshotsRequested;
 
     QuorumStateMachine(
-            Restored restored, StateMachineContext outlets, RaftStorageSync storageSync) {
+            Restored restored, StateMachineContext context, RaftStorageSync storageSync) {
         this.storageSync = storageSync;
         this.state = restored.content().state();
-        this.ledger = restored.content().ledger();
+        this.appliedBatches = restored.content().appliedBatches();
         this.restoredFrom = restored.snapshot();
-        this.outlets = outlets;
+        this.context = context;
     }
 
     /// Completes when this node first becomes the leader and is ready to accept commands.
@@ -82,9 +82,9 @@ final class QuorumStateMachine extends BaseStateMachine {
         getLifeCycle().startAndTransition(() -> storage.init(raftStorage), IOException.class);
         if (restoredFrom != null) {
             setLastAppliedTermIndex(TermIndex.valueOf(restoredFrom.term(), restoredFrom.index()));
-            outlets.applied().reached(restoredFrom.index());
+            context.applied().reached(restoredFrom.index());
         }
-        outlets.board().publish(state);
+        context.published().publish(state);
     }
 
     @Override
@@ -119,58 +119,58 @@ final class QuorumStateMachine extends BaseStateMachine {
         try {
             apply(content, entry);
         } catch (FeatureLevelException tooOld) {
-            outlets.failure().report(String.valueOf(tooOld.getMessage()));
+            context.failure().report(String.valueOf(tooOld.getMessage()));
             throw tooOld;
-        } catch (RuntimeException | Error broken) {
+        } catch (RuntimeException | Error failure) {
             // Continuing would make this node's state diverge from the other nodes.
-            outlets.failure()
+            context.failure()
                     .report(
                             "The metadata log entry at index %s cannot be applied: %s."
-                                    .formatted(entry.getIndex(), broken));
-            throw broken;
+                                    .formatted(entry.getIndex(), failure));
+            throw failure;
         }
         bytesSinceSnapshot += content.size();
         if (bytesSinceSnapshot > RatisSettings.snapshotAfterBytes(storage.latestBytes())) {
-            askForSnapshot();
+            requestSnapshot();
         }
         return CompletableFuture.completedFuture(Message.EMPTY);
     }
 
     /// Completes the submissions' futures only after the whole entry has been published.
     private void apply(ByteString content, LogEntryProto entry) {
-        var parts = Batch.parts(content);
-        var taken = new BitSet(parts.size());
-        var decisions = new ArrayList<Decision>();
+        var parts = SubmissionBatch.parts(content);
+        var accepted = new BitSet(parts.size());
+        var completions = new ArrayList<Completion>();
         for (int i = 0; i < parts.size(); i++) {
             var part = parts.get(i);
-            if (ledger.take(part.submitter(), part.sequence())) {
-                taken.set(i);
-                decide(part, decisions);
+            if (appliedBatches.tryAdvance(part.submitter(), part.sequence())) {
+                accepted.set(i);
+                applyBatch(part, completions);
             }
         }
-        reached(entry);
-        for (var decision : decisions) {
-            decision.submission().future().complete(decision.outcome());
+        markApplied(entry);
+        for (var completion : completions) {
+            completion.submission().future().complete(completion.outcome());
         }
         for (int i = 0; i < parts.size(); i++) {
-            outlets.submitter().applied(parts.get(i), taken.get(i));
+            context.submitter().onApplied(parts.get(i), accepted.get(i));
         }
     }
 
-    private void decide(Part part, List<Decision> decisions) {
-        var own = outlets.submitter().own(part.submitter(), part.sequence());
+    private void applyBatch(Part part, List<Completion> completions) {
+        var own = context.submitter().localBatch(part.submitter(), part.sequence());
         if (own == null) {
             part.commands().forEach(state::apply);
             return;
         }
         for (var submission : own.submissions()) {
             var command = submission.command();
-            var outcome = command == null ? REACHED : state.apply(command);
-            decisions.add(new Decision(submission, outcome));
+            var outcome = command == null ? BARRIER_OUTCOME : state.apply(command);
+            completions.add(new Completion(submission, outcome));
         }
     }
 
-    private void reached(LogEntryProto entry) {
+    private void markApplied(LogEntryProto entry) {
         var before = getLastAppliedTermIndex();
         check(
                 entry.getIndex() > before.getIndex(),
@@ -183,22 +183,22 @@ final class QuorumStateMachine extends BaseStateMachine {
                 before.getTerm(),
                 entry.getTerm(),
                 entry.getIndex());
-        state.reached(entry.getIndex());
+        state.advanceTo(entry.getIndex());
         updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
-        outlets.board().publish(state);
-        outlets.applied().reached(entry.getIndex());
+        context.published().publish(state);
+        context.applied().reached(entry.getIndex());
     }
 
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
         super.notifyTermIndexUpdated(term, index);
-        outlets.applied().reached(index);
-        outlets.standing().committed();
+        context.applied().reached(index);
+        context.lifecycle().onCommitted();
     }
 
     /// Requests a snapshot based on log bytes. Ratis's own trigger counts entries, regardless of
     /// their size and of the size of the state.
-    private void askForSnapshot() {
+    private void requestSnapshot() {
         bytesSinceSnapshot = 0;
         var server = getServer().join();
         var request =
@@ -206,29 +206,29 @@ final class QuorumStateMachine extends BaseStateMachine {
                         snapshotClient,
                         server.getId(),
                         getGroupId(),
-                        ++snapshotsAsked,
+                        ++snapshotsRequested,
                         SNAPSHOT_TIMEOUT_MS,
                         1);
         var _ =
                 server.snapshotManagementAsync(request)
-                        .exceptionally(refused -> {
-                            LOGGER.atWarn().setCause(refused).log("failed to take a metadata snapshot");
+                        .exceptionally(failure -> {
+                            LOGGER.atWarn().setCause(failure).log("failed to take a metadata snapshot");
                             return null;
                         });
     }
 
     @Override
     public long takeSnapshot() throws IOException {
-        var reached = getLastAppliedTermIndex();
-        if (reached.getIndex() < 0) {
+        var lastApplied = getLastAppliedTermIndex();
+        if (lastApplied.getIndex() < 0) {
             return -1;
         }
-        state.reached(reached.getIndex());
+        state.advanceTo(lastApplied.getIndex());
         storageSync.sync(); // Once the log is purged, only raft-meta.conf has the membership.
-        var content = new SnapshotContent(state, ledger);
-        storage.updateLatestSnapshot(SnapshotFiles.write(content, reached, storage));
+        var content = new SnapshotContent(state, appliedBatches);
+        storage.updateLatestSnapshot(SnapshotFiles.write(content, lastApplied, storage));
         bytesSinceSnapshot = 0;
-        return reached.getIndex();
+        return lastApplied.getIndex();
     }
 
     /// Called before a snapshot from the leader is installed.
@@ -246,19 +246,19 @@ final class QuorumStateMachine extends BaseStateMachine {
         if (latest == null) {
             throw new IOException("the snapshot received from the leader is missing");
         }
-        var content = SnapshotFiles.settle(latest.getFile().getPath());
+        var content = SnapshotFiles.syncAndRead(latest.getFile().getPath());
         storageSync.sync();
         state = content.state();
-        ledger = content.ledger();
-        var reached = latest.getTermIndex();
-        setLastAppliedTermIndex(reached);
+        appliedBatches = content.appliedBatches();
+        var lastApplied = latest.getTermIndex();
+        setLastAppliedTermIndex(lastApplied);
         LOGGER.atInfo()
-                .addKeyValue("index", reached.getIndex())
+                .addKeyValue("index", lastApplied.getIndex())
                 .log("installed a metadata snapshot from the leader");
-        state.reached(reached.getIndex());
-        outlets.board().publish(state);
-        outlets.applied().reached(reached.getIndex());
-        outlets.submitter().jumped(ledger);
+        state.advanceTo(lastApplied.getIndex());
+        context.published().publish(state);
+        context.applied().reached(lastApplied.getIndex());
+        context.submitter().onSnapshotInstalled(appliedBatches);
         getLifeCycle().transition(LifeCycle.State.STARTING);
         getLifeCycle().transition(LifeCycle.State.RUNNING);
     }
@@ -266,39 +266,39 @@ final class QuorumStateMachine extends BaseStateMachine {
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
         int nodeId = PeerIds.nodeId(leader);
-        outlets.board().controller(nodeId);
-        outlets.leadership().changed(term(), nodeId, false);
+        context.published().setController(nodeId);
+        context.leadership().update(term(), nodeId, false);
     }
 
     @Override
     public void notifyLeaderReady() {
         leaderReady.complete(null);
         int self = PeerIds.nodeId(getServer().join().getId());
-        outlets.leadership().changed(term(), self, true);
+        context.leadership().update(term(), self, true);
     }
 
     @Override
     public void notifyNotLeader(Collection<TransactionContext> pending) {
-        outlets.leadership().changed(term(), Leadership.NOBODY, false);
+        context.leadership().update(term(), LeadershipNotifier.NO_LEADER, false);
     }
 
     private long term() {
         try {
             return getServer().join().getDivision(getGroupId()).getInfo().getCurrentTerm();
-        } catch (IOException gone) {
-            throw new UncheckedIOException("the Raft division is not available", gone);
+        } catch (IOException unavailable) {
+            throw new UncheckedIOException("the Raft division is not available", unavailable);
         }
     }
 
     @Override
     public void notifyConfigurationChanged(
             long term, long index, RaftConfigurationProto membership) {
-        outlets.standing().membershipChanged();
+        context.lifecycle().onMembershipChanged();
     }
 
     @Override
     public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
-        outlets.failure()
+        context.failure()
                 .report(
                         "The metadata log cannot be written (%s): repair the disk, then restart the node."
                                 .formatted(cause.getMessage()));
@@ -306,11 +306,11 @@ final class QuorumStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyServerShutdown(RoleInfoProto role, boolean allServer) {
-        outlets.standing().ended(true);
+        context.lifecycle().onShutdown(true);
     }
 
     @Override
     public void close() {
-        outlets.standing().ended(false);
+        context.lifecycle().onShutdown(false);
     }
 }

@@ -90,35 +90,35 @@ final class RaftCalls implements RaftLink.Calls {
 
     static final MethodDescriptor<AppendEntriesRequestProto, AppendEntriesReplyProto> APPENDS =
             MethodDescriptor.newBuilder(
-                            new RaftMessages<>(AppendEntriesRequestProto.getDefaultInstance()),
-                            new RaftMessages<>(AppendEntriesReplyProto.getDefaultInstance()))
+                            new RaftMessageMarshaller<>(AppendEntriesRequestProto.getDefaultInstance()),
+                            new RaftMessageMarshaller<>(AppendEntriesReplyProto.getDefaultInstance()))
                     .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
                     .setFullMethodName(MethodDescriptor.generateFullMethodName(STREAMS, "Appends"))
                     .build();
 
     private final PeerChannels channels;
-    private final Addresses addresses;
+    private final PeerAddressRegistry addresses;
     private final RaftLink link;
-    private final ClientInterceptor signature;
+    private final ClientInterceptor addressHeader;
 
-    /// @param own this node's advertised address. It is sent with every call, so that the others
+    /// @param ownAddress this node's advertised address. It is sent with every call, so that the others
     ///     learn the new address of a restarted node from its vote requests: the node cannot
     ///     register until the leader reaches it
     RaftCalls(
-            PeerChannels channels, Addresses addresses, RaftLink link, @Nullable PeerAddress own) {
+            PeerChannels channels, PeerAddressRegistry addresses, RaftLink link, @Nullable PeerAddress ownAddress) {
         this.channels = channels;
         this.addresses = addresses;
         this.link = link;
         var headers = new Metadata();
-        if (own != null) {
-            headers.put(SENDER, own.toString());
+        if (ownAddress != null) {
+            headers.put(SENDER, ownAddress.toString());
         }
-        this.signature = MetadataUtils.newAttachHeadersInterceptor(headers);
+        this.addressHeader = MetadataUtils.newAttachHeadersInterceptor(headers);
     }
 
     private static <Q extends MessageLite, A extends MessageLite> MethodDescriptor<Q, A> method(
             String name, Q request, A reply) {
-        return MethodDescriptor.newBuilder(new RaftMessages<>(request), new RaftMessages<>(reply))
+        return MethodDescriptor.newBuilder(new RaftMessageMarshaller<>(request), new RaftMessageMarshaller<>(reply))
                 .setType(MethodDescriptor.MethodType.UNARY)
                 .setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE, name))
                 .build();
@@ -150,31 +150,31 @@ final class RaftCalls implements RaftLink.Calls {
             return await(append(request, HEARTBEAT_TIMEOUT_MS));
         }
         var reply = append(request, APPEND_TIMEOUT_MS);
-        var beating = new AtomicBoolean();
+        var heartbeatInFlight = new AtomicBoolean();
         while (true) {
             try {
-                var given = reply.get(HEARTBEAT_INTERVAL_MS, TimeUnit.MILLISECONDS);
-                link.appended(target(request.getServerRequest()), request, given);
-                return given;
-            } catch (TimeoutException slow) {
-                if (beating.compareAndSet(false, true)) {
-                    beat(request, beating);
+                var response = reply.get(HEARTBEAT_INTERVAL_MS, TimeUnit.MILLISECONDS);
+                link.onAppendResponse(target(request.getServerRequest()), request, response);
+                return response;
+            } catch (TimeoutException timeout) {
+                if (heartbeatInFlight.compareAndSet(false, true)) {
+                    sendHeartbeat(request, heartbeatInFlight);
                 }
             } catch (ExecutionException failed) {
                 throw unwrapped(failed);
-            } catch (InterruptedException stopped) {
+            } catch (InterruptedException cause) {
                 reply.cancel(true);
-                throw interrupted(stopped);
+                throw interrupted(cause);
             }
         }
     }
 
-    private void beat(AppendEntriesRequestProto request, AtomicBoolean beating) throws IOException {
+    private void sendHeartbeat(AppendEntriesRequestProto request, AtomicBoolean heartbeatInFlight) throws IOException {
         var heartbeat = request.toBuilder().clearEntries().build();
         var reply = append(heartbeat, HEARTBEAT_TIMEOUT_MS);
         reply.addListener(
                 () -> {
-                    beating.set(false);
+                    heartbeatInFlight.set(false);
                     var follower = link.follower(target(request.getServerRequest()));
                     if (follower != null && reply.state() == ListenableFuture.State.SUCCESS) {
                         follower.updateLastRpcResponseTime();
@@ -184,9 +184,9 @@ final class RaftCalls implements RaftLink.Calls {
     }
 
     @Override
-    public void tell(AppendEntriesRequestProto news) {
+    public void sendCommitNotification(AppendEntriesRequestProto notification) {
         try {
-            var _ = append(news, HEARTBEAT_TIMEOUT_MS);
+            var _ = append(notification, HEARTBEAT_TIMEOUT_MS);
         } catch (IOException unreachable) {
             // The next heartbeat, or the next leader, sends the commit index.
             return;
@@ -201,16 +201,16 @@ final class RaftCalls implements RaftLink.Calls {
     @Override
     public AppendStream openAppends(RaftPeerId follower, AppendReplies replies) throws IOException {
         try {
-            var dialled = channels.to(addresses.of(follower));
+            var peerChannel = channels.to(addresses.of(follower));
             var options = CallOptions.DEFAULT.withExecutor(MoreExecutors.directExecutor());
-            var call = ClientInterceptors.intercept(dialled, signature).newCall(APPENDS, options);
-            return new SentAppends(ClientCalls.asyncBidiStreamingCall(call, new Heard(replies)));
+            var call = ClientInterceptors.intercept(peerChannel, addressHeader).newCall(APPENDS, options);
+            return new ClientAppendStream(ClientCalls.asyncBidiStreamingCall(call, new ResponseObserver(replies)));
         } catch (RuntimeException failed) {
             throw new IOException(failed.getMessage(), failed);
         }
     }
 
-    private record SentAppends(StreamObserver<AppendEntriesRequestProto> call)
+    private record ClientAppendStream(StreamObserver<AppendEntriesRequestProto> call)
             implements AppendStream {
         @Override
         public void send(AppendEntriesRequestProto append) {
@@ -223,20 +223,20 @@ final class RaftCalls implements RaftLink.Calls {
         }
     }
 
-    private record Heard(AppendReplies replies) implements StreamObserver<AppendEntriesReplyProto> {
+    private record ResponseObserver(AppendReplies replies) implements StreamObserver<AppendEntriesReplyProto> {
         @Override
         public void onNext(AppendEntriesReplyProto reply) {
-            replies.replied(reply);
+            replies.onResponse(reply);
         }
 
         @Override
-        public void onError(Throwable broken) {
-            replies.broken(Status.fromThrowable(broken).getCode() == Status.Code.UNIMPLEMENTED);
+        public void onError(Throwable error) {
+            replies.onClosed(Status.fromThrowable(error).getCode() == Status.Code.UNIMPLEMENTED);
         }
 
         @Override
         public void onCompleted() {
-            replies.broken(false);
+            replies.onClosed(false);
         }
     }
 
@@ -248,8 +248,8 @@ final class RaftCalls implements RaftLink.Calls {
             MethodDescriptor<Q, A> method, Q request, RaftRpcRequestProto header, long timeoutMs)
             throws IOException {
         try {
-            var dialled = channels.to(addresses.of(target(header)));
-            var channel = ClientInterceptors.intercept(dialled, signature);
+            var peerChannel = channels.to(addresses.of(target(header)));
+            var channel = ClientInterceptors.intercept(peerChannel, addressHeader);
             var options =
                     CallOptions.DEFAULT
                             .withExecutor(MoreExecutors.directExecutor())
@@ -265,24 +265,24 @@ final class RaftCalls implements RaftLink.Calls {
             return reply.get();
         } catch (ExecutionException failed) {
             throw unwrapped(failed);
-        } catch (InterruptedException stopped) {
+        } catch (InterruptedException cause) {
             reply.cancel(true);
-            throw interrupted(stopped);
+            throw interrupted(cause);
         }
     }
 
     private static IOException unwrapped(ExecutionException failed) {
         var cause = failed.getCause();
         // Omit the stack trace: calls to a peer that is down fail repeatedly.
-        return cause instanceof StatusRuntimeException refused
-                ? new IOException(refused.getStatus().toString())
+        return cause instanceof StatusRuntimeException error
+                ? new IOException(error.getStatus().toString())
                 : new IOException(cause);
     }
 
-    private static InterruptedIOException interrupted(InterruptedException stopped) {
+    private static InterruptedIOException interrupted(InterruptedException cause) {
         Thread.currentThread().interrupt();
         var wrapped = new InterruptedIOException("the call was interrupted");
-        wrapped.initCause(stopped);
+        wrapped.initCause(cause);
         return wrapped;
     }
 
@@ -306,16 +306,16 @@ final class RaftCalls implements RaftLink.Calls {
     ServerServiceDefinition streams() {
         var service =
                 ServerServiceDefinition.builder(STREAMS)
-                        .addMethod(APPENDS, ServerCalls.asyncBidiStreamingCall(Followed::new))
+                        .addMethod(APPENDS, ServerCalls.asyncBidiStreamingCall(ServerAppendStream::new))
                         .build();
         return ServerInterceptors.intercept(service, new SenderReader());
     }
 
-    private final class Followed implements StreamObserver<AppendEntriesRequestProto> {
+    private final class ServerAppendStream implements StreamObserver<AppendEntriesRequestProto> {
         private final StreamObserver<AppendEntriesReplyProto> replies;
         private boolean ended;
 
-        private Followed(StreamObserver<AppendEntriesReplyProto> replies) {
+        private ServerAppendStream(StreamObserver<AppendEntriesReplyProto> replies) {
             this.replies = replies;
         }
 
@@ -323,15 +323,15 @@ final class RaftCalls implements RaftLink.Calls {
         public void onNext(AppendEntriesRequestProto append) {
             try {
                 var _ =
-                        meant(append.getServerRequest())
+                        targetServer(append.getServerRequest())
                                 .appendEntriesAsync(append)
-                                .whenComplete((reply, failure) -> answer(append, reply, failure));
-            } catch (IOException | RuntimeException refused) {
-                answer(append, null, refused);
+                                .whenComplete((reply, failure) -> respond(append, reply, failure));
+            } catch (IOException | RuntimeException error) {
+                respond(append, null, error);
             }
         }
 
-        private synchronized void answer(
+        private synchronized void respond(
                 AppendEntriesRequestProto append,
                 @Nullable AppendEntriesReplyProto reply,
                 @Nullable Throwable failure) {
@@ -341,18 +341,18 @@ final class RaftCalls implements RaftLink.Calls {
             try {
                 if (reply == null) {
                     ended = true;
-                    refuse(replies, failure == null ? new IOException("no response") : failure);
+                    reject(replies, failure == null ? new IOException("no response") : failure);
                 } else if (append.getEntriesCount() > 0
                         || reply.getResult() != AppendResult.SUCCESS) {
                     replies.onNext(reply);
                 }
-            } catch (RuntimeException goneMeanwhile) {
+            } catch (RuntimeException streamClosed) {
                 ended = true; // The leader sees the stream end and probes this node's log again.
             }
         }
 
         @Override
-        public synchronized void onError(Throwable gone) {
+        public synchronized void onError(Throwable error) {
             ended = true;
         }
 
@@ -370,25 +370,25 @@ final class RaftCalls implements RaftLink.Calls {
                 .addMethod(
                         VOTE,
                         ServerCalls.asyncUnaryCall((request, reply) ->
-                                answer(
+                                respond(
                                         request.getServerRequest(),
                                         reply,
                                         server -> vote(server, request))))
                 .addMethod(
                         ELECT,
                         ServerCalls.asyncUnaryCall((request, reply) ->
-                                answer(
+                                respond(
                                         request.getServerRequest(),
                                         reply,
                                         server -> server.startLeaderElection(request))))
                 .addMethod(
                         SNAPSHOT,
                         ServerCalls.asyncUnaryCall((request, reply) ->
-                                answer(
+                                respond(
                                         request.getServerRequest(),
                                         reply,
                                         server -> server.installSnapshot(request))))
-                .addMethod(APPEND, ServerCalls.asyncUnaryCall(this::answerAppend))
+                .addMethod(APPEND, ServerCalls.asyncUnaryCall(this::handleAppend))
                 .build();
     }
 
@@ -399,56 +399,56 @@ final class RaftCalls implements RaftLink.Calls {
         return response;
     }
 
-    private interface Answer<A> {
-        A by(RaftServerProtocol server) throws IOException;
+    private interface Handler<A> {
+        A handle(RaftServerProtocol server) throws IOException;
     }
 
-    private <A> void answer(RaftRpcRequestProto header, StreamObserver<A> reply, Answer<A> answer) {
-        A given;
+    private <A> void respond(RaftRpcRequestProto header, StreamObserver<A> reply, Handler<A> handler) {
+        A response;
         try {
-            given = answer.by(meant(header));
-        } catch (IOException | RuntimeException refused) {
-            refuse(reply, refused);
+            response = handler.handle(targetServer(header));
+        } catch (IOException | RuntimeException error) {
+            reject(reply, error);
             return;
         }
-        reply.onNext(given);
+        reply.onNext(response);
         reply.onCompleted();
     }
 
     /// Handles the append asynchronously, so that no thread blocks on the disk.
-    private void answerAppend(
+    private void handleAppend(
             AppendEntriesRequestProto request, StreamObserver<AppendEntriesReplyProto> reply) {
         try {
             var _ =
-                    meant(request.getServerRequest())
+                    targetServer(request.getServerRequest())
                             .appendEntriesAsync(request)
-                            .whenComplete((given, failure) -> {
+                            .whenComplete((response, failure) -> {
                                 if (failure == null) {
-                                    reply.onNext(given);
+                                    reply.onNext(response);
                                     reply.onCompleted();
                                 } else {
-                                    refuse(reply, failure);
+                                    reject(reply, failure);
                                 }
                             });
-        } catch (IOException | RuntimeException refused) {
-            refuse(reply, refused);
+        } catch (IOException | RuntimeException error) {
+            reject(reply, error);
         }
     }
 
-    private static void refuse(StreamObserver<?> reply, Throwable refused) {
+    private static void reject(StreamObserver<?> reply, Throwable error) {
         reply.onError(
                 Status.FAILED_PRECONDITION
-                        .withDescription(refused.toString())
+                        .withDescription(error.toString())
                         .asRuntimeException());
     }
 
     /// Records the sender's address and returns the server that the call is addressed to.
-    private RaftServer meant(RaftRpcRequestProto header) throws IOException {
+    private RaftServer targetServer(RaftRpcRequestProto header) throws IOException {
         var server = link.server();
-        checkMeant(server.getId(), header.getReplyId());
+        checkTarget(server.getId(), header.getReplyId());
         var sender = SENDER_ADDRESS.get();
         if (sender != null) {
-            addresses.heardFrom(
+            addresses.onAnnouncement(
                     RaftPeerId.valueOf(header.getRequestorId()), PeerAddress.parse(sender, 0));
         }
         return server;
@@ -456,9 +456,9 @@ final class RaftCalls implements RaftLink.Calls {
 
     /// Rejects a call for another peer. An address may have been reused by another node, or by the
     /// same node with a new disk.
-    private static void checkMeant(RaftPeerId self, ByteString meant) throws IOException {
-        if (!RaftPeerId.valueOf(meant).equals(self)) {
-            throw new IOException("peer id mismatch: this is %s, not %s".formatted(self, RaftPeerId.valueOf(meant)));
+    private static void checkTarget(RaftPeerId self, ByteString targetId) throws IOException {
+        if (!RaftPeerId.valueOf(targetId).equals(self)) {
+            throw new IOException("peer id mismatch: this is %s, not %s".formatted(self, RaftPeerId.valueOf(targetId)));
         }
     }
 }

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// Connects Ratis to the inter-node port. A single-node quorum has no port: gRPC is then not
 /// loaded, and operations that need a peer fail. The port may be attached later.
 final class RaftLink {
-    private final Map<RaftPeerId, CommitNews> followers = new ConcurrentHashMap<>();
-    private final Set<RaftPeerId> followed = new HashSet<>();
-    private @Nullable LeaderState leading;
+    private final Map<RaftPeerId, CommitIndexNotifier> followers = new ConcurrentHashMap<>();
+    private final Set<RaftPeerId> followersWithAppender = new HashSet<>();
+    private @Nullable LeaderState leaderState;
     private volatile @Nullable Calls calls;
     private volatile @Nullable RaftServer server;
     private volatile @Nullable RaftStorageSync storageSync;
@@ -30,7 +30,7 @@ final class RaftLink {
     /// The calls to other nodes.
     interface Calls extends RaftServerProtocol {
         /// Sends an empty append that carries the commit index, without waiting for the response.
-        void tell(AppendEntriesRequestProto news);
+        void sendCommitNotification(AppendEntriesRequestProto notification);
 
         /// Opens a stream of appends to a follower.
         AppendStream openAppends(RaftPeerId follower, AppendReplies replies) throws IOException;
@@ -46,12 +46,12 @@ final class RaftLink {
     /// Receives the responses on an [AppendStream]. Every append with entries has a response; an
     /// empty append has one only if it is rejected.
     interface AppendReplies {
-        void replied(AppendEntriesReplyProto reply);
+        void onResponse(AppendEntriesReplyProto reply);
 
         /// Called when the stream has ended.
         ///
-        /// @param unknown true if the follower does not implement the stream
-        void broken(boolean unknown);
+        /// @param unimplemented true if the follower does not implement the stream
+        void onClosed(boolean unimplemented);
     }
 
     /// Attaches the port: from now on, peers are reached through `opened`.
@@ -61,11 +61,11 @@ final class RaftLink {
 
     /// Returns the calls to other voters and observers.
     Calls calls() throws IOException {
-        var open = calls;
-        if (open == null) {
+        var attached = calls;
+        if (attached == null) {
             throw new IOException("this node is the only member of its quorum");
         }
-        return open;
+        return attached;
     }
 
     void syncWith(RaftStorageSync sync) {
@@ -104,41 +104,41 @@ final class RaftLink {
 
     /// Returns true for the first appender that `leader`, which represents this node in one term,
     /// creates for `follower`.
-    synchronized boolean isFirstOf(LeaderState leader, RaftPeerId follower) {
-        if (!leader.equals(leading)) {
-            leading = leader;
-            followed.clear();
+    synchronized boolean isFirstAppender(LeaderState leader, RaftPeerId follower) {
+        if (!leader.equals(leaderState)) {
+            leaderState = leader;
+            followersWithAppender.clear();
         }
-        return followed.add(follower);
+        return followersWithAppender.add(follower);
     }
 
     /// On the leader: registers the appender that tracks a follower's responses.
     ///
-    /// @param stream see [CommitNews]
-    void follows(LogAppender appender, BooleanSupplier stream) {
-        followers.put(appender.getFollowerId(), new CommitNews(appender, stream));
+    /// @param sendOnStream see [CommitIndexNotifier]
+    void registerFollower(LogAppender appender, BooleanSupplier sendOnStream) {
+        followers.put(appender.getFollowerId(), new CommitIndexNotifier(appender, sendOnStream));
     }
 
     @Nullable FollowerInfo follower(RaftPeerId id) {
-        var news = followers.get(id);
-        return news == null ? null : news.follower();
+        var notifier = followers.get(id);
+        return notifier == null ? null : notifier.follower();
     }
 
     /// On the leader: handles the response of `follower` to an append.
-    void appended(
+    void onAppendResponse(
             RaftPeerId follower, AppendEntriesRequestProto request, AppendEntriesReplyProto reply) {
-        var news = followers.get(follower);
-        var open = calls;
-        if (news != null && open != null) {
-            news.onAppended(request, reply).ifPresent(open::tell);
+        var notifier = followers.get(follower);
+        var attached = calls;
+        if (notifier != null && attached != null) {
+            notifier.onAppended(request, reply).ifPresent(attached::sendCommitNotification);
         }
     }
 
     /// On the leader: sends the commit index to the followers when no append is about to carry it.
-    void tellCommitted() {
-        var open = calls;
-        if (open != null) {
-            followers.values().forEach(news -> news.onCommitted().ifPresent(open::tell));
+    void broadcastCommitIndex() {
+        var attached = calls;
+        if (attached != null) {
+            followers.values().forEach(notifier -> notifier.onCommitted().ifPresent(attached::sendCommitNotification));
         }
     }
 }

@@ -21,7 +21,7 @@ final class RaftNode {
     private final RaftServer.Division division;
     private final QuorumStateMachine machine;
     private final RaftLink link;
-    private final Route log;
+    private final EntryAppender log;
 
     private RaftNode(
             RaftServer server,
@@ -33,10 +33,10 @@ final class RaftNode {
         this.division = division;
         this.machine = machine;
         this.log =
-                new GatheredLog(
-                        new LocalLog(division),
+                new BatchingAppender(
+                        new LocalAppender(division),
                         () -> division.getRaftLog().getLastCommittedIndex(),
-                        link::tellCommitted);
+                        link::broadcastCommitIndex);
     }
 
     /// Starts from the state on disk.
@@ -44,9 +44,9 @@ final class RaftNode {
             QuorumConfig config,
             QuorumDirectory directory,
             RaftLink link,
-            StateMachineContext outlets)
+            StateMachineContext context)
             throws IOException {
-        var machine = new QuorumStateMachine(directory.restore(), outlets, directory.storageSync());
+        var machine = new QuorumStateMachine(directory.restore(), context, directory.storageSync());
         link.syncWith(directory.storageSync());
         var identity = directory.identity();
         var groupId = RaftGroupId.valueOf(identity.groupId());
@@ -93,7 +93,7 @@ final class RaftNode {
         return machine;
     }
 
-    Route log() {
+    EntryAppender log() {
         return log;
     }
 
@@ -107,7 +107,7 @@ final class RaftNode {
 
     /// Returns true if this node is the leader and has applied all entries that earlier leaders
     /// committed.
-    boolean leads() {
+    boolean isReadyLeader() {
         return division.getInfo().isLeader() && division.getInfo().isLeaderReady();
     }
 
@@ -130,7 +130,7 @@ final class RaftNode {
             while (!closer.join(WAKE_INTERVAL)) {
                 RatisThreads.wakeLogWriter(division);
             }
-        } catch (InterruptedException hurry) {
+        } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
         if (failed.get() != null) {

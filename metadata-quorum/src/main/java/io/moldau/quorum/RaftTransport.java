@@ -57,12 +57,12 @@ public final class RaftTransport implements RpcType {
         @Override
         public LogAppender newLogAppender(
                 RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
-            if (link.isFirstOf(leader, follower.getId())
+            if (link.isFirstAppender(leader, follower.getId())
                     && changesRole(division.getRaftConf(), follower.getId())) {
                 return RoleChangeAppender.of(division, leader, follower);
             }
             var appender = new PipelinedAppender(division, leader, follower, link);
-            link.follows(appender, appender::tellCommitted);
+            link.registerFollower(appender, appender::sendCommitIndex);
             return appender;
         }
 
@@ -78,7 +78,7 @@ public final class RaftTransport implements RpcType {
             implements RaftServerRpc {
         @Override
         public void start() throws IOException {
-            RatisThreads.endWatchOfListeners(server);
+            RatisThreads.stopObserverElectionTimer(server);
             link.serve(server);
         }
 

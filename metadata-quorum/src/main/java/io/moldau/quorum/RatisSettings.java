@@ -25,9 +25,9 @@ final class RatisSettings {
     private static final long SNAPSHOT_AFTER_BYTES_MIN = 512L << 10;
 
     private static final long SNAPSHOT_AFTER_BYTES_MAX = 64L << 20;
-    private static final int LOG_PER_SNAPSHOT = 8;
+    private static final int LOG_TO_SNAPSHOT_RATIO = 8;
 
-    private static final TimeDuration A_DAY = TimeDuration.valueOf(1, TimeUnit.DAYS);
+    private static final TimeDuration ONE_DAY = TimeDuration.valueOf(1, TimeUnit.DAYS);
 
     private RatisSettings() {}
 
@@ -47,7 +47,7 @@ final class RatisSettings {
     /// snapshots remain a small fraction of the bytes written.
     static long snapshotAfterBytes(long lastSnapshotBytes) {
         return Math.clamp(
-                lastSnapshotBytes * LOG_PER_SNAPSHOT,
+                lastSnapshotBytes * LOG_TO_SNAPSHOT_RATIO,
                 SNAPSHOT_AFTER_BYTES_MIN,
                 SNAPSHOT_AFTER_BYTES_MAX);
     }
@@ -94,7 +94,7 @@ final class RatisSettings {
                 properties, TimeDuration.valueOf(alone ? 5 : 300, TimeUnit.MILLISECONDS));
         // By default Ratis steps down after a JVM pause, and closes itself after a pause of a
         // minute. A single node has no other voter to step down for.
-        RaftServerConfigKeys.setCloseThreshold(properties, A_DAY);
+        RaftServerConfigKeys.setCloseThreshold(properties, ONE_DAY);
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
                 properties, TimeDuration.valueOf(alone ? 10 : 1, TimeUnit.SECONDS));
     }

@@ -14,20 +14,20 @@ final class RatisThreads {
     /// effect, because an observer never starts an election. When an observer is promoted, however,
     /// Ratis joins the thread while it holds a lock that the thread may be waiting for. That
     /// deadlock would stop replication to this node permanently.
-    static void endWatchOfListeners(RaftServer server) throws IOException {
+    static void stopObserverElectionTimer(RaftServer server) throws IOException {
         for (var group : server.getGroupIds()) {
             var division = server.getDivision(group);
             if (division.getInfo().isListener()) {
-                named(division.getMemberId() + "-FollowerState").forEach(RatisThreads::end);
+                named(division.getMemberId() + "-FollowerState").forEach(RatisThreads::interruptAndJoin);
             }
         }
     }
 
-    private static void end(Thread thread) {
+    private static void interruptAndJoin(Thread thread) {
         thread.interrupt();
         try {
             thread.join();
-        } catch (InterruptedException hurry) {
+        } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
     }
@@ -42,9 +42,9 @@ final class RatisThreads {
         }
     }
 
-    private static List<Thread> named(String start) {
+    private static List<Thread> named(String prefix) {
         return Thread.getAllStackTraces().keySet().stream()
-                .filter(thread -> thread.getName().startsWith(start))
+                .filter(thread -> thread.getName().startsWith(prefix))
                 .toList();
     }
 }

@@ -1,8 +1,8 @@
 package io.moldau.quorum;
 
 import io.moldau.env.DurableFiles;
-import io.moldau.metadata.MetadataState;
-import io.moldau.metadata.SnapshotCodec;
+import io.moldau.metadata.codec.SnapshotCodec;
+import io.moldau.metadata.decision.MetadataState;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -35,7 +35,7 @@ final class SnapshotFiles {
     private SnapshotFiles() {}
 
     /// The complete replicated state.
-    record SnapshotContent(MetadataState state, AppliedBatches ledger) {
+    record SnapshotContent(MetadataState state, AppliedBatches appliedBatches) {
         static SnapshotContent empty() {
             return new SnapshotContent(new MetadataState(), new AppliedBatches());
         }
@@ -44,14 +44,14 @@ final class SnapshotFiles {
     /// Writes `content` as the snapshot for the given term and index into the directory of
     /// `storage`.
     static SingleFileSnapshotInfo write(
-            SnapshotContent content, TermIndex reached, SimpleStateMachineStorage storage)
+            SnapshotContent content, TermIndex lastApplied, SimpleStateMachineStorage storage)
             throws IOException {
-        var target = storage.getSnapshotFile(reached.getTerm(), reached.getIndex()).toPath();
+        var target = storage.getSnapshotFile(lastApplied.getTerm(), lastApplied.getIndex()).toPath();
         var temporary = target.resolveSibling(target.getFileName() + ".tmp");
         var md5 = writeTemporary(content, temporary);
         MD5FileUtil.saveMD5File(target.toFile(), md5);
         DurableFiles.rename(temporary, target);
-        return new SingleFileSnapshotInfo(new FileInfo(target, md5), reached);
+        return new SingleFileSnapshotInfo(new FileInfo(target, md5), lastApplied);
     }
 
     private static MD5Hash writeTemporary(SnapshotContent content, Path temporary)
@@ -64,9 +64,9 @@ final class SnapshotFiles {
                         StandardOpenOption.WRITE,
                         StandardOpenOption.TRUNCATE_EXISTING)) {
             var out = buffered(channel, digest);
-            var ledger = new DataOutputStream(out);
-            content.ledger().write(ledger);
-            ledger.flush();
+            var data = new DataOutputStream(out);
+            content.appliedBatches().write(data);
+            data.flush();
             SnapshotCodec.write(content.state(), out);
             out.flush();
             channel.force(true);
@@ -84,29 +84,29 @@ final class SnapshotFiles {
     /// @throws IOException if the snapshot is corrupt
     static SnapshotContent read(Path file) throws IOException {
         var state = new MetadataState();
-        AppliedBatches ledger;
+        AppliedBatches appliedBatches;
         var digest = MD5FileUtil.newMD5();
         try (var in =
                 new DigestInputStream(
                         new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES),
                         digest)) {
-            ledger = AppliedBatches.read(new DataInputStream(in));
+            appliedBatches = AppliedBatches.read(new DataInputStream(in));
             SnapshotCodec.read(state, in);
         }
         var md5 = MD5Hash.newInstance(digest.digest());
-        var noted = MD5FileUtil.readStoredMd5ForFile(file.toFile());
-        if (noted == null) {
+        var stored = MD5FileUtil.readStoredMd5ForFile(file.toFile());
+        if (stored == null) {
             // Ratis ignores a snapshot without an MD5 file.
             MD5FileUtil.saveMD5File(file.toFile(), md5);
-        } else if (!noted.equals(md5)) {
-            throw new IOException("MD5 mismatch: computed %s, stored %s".formatted(md5, noted));
+        } else if (!stored.equals(md5)) {
+            throw new IOException("MD5 mismatch: computed %s, stored %s".formatted(md5, stored));
         }
-        return new SnapshotContent(state, ledger);
+        return new SnapshotContent(state, appliedBatches);
     }
 
     /// Syncs and reads a snapshot that Ratis received from the leader. Ratis does not sync it,
     /// although it discards the log before it.
-    static SnapshotContent settle(Path file) throws IOException {
+    static SnapshotContent syncAndRead(Path file) throws IOException {
         try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.force(true);
         }

@@ -25,7 +25,7 @@ class ImageEditTest {
     }
 
     @Test
-    void noDecisionTakesALeaderEpochBack() {
+    void theLeaderEpochMustNotDecrease() {
         // given
         var edit = new ImageEdit(ClusterImage.empty()).put(topic(5, 7));
 
@@ -36,7 +36,7 @@ class ImageEditTest {
     }
 
     @Test
-    void noDecisionHandsOutProducerIdsTwice() {
+    void theNextProducerIdMustNotDecrease() {
         // given
         var edit = new ImageEdit(ClusterImage.empty()).nextProducerId(3000);
 

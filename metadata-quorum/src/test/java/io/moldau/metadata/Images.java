@@ -2,14 +2,15 @@ package io.moldau.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.metadata.MetadataCommand.ChangeIsr;
+import io.moldau.metadata.MetadataCommand.AlterPartition;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
 import io.moldau.metadata.MetadataCommand.FenceNode;
 import io.moldau.metadata.MetadataCommand.IsrMember;
 import io.moldau.metadata.MetadataCommand.RegisterNode;
 import io.moldau.metadata.MetadataCommand.UnfenceNode;
 import io.moldau.metadata.Outcome.Accepted;
-import io.moldau.metadata.Outcome.Refused;
+import io.moldau.metadata.Outcome.Rejected;
+import io.moldau.metadata.decision.MetadataMachine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -60,17 +61,17 @@ public final class Images {
     }
 
     /// Returns a command that changes the ISR to `members`, each with its current node epoch.
-    public static ChangeIsr isr(Uuid topic, int partition, ClusterImage image, Integer... members) {
-        var now = Objects.requireNonNull(image.topic(topic)).partitions().get(partition);
+    public static AlterPartition isr(Uuid topic, int partition, ClusterImage image, Integer... members) {
+        var current = Objects.requireNonNull(image.topic(topic)).partitions().get(partition);
         var isr = new ArrayList<IsrMember>();
         for (int id : members) {
             isr.add(new IsrMember(id, image.node(id) == null ? 0 : epoch(id, image)));
         }
-        return new ChangeIsr(topic, partition, now.leaderEpoch(), now.partitionEpoch(), isr);
+        return new AlterPartition(topic, partition, current.leaderEpoch(), current.partitionEpoch(), isr);
     }
 
     public static CreateTopic topic(String name, long number, int partitions, int replicas) {
-        return CreateTopic.placed(name, id(number), partitions, replicas, Map.of(), 1);
+        return CreateTopic.withAutomaticPlacement(name, id(number), partitions, replicas, Map.of(), 1);
     }
 
     /// Returns a cluster of `nodes` unfenced nodes, numbered from 1.
@@ -89,14 +90,14 @@ public final class Images {
         return decision.image();
     }
 
-    static Refused refusal(MetadataCommand command, ClusterImage image) {
+    public static Rejected rejection(MetadataCommand command, ClusterImage image) {
         var decision = MetadataMachine.decide(command, image);
         assertThat(decision.image()).isSameAs(image);
-        assertThat(decision.outcome()).isInstanceOf(Refused.class);
-        return (Refused) decision.outcome();
+        assertThat(decision.outcome()).isInstanceOf(Rejected.class);
+        return (Rejected) decision.outcome();
     }
 
-    static Errors error(MetadataCommand command, ClusterImage image) {
-        return refusal(command, image).error();
+    public static Errors error(MetadataCommand command, ClusterImage image) {
+        return rejection(command, image).error();
     }
 }

@@ -10,6 +10,8 @@ import io.moldau.metadata.MetadataCommand.CommitBlock;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.MetadataCommand.PartitionCommit;
 import io.moldau.metadata.MetadataCommand.TopicCommits;
+import io.moldau.metadata.codec.CommandCodec;
+import io.moldau.metadata.decision.MetadataState;
 import io.moldau.proto.metadata.Command;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -67,7 +69,7 @@ class OffsetBlockTest {
 
     /// Compares with a simple model that puts each offset into a map.
     @Property(tries = 200)
-    void holdsWhatWasCommitted(@ForAll("commits") CommitOffsets commit) throws IOException {
+    void containsTheCommittedOffsets(@ForAll("commits") CommitOffsets commit) throws IOException {
         var expected = new HashMap<TopicPartition, OffsetAndMetadata>();
         for (var rows : commit.topics()) {
             for (var row : rows.partitions()) {
@@ -84,7 +86,7 @@ class OffsetBlockTest {
                 }
             }
         }
-        var sent = CommandCodec.encode(CommandCodec.formOf(commit, 2)).toByteArray();
+        var sent = CommandCodec.encode(CommandCodec.forFeatureLevel(commit, 2)).toByteArray();
         var state = state();
 
         state.apply(CommandCodec.decode(Command.parseFrom(sent)));
@@ -94,35 +96,35 @@ class OffsetBlockTest {
     }
 
     @Test
-    void travelsAsBeforeUntilTheClusterHasReachedTheLevel() {
+    void usesTheOldFormatBelowFeatureLevel2() {
         var commit = new CommitOffsets("g", 1, -1, List.of(), -1);
 
-        assertThat(CommandCodec.formOf(commit, 1)).isSameAs(commit);
-        assertThat(CommandCodec.formOf(commit, 2)).isInstanceOf(CommitBlock.class);
+        assertThat(CommandCodec.forFeatureLevel(commit, 1)).isSameAs(commit);
+        assertThat(CommandCodec.forFeatureLevel(commit, 2)).isInstanceOf(CommitBlock.class);
     }
 
     /// Bounds the size of a commit of 50 partitions, and the memory that each node allocates to
     /// apply it.
     @Test
-    void costsTheNodesThatApplyItNextToNothing() throws IOException {
+    void applyingABlockAllocatesLittleMemory() throws IOException {
         var rows = new ArrayList<PartitionCommit>();
         for (int partition = 0; partition < 50; partition++) {
             rows.add(new PartitionCommit(partition, 1_000_000 + partition, 3, ""));
         }
         var commit =
                 new CommitOffsets("g", 1, -1, List.of(new TopicCommits(id(1), "t1", rows)), -1);
-        var sent = CommandCodec.encode(CommandCodec.formOf(commit, 2)).toByteString();
+        var sent = CommandCodec.encode(CommandCodec.forFeatureLevel(commit, 2)).toByteString();
         assertThat(sent.size()).isLessThan(350);
         var state = state();
         var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
-        long least = Long.MAX_VALUE;
+        long minAllocatedBytes = Long.MAX_VALUE;
         for (int i = 0; i < 100; i++) {
             long before = threads.getCurrentThreadAllocatedBytes();
             state.apply(CommandCodec.decode(Command.parseFrom(sent)));
-            least = Math.min(least, threads.getCurrentThreadAllocatedBytes() - before);
+            minAllocatedBytes = Math.min(minAllocatedBytes, threads.getCurrentThreadAllocatedBytes() - before);
         }
 
-        assertThat(least).isLessThan(2_500);
+        assertThat(minAllocatedBytes).isLessThan(2_500);
     }
 }

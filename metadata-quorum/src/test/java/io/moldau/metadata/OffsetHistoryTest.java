@@ -11,6 +11,8 @@ import io.moldau.metadata.MetadataCommand.PartitionCommit;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.MetadataCommand.SaveGroup;
 import io.moldau.metadata.MetadataCommand.TopicCommits;
+import io.moldau.metadata.codec.SnapshotCodec;
+import io.moldau.metadata.decision.MetadataState;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -27,7 +29,7 @@ class OffsetHistoryTest {
     private final MetadataState state = new MetadataState();
 
     @BeforeEach
-    void oneTopic() {
+    void createTopic() {
         state.apply(node(1, 1, null));
         state.apply(new RaiseFeatureLevel("", OffsetHistory.SINCE_LEVEL));
         state.apply(topic("t", 1, 3, 1));
@@ -39,26 +41,26 @@ class OffsetHistoryTest {
         state.apply(new CommitOffsets(group, atMs, -1, List.of(commits), -1));
     }
 
-    private List<PastOffsets> past(String group) {
-        return state.offsets().past(group);
+    private List<OffsetHistoryEntry> historyOf(String group) {
+        return state.offsets().offsetHistory(group);
     }
 
-    private static PastOffsets place(long atMs, long offset) {
-        return new PastOffsets(atMs, Map.of(PARTITION, offset));
+    private static OffsetHistoryEntry entry(long atMs, long offset) {
+        return new OffsetHistoryEntry(atMs, Map.of(PARTITION, offset));
     }
 
     @Test
-    void knowsWhereAGroupWasAMinuteAgo() {
+    void recordsOneEntryPerMinute() {
         for (int second = 0; second <= 130; second++) {
             commit("g", second * 1_000L, second);
         }
 
-        assertThat(past("g")).containsExactly(place(0, 0), place(59_000, 59), place(118_000, 118));
-        assertThat(past("h")).isEmpty();
+        assertThat(historyOf("g")).containsExactly(entry(0, 0), entry(59_000, 59), entry(118_000, 118));
+        assertThat(historyOf("h")).isEmpty();
     }
 
     @Test
-    void knowsWhereTheLastMemberLeft() {
+    void recordsAnEntryWhenTheGroupBecomesEmpty() {
         commit("g", 0, 10);
         commit("g", 5_000, 20);
 
@@ -67,29 +69,29 @@ class OffsetHistoryTest {
                         new GroupImage("g", 3, "consumer", null, null, 6_000, List.of()), -1));
         commit("g", 9_000, 0); // An operator resets the offset.
 
-        assertThat(past("g")).containsExactly(place(0, 10), place(5_000, 20));
+        assertThat(historyOf("g")).containsExactly(entry(0, 10), entry(5_000, 20));
     }
 
     @Test
-    void aDeletedGroupCanBeHadBack() {
+    void keepsTheHistoryOfADeletedGroup() {
         commit("g", 0, 10);
         commit("g", 5_000, 20);
 
         state.apply(new DeleteGroup("g", -1));
 
         assertThat(state.offsets().groups()).isEmpty();
-        assertThat(past("g").getLast()).isEqualTo(place(5_000, 20));
+        assertThat(historyOf("g").getLast()).isEqualTo(entry(5_000, 20));
     }
 
     @Test
-    void theLastHourIsKnownToTheMinuteAndTheLastWeekToSomeHours() {
+    void theSpacingOfEntriesGrowsWithTheirAge() {
         long week = TimeUnit.DAYS.toMinutes(7);
         for (long minute = 0; minute <= week; minute++) {
             commit("g", minute * MINUTE_MS, minute);
         }
 
         long nowMs = week * MINUTE_MS;
-        var ages = past("g").stream().map(place -> (nowMs - place.atMs()) / MINUTE_MS).toList();
+        var ages = historyOf("g").stream().map(entry -> (nowMs - entry.timestampMs()) / MINUTE_MS).toList();
         assertThat(ages).hasSizeLessThanOrEqualTo(40);
         assertThat(ages.getFirst()).isEqualTo(week);
         for (int i = 1; i < ages.size(); i++) {
@@ -99,7 +101,7 @@ class OffsetHistoryTest {
     }
 
     @Test
-    void theGroupThatWasQuietForLongestLosesItsOldestFirst() {
+    void evictsTheOldestEntryOfTheLeastRecentlyUpdatedGroup() {
         var history = new OffsetHistory(400);
         history.add("quiet", OffsetBlock.of(new CommitOffsets("", 1, -1, List.of(), -1)));
         history.add("quiet", OffsetBlock.of(new CommitOffsets("", 2, -1, List.of(), -1)));
@@ -107,12 +109,12 @@ class OffsetHistoryTest {
 
         history.add("busy", OffsetBlock.of(new CommitOffsets("", 4, -1, List.of(), -1)));
 
-        assertThat(history.of("quiet")).extracting(PastOffsets::atMs).containsExactly(2L);
-        assertThat(history.of("busy")).extracting(PastOffsets::atMs).containsExactly(3L, 4L);
+        assertThat(history.of("quiet")).extracting(OffsetHistoryEntry::timestampMs).containsExactly(2L);
+        assertThat(history.of("busy")).extracting(OffsetHistoryEntry::timestampMs).containsExactly(3L, 4L);
     }
 
     @Test
-    void comesBackFromASnapshot() throws IOException {
+    void isRestoredFromASnapshot() throws IOException {
         commit("g", 0, 10);
         commit("h", 0, 10);
         commit("g", 2 * MINUTE_MS, 20);
@@ -124,21 +126,21 @@ class OffsetHistoryTest {
         var again = new ByteArrayOutputStream();
         SnapshotCodec.write(restored, again);
 
-        assertThat(restored.offsets().past("g")).isEqualTo(past("g")).isNotEmpty();
+        assertThat(restored.offsets().offsetHistory("g")).isEqualTo(historyOf("g")).isNotEmpty();
         assertThat(again.toByteArray()).isEqualTo(out.toByteArray());
     }
 
     /// Older nodes could not read a snapshot that contains a history.
     @Test
-    void aClusterOfMixedVersionsKeepsNone() {
-        var young = new MetadataState();
-        young.apply(node(1, 1, null));
-        young.apply(topic("t", 1, 3, 1));
+    void recordsNoHistoryBelowItsFeatureLevel() {
+        var notUpgraded = new MetadataState();
+        notUpgraded.apply(node(1, 1, null));
+        notUpgraded.apply(topic("t", 1, 3, 1));
         var commits = new TopicCommits(id(1), "t", List.of(new PartitionCommit(0, 5, 4, "")));
 
-        young.apply(new CommitOffsets("g", 0, -1, List.of(commits), -1));
-        young.apply(new CommitOffsets("g", 2 * MINUTE_MS, -1, List.of(commits), -1));
+        notUpgraded.apply(new CommitOffsets("g", 0, -1, List.of(commits), -1));
+        notUpgraded.apply(new CommitOffsets("g", 2 * MINUTE_MS, -1, List.of(commits), -1));
 
-        assertThat(young.offsets().past("g")).isEmpty();
+        assertThat(notUpgraded.offsets().offsetHistory("g")).isEmpty();
     }
 }

@@ -12,6 +12,7 @@ import io.moldau.metadata.MetadataCommand.DeleteTopic;
 import io.moldau.metadata.MetadataCommand.PartitionCommit;
 import io.moldau.metadata.MetadataCommand.TopicCommits;
 import io.moldau.metadata.MetadataCommand.TopicPartitions;
+import io.moldau.metadata.decision.MetadataState;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.BeforeEach;
@@ -21,7 +22,7 @@ class OffsetTableTest {
     private final MetadataState state = new MetadataState();
 
     @BeforeEach
-    void oneTopic() {
+    void createTopic() {
         state.apply(node(1, 1, null));
         state.apply(topic("t", 1, 10, 1));
     }
@@ -47,7 +48,7 @@ class OffsetTableTest {
     }
 
     @Test
-    void knowsNothingOfWhatWasNeverCommitted() {
+    void returnsNullIfNoOffsetWasCommitted() {
         commit("g", 1, 2, 10);
 
         assertThat(state.offsets().get("g", "t", 1)).isNull();
@@ -59,7 +60,7 @@ class OffsetTableTest {
     }
 
     @Test
-    void namesTopicsThatAreGoneAndKeepsNothingForThem() {
+    void reportsUnknownTopicsAndStoresNoOffsetsForThem() {
         var outcome = commit("g", 5, 0, 10);
 
         assertThat(outcome).isEqualTo(new Outcome.OffsetsCommitted(List.of(id(5))));
@@ -67,14 +68,14 @@ class OffsetTableTest {
     }
 
     @Test
-    void keepsNothingForPartitionsThatDoNotExist() {
+    void storesNoOffsetsForUnknownPartitions() {
         commit("g", 1, 10, 1);
 
         assertThat(state.offsets().groups()).isEmpty();
     }
 
     @Test
-    void forgetsTheOffsetsOfADeletedTopic() {
+    void deletesTheOffsetsOfADeletedTopic() {
         commit("g", 1, 0, 10);
         state.apply(new DeleteTopic(id(1)));
         state.apply(topic("t", 2, 10, 1));
@@ -84,7 +85,7 @@ class OffsetTableTest {
     }
 
     @Test
-    void forgetsSingleOffsetsAndWholeGroups() {
+    void deletesSingleOffsetsAndWholeGroups() {
         commit("g", 1, 0, 10);
         commit("g", 1, 1, 11);
         commit("h", 1, 0, 12);

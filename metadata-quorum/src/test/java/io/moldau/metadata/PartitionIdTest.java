@@ -14,7 +14,7 @@ class PartitionIdTest {
     /// topics.
     @Test
     @Timeout(value = 20, unit = TimeUnit.SECONDS)
-    void thePartitionsOfLargeTopicsAreCopiedInNoTime() {
+    void copiesThePartitionsOfLargeTopicsQuickly() {
         var many = new ArrayList<PartitionId>();
         for (int topic = 0; topic < 10; topic++) {
             var id = new Uuid(0, 1_000L * topic);

@@ -18,19 +18,19 @@ class PeerAddressTest {
         "[::1]:5,     ::1,         5",
         "[::1],       ::1,         9094"
     })
-    void readsHostsWithAndWithoutAPort(String text, String host, int port) {
+    void parsesHostsWithAndWithoutAPort(String text, String host, int port) {
         assertThat(PeerAddress.parse(text, 9094)).isEqualTo(new PeerAddress(host, port));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", ":7", "a:", "a:x", "a:70000", "[::1", "[::1]7"})
-    void refusesWhatIsNoAddress(String text) {
+    void rejectsInvalidAddresses(String text) {
         assertThatThrownBy(() -> PeerAddress.parse(text, 9094))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void isWrittenAsItIsRead() {
+    void formatsInTheSyntaxThatItParses() {
         assertThat(new PeerAddress("::1", 5)).hasToString("[::1]:5");
         assertThat(new PeerAddress("a", 5)).hasToString("a:5");
     }

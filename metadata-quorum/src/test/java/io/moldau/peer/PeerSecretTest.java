@@ -34,11 +34,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class PeerSecretTest {
     private static final Optional<PeerSecret> NONE = Optional.empty();
-    private static final Optional<PeerSecret> OURS = secret("the river under the bridge", true);
-    private static final Optional<PeerSecret> OURS_SOON =
+    private static final Optional<PeerSecret> SECRET = secret("the river under the bridge", true);
+    private static final Optional<PeerSecret> OPTIONAL_SECRET =
             secret("the river under the bridge", false);
-    private static final Optional<PeerSecret> ANOTHER = secret("another river, another town", true);
-    private static final Optional<PeerSecret> ANOTHER_SOON =
+    private static final Optional<PeerSecret> OTHER_SECRET = secret("another river, another town", true);
+    private static final Optional<PeerSecret> OPTIONAL_OTHER_SECRET =
             secret("another river, another town", false);
     private static final MethodDescriptor<AppendRequest, AppendReply> ECHO =
             MethodDescriptor.newBuilder(
@@ -52,8 +52,8 @@ class PeerSecretTest {
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private final AtomicInteger calls = new AtomicInteger();
 
-    private static Optional<PeerSecret> secret(String text, boolean demanded) {
-        return Optional.of(new PeerSecret(text, demanded));
+    private static Optional<PeerSecret> secret(String text, boolean required) {
+        return Optional.of(new PeerSecret(text, required));
     }
 
     @AfterEach
@@ -63,7 +63,7 @@ class PeerSecretTest {
         }
     }
 
-    private PeerAddress served(Optional<PeerTls> tls, Optional<PeerSecret> secret) {
+    private PeerAddress startServer(Optional<PeerTls> tls, Optional<PeerSecret> secret) {
         var listen = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         var server = PeerServer.open(listen, tls, secret);
         opened.push(server);
@@ -80,13 +80,13 @@ class PeerSecretTest {
         return new PeerAddress("127.0.0.1", server.address().getPort());
     }
 
-    private PeerChannels dialling(Optional<PeerTls> tls, Optional<PeerSecret> secret) {
+    private PeerChannels openChannels(Optional<PeerTls> tls, Optional<PeerSecret> secret) {
         var channels = PeerChannels.open(tls, secret);
         opened.push(channels);
         return channels;
     }
 
-    private static Status called(PeerChannels channels, PeerAddress address) {
+    private static Status call(PeerChannels channels, PeerAddress address) {
         try {
             ClientCalls.blockingUnaryCall(
                     channels.to(address),
@@ -94,28 +94,28 @@ class PeerSecretTest {
                     CallOptions.DEFAULT.withDeadlineAfter(10, TimeUnit.SECONDS),
                     AppendRequest.getDefaultInstance());
             return Status.OK;
-        } catch (StatusRuntimeException refused) {
-            return refused.getStatus();
+        } catch (StatusRuntimeException failure) {
+            return failure.getStatus();
         }
     }
 
     @Test
-    void whoKnowsTheSecretIsHeardWithAndWithoutTls() throws Exception {
-        var tls = Optional.of(Certificates.in(temp.resolve("ours")));
+    void acceptsTheCorrectSecretWithAndWithoutTls() throws Exception {
+        var tls = Optional.of(PeerTestCertificates.createIn(temp.resolve("ours")));
 
-        assertThat(called(dialling(Optional.empty(), OURS), served(Optional.empty(), OURS)))
+        assertThat(call(openChannels(Optional.empty(), SECRET), startServer(Optional.empty(), SECRET)))
                 .isEqualTo(Status.OK);
-        assertThat(called(dialling(tls, OURS), served(tls, OURS))).isEqualTo(Status.OK);
+        assertThat(call(openChannels(tls, SECRET), startServer(tls, SECRET))).isEqualTo(Status.OK);
     }
 
     @Test
-    void whoKnowsAnotherOneOrNoneIsNotHeardAndToldWhy() throws Exception {
-        var tls = Optional.of(Certificates.in(temp.resolve("ours")));
-        var address = served(Optional.empty(), OURS);
+    void rejectsAWrongOrMissingSecretWithAReason() throws Exception {
+        var tls = Optional.of(PeerTestCertificates.createIn(temp.resolve("ours")));
+        var address = startServer(Optional.empty(), SECRET);
 
-        var another = called(dialling(Optional.empty(), ANOTHER), address);
-        var none = called(dialling(Optional.empty(), NONE), address);
-        var certified = called(dialling(tls, NONE), served(tls, OURS));
+        var another = call(openChannels(Optional.empty(), OTHER_SECRET), address);
+        var none = call(openChannels(Optional.empty(), NONE), address);
+        var certified = call(openChannels(tls, NONE), startServer(tls, SECRET));
 
         assertThat(another.getCode()).isEqualTo(Status.Code.UNAVAILABLE);
         assertThat(PeerSecret.reason(another)).contains("cluster.secret does not match");
@@ -126,10 +126,10 @@ class PeerSecretTest {
     }
 
     @Test
-    void whoDemandsTheSecretSaysNothingToANodeWithoutIt() {
-        var address = served(Optional.empty(), NONE);
+    void aClientThatRequiresTheSecretSendsNoRequestToAServerWithoutIt() {
+        var address = startServer(Optional.empty(), NONE);
 
-        var status = called(dialling(Optional.empty(), OURS), address);
+        var status = call(openChannels(Optional.empty(), SECRET), address);
 
         assertThat(PeerSecret.reason(status)).contains("the node has no cluster.secret");
         assertThat(calls).hasValue(0);
@@ -138,54 +138,54 @@ class PeerSecretTest {
     /// A cluster enables the secret in two rolling restarts: the first configures it, the second
     /// requires it.
     @Test
-    void neighboursOnTheWayToASecretReachEachOther() {
+    void nodesInAdjacentRolloutStepsCanConnect() {
         for (var pair :
                 new Object[][] {
-                    {NONE, OURS_SOON},
-                    {OURS_SOON, NONE},
-                    {OURS_SOON, OURS},
-                    {OURS, OURS_SOON},
-                    {ANOTHER_SOON, OURS_SOON}
+                    {NONE, OPTIONAL_SECRET},
+                    {OPTIONAL_SECRET, NONE},
+                    {OPTIONAL_SECRET, SECRET},
+                    {SECRET, OPTIONAL_SECRET},
+                    {OPTIONAL_OTHER_SECRET, OPTIONAL_SECRET}
                 }) {
             @SuppressWarnings("unchecked")
-            var dials = dialling(Optional.empty(), (Optional<PeerSecret>) pair[0]);
+            var client = openChannels(Optional.empty(), (Optional<PeerSecret>) pair[0]);
             @SuppressWarnings("unchecked")
-            var address = served(Optional.empty(), (Optional<PeerSecret>) pair[1]);
+            var address = startServer(Optional.empty(), (Optional<PeerSecret>) pair[1]);
 
             await().atMost(Duration.ofSeconds(5))
-                    .until(() -> called(dials, address).equals(Status.OK));
+                    .until(() -> call(client, address).equals(Status.OK));
         }
     }
 
     @Test
-    void manyWhoSayNothingKeepNoNodeOut() throws IOException {
-        var address = served(Optional.empty(), OURS);
-        var silent = new ArrayList<Socket>();
+    void manyIdleConnectionsDoNotBlockANode() throws IOException {
+        var address = startServer(Optional.empty(), SECRET);
+        var idle = new ArrayList<Socket>();
         for (int i = 0; i < 1_000; i++) {
-            silent.add(new Socket(InetAddress.getLoopbackAddress(), address.port()));
-            opened.push(silent.getLast());
+            idle.add(new Socket(InetAddress.getLoopbackAddress(), address.port()));
+            opened.push(idle.getLast());
         }
 
-        var status = called(dialling(Optional.empty(), OURS), address);
+        var status = call(openChannels(Optional.empty(), SECRET), address);
 
         assertThat(status).isEqualTo(Status.OK);
-        for (var first : silent.subList(0, 500)) {
+        for (var first : idle.subList(0, 500)) {
             first.setSoTimeout(2_000);
             assertThat(first.getInputStream().read()).isNegative();
         }
     }
 
     @Test
-    void aStrangerOfAnyKindIsHungUpOn() throws IOException {
-        var address = served(Optional.empty(), OURS);
-        for (var word : new String[] {"GET / HTTP/1.1\r\n\r\n", "\0\0\0\u0012", "MLDS\u0001"}) {
+    void closesUnauthenticatedConnectionsOfAnyProtocol() throws IOException {
+        var address = startServer(Optional.empty(), SECRET);
+        for (var payload : new String[] {"GET / HTTP/1.1\r\n\r\n", "\0\0\0\u0012", "MLDS\u0001"}) {
             try (var socket = new Socket(address.host(), address.port())) {
-                socket.getOutputStream().write(word.getBytes(StandardCharsets.ISO_8859_1));
+                socket.getOutputStream().write(payload.getBytes(StandardCharsets.ISO_8859_1));
                 socket.setSoTimeout(20_000);
 
-                var answer = socket.getInputStream().readAllBytes(); // Returns when the server closes the connection.
+                var response = socket.getInputStream().readAllBytes(); // Returns when the server closes the connection.
 
-                assertThat(answer.length).isLessThan(200);
+                assertThat(response.length).isLessThan(200);
             }
         }
     }

@@ -57,7 +57,7 @@ class PeerServerTest {
         }
     }
 
-    private PeerServer opened(int port, Optional<PeerTls> tls) {
+    private PeerServer startServer(int port, Optional<PeerTls> tls) {
         var listen = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
         var open = PeerServer.open(listen, tls);
         open.serve(
@@ -76,7 +76,7 @@ class PeerServerTest {
         return open;
     }
 
-    private PeerChannels dialling(Optional<PeerTls> tls) {
+    private PeerChannels openChannels(Optional<PeerTls> tls) {
         var open = PeerChannels.open(tls);
         channels = open;
         return open;
@@ -95,47 +95,47 @@ class PeerServerTest {
                 .getNumber();
     }
 
-    private static Status.Code refusal(PeerChannels channels, PeerAddress address) {
+    private static Status.Code statusCode(PeerChannels channels, PeerAddress address) {
         try {
             echo(channels, address, 1);
             return Status.Code.OK;
-        } catch (StatusRuntimeException refused) {
-            return refused.getStatus().getCode();
+        } catch (StatusRuntimeException failure) {
+            return failure.getStatus().getCode();
         }
     }
 
     @Test
-    void answersOverOneKeptConnection() {
-        var address = addressOf(opened(0, Optional.empty()));
-        var dialling = dialling(Optional.empty());
+    void reusesOneConnectionPerAddress() {
+        var address = addressOf(startServer(0, Optional.empty()));
+        var client = openChannels(Optional.empty());
 
-        assertThat(echo(dialling, address, 7)).isEqualTo(7);
-        assertThat(dialling.to(address)).isSameAs(dialling.to(address));
+        assertThat(echo(client, address, 7)).isEqualTo(7);
+        assertThat(client.to(address)).isSameAs(client.to(address));
     }
 
     @Test
-    void knowsForAWhileThatAConnectionBroke() {
-        var open = opened(0, Optional.empty());
+    void reportsARecentDisconnectForALimitedTime() {
+        var open = startServer(0, Optional.empty());
         var address = addressOf(open);
-        var dialling = dialling(Optional.empty());
-        boolean beforeTheFirst = dialling.hasLost(address);
-        echo(dialling, address, 7);
-        boolean whileItLasts = dialling.hasLost(address);
+        var client = openChannels(Optional.empty());
+        boolean beforeConnecting = client.isRecentlyDisconnected(address);
+        echo(client, address, 7);
+        boolean whileConnected = client.isRecentlyDisconnected(address);
 
         open.close();
 
-        await().atMost(Duration.ofSeconds(1)).until(() -> dialling.hasLost(address));
-        assertThat(beforeTheFirst).isFalse();
-        assertThat(whileItLasts).isFalse();
-        await().atMost(Duration.ofSeconds(10)).until(() -> !dialling.hasLost(address));
+        await().atMost(Duration.ofSeconds(1)).until(() -> client.isRecentlyDisconnected(address));
+        assertThat(beforeConnecting).isFalse();
+        assertThat(whileConnected).isFalse();
+        await().atMost(Duration.ofSeconds(10)).until(() -> !client.isRecentlyDisconnected(address));
     }
 
     @Test
-    void saysInOneSentenceThatItsPortIsTaken() throws Exception {
+    void reportsThatItsPortIsInUse() throws Exception {
         try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             int port = taken.getLocalPort();
 
-            assertThatThrownBy(() -> opened(port, Optional.empty()))
+            assertThatThrownBy(() -> startServer(port, Optional.empty()))
                     .isInstanceOf(PeerUnavailableException.class)
                     .hasMessageContaining(Integer.toString(port))
                     .hasMessageContaining("cluster.listen");
@@ -143,129 +143,129 @@ class PeerServerTest {
     }
 
     @Test
-    void tellsADeadProcessFromASilentOne() throws Exception {
-        var open = opened(0, Optional.empty());
-        var dialling = dialling(Optional.empty());
+    void distinguishesATerminatedProcessFromAnUnresponsiveOne() throws Exception {
+        var open = startServer(0, Optional.empty());
+        var client = openChannels(Optional.empty());
 
-        assertThat(dialling.probe(addressOf(open), 5000).join()).isEqualTo(Probe.ANSWERED);
+        assertThat(client.probe(addressOf(open), 5000).join()).isEqualTo(ProbeResult.CONNECTED);
         open.close();
         // Another process may briefly have been assigned the port.
         await().atMost(Duration.ofSeconds(20))
-                .until(() -> dialling.probe(addressOf(open), 5000).join() == Probe.REFUSED);
+                .until(() -> client.probe(addressOf(open), 5000).join() == ProbeResult.REFUSED);
         // The kernel drops SYNs while the accept backlog is full.
         try (var full = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             var address = new PeerAddress("127.0.0.1", full.getLocalPort());
             await().atMost(Duration.ofSeconds(20))
-                    .until(() -> dialling.probe(address, 200).join() == Probe.SILENT);
+                    .until(() -> client.probe(address, 200).join() == ProbeResult.TIMED_OUT);
         }
     }
 
     /// This happens when a connection attempt arrives just as the process terminates.
     @Test
-    void findsAProcessGoneThatLeftTheFirstDialWithoutAnAnswer() throws Exception {
+    void detectsATerminatedProcessWhenTheFirstAttemptGetsNoResponse() throws Exception {
         // given
-        var dialling = dialling(Optional.empty());
-        CompletableFuture<Probe> probe;
+        var client = openChannels(Optional.empty());
+        CompletableFuture<ProbeResult> probe;
         try (var full = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             var address = new PeerAddress("127.0.0.1", full.getLocalPort());
             await().atMost(Duration.ofSeconds(20))
-                    .until(() -> dialling.probe(address, 200).join() == Probe.SILENT);
-            probe = dialling.probe(address, 5000);
-            dialling.probe(address, 50).join(); // When this returns, the first connection attempt is in flight.
+                    .until(() -> client.probe(address, 200).join() == ProbeResult.TIMED_OUT);
+            probe = client.probe(address, 5000);
+            client.probe(address, 50).join(); // When this returns, the first connection attempt is in flight.
 
             // when: the port closes
         }
 
         // then
-        assertThat(probe.join()).isEqualTo(Probe.REFUSED);
+        assertThat(probe.join()).isEqualTo(ProbeResult.REFUSED);
     }
 
     @Test
-    void findsARestartedServerWithin300Ms() {
-        var first = opened(0, Optional.empty());
+    void reconnectsToARestartedServerWithin300Ms() {
+        var first = startServer(0, Optional.empty());
         var address = addressOf(first);
-        var dialling = dialling(Optional.empty());
-        echo(dialling, address, 1);
+        var client = openChannels(Optional.empty());
+        echo(client, address, 1);
         first.close();
-        long dead = System.nanoTime();
+        long closedNanos = System.nanoTime();
         // Wait long enough for the reconnect backoff to have grown.
         await().pollInterval(Duration.ofMillis(50))
                 .until(() ->
-                        refusal(dialling, address) == Status.Code.UNAVAILABLE
-                                && System.nanoTime() - dead > 2_000_000_000L);
+                        statusCode(client, address) == Status.Code.UNAVAILABLE
+                                && System.nanoTime() - closedNanos > 2_000_000_000L);
 
-        opened(address.port(), Optional.empty());
-        long back = System.nanoTime();
+        startServer(address.port(), Optional.empty());
+        long restartedNanos = System.nanoTime();
         await().pollInterval(Duration.ofMillis(5))
-                .until(() -> refusal(dialling, address) == Status.Code.OK);
+                .until(() -> statusCode(client, address) == Status.Code.OK);
 
-        assertThat(System.nanoTime() - back).isLessThan(300_000_000L);
+        assertThat(System.nanoTime() - restartedNanos).isLessThan(300_000_000L);
     }
 
     @Test
-    void speaksOnlyToNodesWithATrustedCertificate() throws Exception {
-        var tls = Certificates.in(temp.resolve("ours"));
-        var strangers = Certificates.in(temp.resolve("strangers"));
-        var address = addressOf(opened(0, Optional.of(tls)));
+    void acceptsOnlyNodesWithATrustedCertificate() throws Exception {
+        var tls = PeerTestCertificates.createIn(temp.resolve("ours"));
+        var untrusted = PeerTestCertificates.createIn(temp.resolve("strangers"));
+        var address = addressOf(startServer(0, Optional.of(tls)));
 
-        assertThat(echo(dialling(Optional.of(tls)), address, 7)).isEqualTo(7);
+        assertThat(echo(openChannels(Optional.of(tls)), address, 7)).isEqualTo(7);
         var trustsUs =
                 new PeerTls(
-                        strangers.certificateChain(),
-                        strangers.privateKey(),
+                        untrusted.certificateChain(),
+                        untrusted.privateKey(),
                         tls.trustedCertificates());
-        for (var other : new PeerTls[] {null, strangers, trustsUs}) {
-            try (var stranger = PeerChannels.open(Optional.ofNullable(other))) {
-                assertThat(refusal(stranger, address)).isEqualTo(Status.Code.UNAVAILABLE);
+        for (var other : new PeerTls[] {null, untrusted, trustsUs}) {
+            try (var untrustedClient = PeerChannels.open(Optional.ofNullable(other))) {
+                assertThat(statusCode(untrustedClient, address)).isEqualTo(Status.Code.UNAVAILABLE);
             }
         }
     }
 
     @Test
-    void manyWhoNeverAgreeUponKeysKeepNoNodeOut() throws Exception {
-        var tls = Optional.of(Certificates.in(temp.resolve("ours")));
-        var address = addressOf(opened(0, tls));
-        var silent = new ArrayList<Socket>();
+    void manyIncompleteTlsHandshakesDoNotBlockANode() throws Exception {
+        var tls = Optional.of(PeerTestCertificates.createIn(temp.resolve("ours")));
+        var address = addressOf(startServer(0, tls));
+        var idle = new ArrayList<Socket>();
         try {
             for (int i = 0; i < 300; i++) {
-                silent.add(new Socket(InetAddress.getLoopbackAddress(), address.port()));
+                idle.add(new Socket(InetAddress.getLoopbackAddress(), address.port()));
             }
 
-            assertThat(echo(dialling(tls), address, 7)).isEqualTo(7);
-            for (var first : silent.subList(0, 200)) {
+            assertThat(echo(openChannels(tls), address, 7)).isEqualTo(7);
+            for (var first : idle.subList(0, 200)) {
                 first.setSoTimeout(2_000);
                 assertThat(first.getInputStream().read()).isNegative();
             }
             assertThat(echo(channels, address, 8)).isEqualTo(8);
         } finally {
-            for (var socket : silent) {
+            for (var socket : idle) {
                 socket.close();
             }
         }
     }
 
     @Test
-    void takesChangedCertificatesForNewConnections() throws Exception {
+    void usesChangedCertificatesForNewConnections() throws Exception {
         // given
-        var tls = Certificates.in(temp.resolve("ours"));
-        var next = Certificates.in(temp.resolve("next"));
-        var address = addressOf(opened(0, Optional.of(tls)));
-        assertThat(refusal(dialling(Optional.of(next)), address))
+        var tls = PeerTestCertificates.createIn(temp.resolve("ours"));
+        var next = PeerTestCertificates.createIn(temp.resolve("next"));
+        var address = addressOf(startServer(0, Optional.of(tls)));
+        assertThat(statusCode(openChannels(Optional.of(next)), address))
                 .isEqualTo(Status.Code.UNAVAILABLE);
 
         // when
         replace(next.certificateChain(), tls.certificateChain());
         try (var between = PeerChannels.open(Optional.of(next))) {
-            assertThat(refusal(between, address)).isEqualTo(Status.Code.UNAVAILABLE);
+            assertThat(statusCode(between, address)).isEqualTo(Status.Code.UNAVAILABLE);
         }
         replace(next.privateKey(), tls.privateKey());
         replace(next.trustedCertificates(), tls.trustedCertificates());
 
         // then
-        await().until(() -> refusal(channels, address) == Status.Code.OK);
+        await().until(() -> statusCode(channels, address) == Status.Code.OK);
     }
 
-    private static void replace(Path by, Path file) throws IOException {
-        Files.copy(by, file, StandardCopyOption.REPLACE_EXISTING);
+    private static void replace(Path source, Path file) throws IOException {
+        Files.copy(source, file, StandardCopyOption.REPLACE_EXISTING);
     }
 }

@@ -7,30 +7,30 @@ import org.junit.jupiter.api.Test;
 class AppliedBatchesTest {
     private static final int SUBMITTERS_MAX = 1000;
 
-    private final AppliedBatches ledger = new AppliedBatches();
+    private final AppliedBatches batches = new AppliedBatches();
 
     @Test
-    void onlyTheNextEntryOfASubmitterCounts() {
-        assertThat(ledger.take(7, 2)).isFalse();
-        assertThat(ledger.take(7, 1)).isTrue();
-        assertThat(ledger.take(7, 1)).isFalse();
-        assertThat(ledger.take(7, 2)).isTrue();
+    void acceptsOnlyTheNextSequenceNumberOfASubmitter() {
+        assertThat(batches.tryAdvance(7, 2)).isFalse();
+        assertThat(batches.tryAdvance(7, 1)).isTrue();
+        assertThat(batches.tryAdvance(7, 1)).isFalse();
+        assertThat(batches.tryAdvance(7, 2)).isTrue();
     }
 
     /// Each node has its own copy, and the copies must evict the same submitters.
     @Test
-    void lookingAtASubmitterDoesNotKeepItLonger() {
+    void readingASubmitterDoesNotDelayItsEviction() {
         // given
         for (long submitter = 1; submitter <= SUBMITTERS_MAX; submitter++) {
-            ledger.take(submitter, 1);
+            batches.tryAdvance(submitter, 1);
         }
-        assertThat(ledger.lastOf(1)).isOne();
+        assertThat(batches.lastSequence(1)).isOne();
 
         // when
-        ledger.take(SUBMITTERS_MAX + 1, 1);
+        batches.tryAdvance(SUBMITTERS_MAX + 1, 1);
 
         // then
-        assertThat(ledger.lastOf(1)).isZero();
-        assertThat(ledger.lastOf(2)).isOne();
+        assertThat(batches.lastSequence(1)).isZero();
+        assertThat(batches.lastSequence(2)).isOne();
     }
 }

@@ -30,7 +30,7 @@ class FinalizedLevelTest {
 
     @TempDir Path temp;
 
-    private static Outcome decided(MetadataQuorum quorum, MetadataCommand command)
+    private static Outcome submitAndWait(MetadataQuorum quorum, MetadataCommand command)
             throws Exception {
         return quorum.submit(command).get(30, TimeUnit.SECONDS);
     }
@@ -38,21 +38,21 @@ class FinalizedLevelTest {
     /// Runs once with a snapshot every few entries, and once with the log only.
     @ParameterizedTest
     @ValueSource(ints = {3, 100_000})
-    void readsAfterARestartWhatItHasWritten(int snapshotThreshold) throws Exception {
+    void recoversItsStateAfterARestart(int snapshotThreshold) throws Exception {
         // given
         var config = QuorumConfig.of(temp, 1).withSnapshotThreshold(snapshotThreshold);
         ClusterImage before;
         List<Outcome> outcomes;
         try (var quorum = MetadataQuorum.start(config)) {
             for (int id = 1; id <= 3; id++) {
-                decided(quorum, node(id, id, null));
-                decided(quorum, unfence(id, quorum.image()));
+                submitAndWait(quorum, node(id, id, null));
+                submitAndWait(quorum, unfence(id, quorum.image()));
             }
             var cluster = quorum.image().clusterId();
-            decided(quorum, new RaiseFeatureLevel(cluster, ClusterImage.FEATURE_LEVEL));
-            decided(quorum, topic("t", 1, PARTITIONS, 3));
+            submitAndWait(quorum, new RaiseFeatureLevel(cluster, ClusterImage.FEATURE_LEVEL));
+            submitAndWait(quorum, topic("t", 1, PARTITIONS, 3));
             for (int offset = 1; offset <= 5; offset++) {
-                decided(quorum, commit(offset));
+                submitAndWait(quorum, commit(offset));
             }
             outcomes =
                     IntStream.range(0, PARTITIONS)

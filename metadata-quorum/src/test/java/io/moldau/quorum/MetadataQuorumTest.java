@@ -16,7 +16,7 @@ import io.moldau.metadata.MetadataCommand.SaveGroup;
 import io.moldau.metadata.MetadataCommand.TopicCommits;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.Outcome.NodeRegistered;
-import io.moldau.metadata.Outcome.Refused;
+import io.moldau.metadata.Outcome.Rejected;
 import io.moldau.metadata.Outcome.TopicPlaced;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class MetadataQuorumTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir Path temp;
     private QuorumConfig config;
@@ -43,9 +43,9 @@ class MetadataQuorumTest {
         config = QuorumConfig.of(temp.resolve("quorum"), 1);
     }
 
-    private static Outcome decided(MetadataQuorum quorum, MetadataCommand command)
+    private static Outcome submitAndWait(MetadataQuorum quorum, MetadataCommand command)
             throws Exception {
-        return quorum.submit(command).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        return quorum.submit(command).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private static MetadataCommand commit(int partition, long offset) {
@@ -77,27 +77,27 @@ class MetadataQuorumTest {
     }
 
     @Test
-    void drawsAClusterIdAtTheFirstStartAndKeepsIt() {
-        String drawn;
+    void generatesAClusterIdAtTheFirstStartAndKeepsIt() {
+        String generated;
         try (var quorum = MetadataQuorum.start(config)) {
-            drawn = quorum.image().clusterId();
-            assertThat(drawn).hasSize(22);
+            generated = quorum.image().clusterId();
+            assertThat(generated).hasSize(22);
             assertThat(quorum.image().controllerId()).isEqualTo(1);
         }
-        try (var quorum = MetadataQuorum.start(config.withClusterId(drawn))) {
-            assertThat(quorum.image().clusterId()).isEqualTo(drawn);
+        try (var quorum = MetadataQuorum.start(config.withClusterId(generated))) {
+            assertThat(quorum.image().clusterId()).isEqualTo(generated);
         }
     }
 
     @Test
-    void takesAnyTextAsClusterId() {
+    void acceptsAnyStringAsClusterId() {
         try (var quorum = MetadataQuorum.start(config.withClusterId("not a uuid"))) {
             assertThat(quorum.image().clusterId()).isEqualTo("not a uuid");
         }
     }
 
     @Test
-    void refusesDataOfAnotherCluster() {
+    void rejectsDataOfAnotherCluster() {
         MetadataQuorum.start(config.withClusterId("first")).close();
 
         assertThatThrownBy(() -> MetadataQuorum.start(config.withClusterId("second")))
@@ -107,7 +107,7 @@ class MetadataQuorumTest {
     }
 
     @Test
-    void refusesDataOfAnotherNode() {
+    void rejectsDataOfAnotherNode() {
         MetadataQuorum.start(config).close();
 
         assertThatThrownBy(() -> MetadataQuorum.start(QuorumConfig.of(config.dir(), 2)))
@@ -116,7 +116,7 @@ class MetadataQuorumTest {
     }
 
     @Test
-    void refusesADirectoryInUse() {
+    void rejectsADirectoryInUse() {
         try (var quorum = MetadataQuorum.start(config)) {
             assertThatThrownBy(() -> MetadataQuorum.start(config))
                     .isInstanceOf(QuorumStartException.class)
@@ -126,46 +126,46 @@ class MetadataQuorumTest {
     }
 
     @Test
-    void showsACommandsEffectWhenItsFutureCompletes() throws Exception {
+    void aCommandIsVisibleWhenItsFutureCompletes() throws Exception {
         try (var quorum = MetadataQuorum.start(config)) {
-            assertThat(decided(quorum, node(1, 1, null))).isEqualTo(new NodeRegistered(1));
-            var placed = decided(quorum, topic("t", 1, 3, 1));
+            assertThat(submitAndWait(quorum, node(1, 1, null))).isEqualTo(new NodeRegistered(1));
+            var placed = submitAndWait(quorum, topic("t", 1, 3, 1));
 
             assertThat(placed).isEqualTo(new TopicPlaced(quorum.image().topic("t")));
-            assertThat(decided(quorum, topic("t", 2, 3, 1)))
+            assertThat(submitAndWait(quorum, topic("t", 2, 3, 1)))
                     .isEqualTo(
-                            new Refused(Errors.TOPIC_ALREADY_EXISTS, "Topic 't' already exists."));
-            decided(quorum, commit(2, 42));
+                            new Rejected(Errors.TOPIC_ALREADY_EXISTS, "Topic 't' already exists."));
+            submitAndWait(quorum, commit(2, 42));
             assertThat(quorum.offsets().get("g", "t", 2).offset()).isEqualTo(42);
         }
     }
 
     @Test
-    void keepsWhatWasAcknowledgedAcrossARestart() throws Exception {
+    void keepsAcknowledgedCommandsAcrossARestart() throws Exception {
         try (var quorum = MetadataQuorum.start(config)) {
-            decided(quorum, node(1, 1, null));
-            decided(quorum, topic("t", 1, 3, 1));
-            decided(quorum, commit(0, 7));
+            submitAndWait(quorum, node(1, 1, null));
+            submitAndWait(quorum, topic("t", 1, 3, 1));
+            submitAndWait(quorum, commit(0, 7));
         }
         try (var quorum = MetadataQuorum.start(config)) {
             assertThat(quorum.image().topic("t").partitions()).hasSize(3);
             assertThat(quorum.offsets().get("g", "t", 0).offset()).isEqualTo(7);
-            assertThat(decided(quorum, node(1, 2, null))).isEqualTo(new NodeRegistered(2));
+            assertThat(submitAndWait(quorum, node(1, 2, null))).isEqualTo(new NodeRegistered(2));
         }
     }
 
     @Test
-    void decidesInTheOrderOfSubmissionAndManyInOneEntry() throws Exception {
+    void appliesCommandsInSubmissionOrderAndBatchesThem() throws Exception {
         try (var quorum = MetadataQuorum.start(config)) {
-            decided(quorum, node(1, 1, null));
-            decided(quorum, topic("t", 1, 1, 1));
+            submitAndWait(quorum, node(1, 1, null));
+            submitAndWait(quorum, topic("t", 1, 1, 1));
             long before = quorum.image().appliedIndex();
             var waiting = new ArrayList<CompletableFuture<Outcome>>();
             for (int offset = 1; offset <= 5000; offset++) {
                 waiting.add(quorum.submit(commit(0, offset)));
             }
             CompletableFuture.allOf(waiting.toArray(CompletableFuture[]::new))
-                    .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                    .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
 
             assertThat(quorum.offsets().get("g", "t", 0).offset()).isEqualTo(5000);
             assertThat(quorum.image().appliedIndex() - before).isLessThan(2500);
@@ -177,10 +177,10 @@ class MetadataQuorumTest {
         try (var quorum = MetadataQuorum.start(config)) {
             var seen = new ConcurrentLinkedQueue<Integer>();
             quorum.onPublished((_, after) -> seen.add(after.topics().size()));
-            decided(quorum, node(1, 1, null));
-            decided(quorum, topic("t", 1, 1, 1));
-            decided(quorum, commit(0, 1)); // Does not change the image.
-            decided(quorum, topic("u", 2, 1, 1));
+            submitAndWait(quorum, node(1, 1, null));
+            submitAndWait(quorum, topic("t", 1, 1, 1));
+            submitAndWait(quorum, commit(0, 1)); // Does not change the image.
+            submitAndWait(quorum, topic("u", 2, 1, 1));
 
             assertThat(seen).containsExactly(0, 1, 2);
         }
@@ -190,9 +190,9 @@ class MetadataQuorumTest {
     void takesSnapshotsAndKeepsItsLogSmall() throws Exception {
         try (var quorum = MetadataQuorum.start(config.withSnapshotThreshold(20))) {
             for (int i = 0; i < 40; i++) {
-                decided(quorum, group("g" + i % 4, 500_000));
+                submitAndWait(quorum, group("g" + i % 4, 500_000));
             }
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> {
                         assertThat(bytesOf("log_")).isLessThan(9_000_000);
                         assertThat(count("snapshot.")).isBetween(1L, 4L); // Includes the MD5 files.
@@ -204,51 +204,51 @@ class MetadataQuorumTest {
     }
 
     @Test
-    void hasLittleToReplayWhileItKeepsLittle() throws Exception {
+    void takesASnapshotEarlyWhenTheStateIsSmall() throws Exception {
         // given: a small state, and 1.5 MB of log in a few entries.
         try (var quorum = MetadataQuorum.start(config)) {
             for (int i = 0; i < 15; i++) {
-                decided(quorum, group("g", 100_000));
+                submitAndWait(quorum, group("g", 100_000));
             }
 
             // then
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(count("snapshot.")).isPositive());
         }
     }
 
     private long bytesOf(String prefix) throws IOException {
         long bytes = 0;
-        for (var file : Killed.files(config.dir())) {
+        for (var file : CrashFiles.files(config.dir())) {
             bytes += file.getFileName().toString().startsWith(prefix) ? Files.size(file) : 0;
         }
         return bytes;
     }
 
     private long count(String prefix) throws IOException {
-        return Killed.files(config.dir()).stream()
+        return CrashFiles.files(config.dir()).stream()
                 .filter(file -> file.getFileName().toString().startsWith(prefix))
                 .count();
     }
 
     @Test
-    void takesALargeCommandAndRefusesOneThatIsTooLarge() throws Exception {
+    void acceptsALargeCommandAndRejectsOneThatIsTooLarge() throws Exception {
         try (var quorum = MetadataQuorum.start(config)) {
-            assertThat(decided(quorum, group("large", 1_900_000))).isEqualTo(new Outcome.Done());
-            assertThat(decided(quorum, group("too large", 2_100_000)))
+            assertThat(submitAndWait(quorum, group("large", 1_900_000))).isEqualTo(new Outcome.Done());
+            assertThat(submitAndWait(quorum, group("too large", 2_100_000)))
                     .isInstanceOfSatisfying(
-                            Refused.class,
-                            refused ->
-                                    assertThat(refused.error())
+                            Rejected.class,
+                            rejected ->
+                                    assertThat(rejected.error())
                                             .isEqualTo(Errors.MESSAGE_TOO_LARGE));
             assertThat(quorum.image().groupIds()).containsExactly("large");
         }
     }
 
     @Test
-    void tellsOfItself() throws Exception {
+    void reportsItsStatus() throws Exception {
         try (var quorum = MetadataQuorum.start(config)) {
-            decided(quorum, node(1, 1, null));
+            submitAndWait(quorum, node(1, 1, null));
             var status = quorum.status();
 
             assertThat(status.leaderId()).isEqualTo(1);
@@ -270,17 +270,17 @@ class MetadataQuorumTest {
         quorum.close();
 
         assertThat(quorum.submit(node(1, 1, null)))
-                .failsWithin(PATIENCE)
+                .failsWithin(TIMEOUT)
                 .withThrowableThat()
                 .withCauseInstanceOf(QuorumUnavailableException.class);
     }
 
     @Test
-    void saysSoWhenItsLogCannotBeWritten() throws Exception {
+    void reportsAFailureWhenItsLogCannotBeWritten() throws Exception {
         try (var quorum = MetadataQuorum.start(config)) {
-            var told = new CompletableFuture<String>();
-            quorum.onFailure(told::complete);
-            Files.delete(Killed.file(config.dir(), "log_inprogress"));
+            var failure = new CompletableFuture<String>();
+            quorum.onFailure(failure::complete);
+            Files.delete(CrashFiles.file(config.dir(), "log_inprogress"));
 
             // Write more than one segment, so that rolling the deleted open segment fails.
             var last = quorum.submit(group("g0", 1_900_000));
@@ -288,12 +288,12 @@ class MetadataQuorumTest {
                 last = quorum.submit(group("g" + i, 1_900_000));
             }
 
-            assertThat(told).succeedsWithin(PATIENCE).asString().contains("metadata");
+            assertThat(failure).succeedsWithin(TIMEOUT).asString().contains("metadata");
             assertThat(last)
-                    .failsWithin(PATIENCE)
+                    .failsWithin(TIMEOUT)
                     .withThrowableThat()
                     .withCauseInstanceOf(QuorumUnavailableException.class);
-            assertThat(quorum.submit(node(1, 1, null))).failsWithin(PATIENCE);
+            assertThat(quorum.submit(node(1, 1, null))).failsWithin(TIMEOUT);
         }
     }
 }

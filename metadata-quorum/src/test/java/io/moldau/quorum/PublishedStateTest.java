@@ -11,17 +11,17 @@ import org.junit.jupiter.api.Test;
 
 class PublishedStateTest {
     @Test
-    void aListenerWhoseThreadsHaveEndedKeepsNobodyFromFollowing() {
+    void aListenerThatHasShutDownDoesNotAffectOtherListeners() {
         // given
-        var board = new PublishedState();
+        var published = new PublishedState();
         List<ClusterImage> seen = new ArrayList<>();
-        board.listen((_, _) -> {
+        published.listen((_, _) -> {
             throw new RejectedExecutionException("the shard is closed");
         });
-        board.listen((_, after) -> seen.add(after));
+        published.listen((_, after) -> seen.add(after));
 
         // when
-        board.controller(3);
+        published.setController(3);
 
         // then
         assertThat(seen).extracting(ClusterImage::controllerId).containsExactly(3);
@@ -30,15 +30,15 @@ class PublishedStateTest {
     /// Regression test: a node that missed images during startup confused a deleted topic with the
     /// one that replaced it.
     @Test
-    void whoFollowsMissesNothingThatComesWhileItBegins() throws InterruptedException {
+    void followMissesNoImageThatIsPublishedDuringRegistration() throws InterruptedException {
         // given
-        var board = new PublishedState();
-        board.controller(1);
+        var published = new PublishedState();
+        published.setController(1);
         List<Integer> seen = new ArrayList<>();
-        var applying = new Thread(() -> board.controller(2));
+        var applying = new Thread(() -> published.setController(2));
 
         // when
-        board.follow(
+        published.follow(
                 first -> {
                     seen.add(first.controllerId());
                     applying.start();

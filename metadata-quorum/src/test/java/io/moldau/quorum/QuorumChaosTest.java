@@ -2,9 +2,9 @@ package io.moldau.quorum;
 
 import static io.moldau.metadata.Images.node;
 import static io.moldau.metadata.Images.topic;
-import static io.moldau.quorum.TestCluster.PATIENCE;
+import static io.moldau.quorum.TestCluster.TIMEOUT;
 import static io.moldau.quorum.TestCluster.commit;
-import static io.moldau.quorum.TestCluster.decided;
+import static io.moldau.quorum.TestCluster.submitAndWait;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -73,11 +73,11 @@ class QuorumChaosTest {
         /// backwards.
         private void assertOrder(MetadataQuorum quorum, long committed) {
             if (quorum.offsets().get("g", "t", node.id).offset() < committed) {
-                wrong = "node %s reads an offset below its own commit %s".formatted(node.id, committed);
+                violation = "node %s reads an offset below its own commit %s".formatted(node.id, committed);
             }
         }
 
-        private volatile String wrong = "";
+        private volatile String violation = "";
 
         private void stop() throws InterruptedException {
             running = false;
@@ -86,11 +86,11 @@ class QuorumChaosTest {
     }
 
     @Test
-    void losesAndRepeatsNothingWhileNodesDieAndComeBack() throws Exception {
+    void losesAndDuplicatesNothingWhileNodesCrashAndRestart() throws Exception {
         var random = new Random(SEED);
-        try (var cluster = new TestCluster(temp, Optional.empty(), 150).founded(3)) {
-            decided(cluster.node(1), node(1, 1, null));
-            decided(cluster.node(1), topic("t", 1, 4, 1));
+        try (var cluster = new TestCluster(temp, Optional.empty(), 150).bootstrap(3)) {
+            submitAndWait(cluster.node(1), node(1, 1, null));
+            submitAndWait(cluster.node(1), topic("t", 1, 4, 1));
             var loads = new ArrayList<Load>();
             for (int id = 1; id <= 3; id++) {
                 cluster.node(id).quorum().readBarrier().get(30, TimeUnit.SECONDS);
@@ -101,7 +101,7 @@ class QuorumChaosTest {
             for (int round = 0; round < ROUNDS; round++) {
                 var victim = loads.get(random.nextInt(3));
                 boolean forced = random.nextBoolean();
-                progress(loads, victim, 50 + random.nextInt(400));
+                awaitProgress(loads, victim, 50 + random.nextInt(400));
                 victim.running = false;
                 victim.node.kill();
                 victim.stop();
@@ -109,7 +109,7 @@ class QuorumChaosTest {
                     var survivor = cluster.running().get(random.nextInt(2)).quorum();
                     survivor.forceElection(survivor.leaderId().orElse(victim.node.id));
                 }
-                progress(loads, victim, 50 + random.nextInt(400));
+                awaitProgress(loads, victim, 50 + random.nextInt(400));
                 victim.node.restart();
                 victim.start();
             }
@@ -122,7 +122,7 @@ class QuorumChaosTest {
             for (var each : cluster.running()) {
                 each.quorum().readBarrier().get(30, TimeUnit.SECONDS);
                 for (int i = 0; i < loads.size(); i++) {
-                    assertThat(loads.get(i).wrong).isEmpty();
+                    assertThat(loads.get(i).violation).isEmpty();
                     int partition = loads.get(i).node.id;
                     assertThat(each.quorum().offsets().get("g", "t", partition).offset())
                             .isGreaterThanOrEqualTo(acknowledged.get(i));
@@ -132,11 +132,11 @@ class QuorumChaosTest {
     }
 
     /// Waits until the load on every running node has made progress.
-    private static void progress(List<Load> loads, Load victim, int commits) {
+    private static void awaitProgress(List<Load> loads, Load victim, int commits) {
         for (var load : loads) {
             if (load != victim || load.running) {
                 long goal = load.acknowledged.get() + commits;
-                await().atMost(PATIENCE)
+                await().atMost(TIMEOUT)
                         .pollInterval(Duration.ofMillis(5))
                         .until(() -> load.acknowledged.get() >= goal);
             }

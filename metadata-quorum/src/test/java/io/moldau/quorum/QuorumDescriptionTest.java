@@ -1,7 +1,7 @@
 package io.moldau.quorum;
 
 import static io.moldau.metadata.Images.node;
-import static io.moldau.quorum.TestCluster.decided;
+import static io.moldau.quorum.TestCluster.submitAndWait;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -14,10 +14,10 @@ class QuorumDescriptionTest {
 
     /// Only the leader tracks every member, but a tool may send its request to any node.
     @Test
-    void aFollowerDescribesTheQuorumAsTheLeaderKnowsIt() {
-        try (var cluster = new TestCluster(temp).founded(3)) {
+    void aFollowerReturnsTheLeadersViewOfTheQuorum() {
+        try (var cluster = new TestCluster(temp).bootstrap(3)) {
             // given
-            decided(cluster.leader(), node(1, 1, null));
+            submitAndWait(cluster.leader(), node(1, 1, null));
             var follower = cluster.follower();
 
             // when
@@ -35,10 +35,10 @@ class QuorumDescriptionTest {
     }
 
     @Test
-    void aFollowerWhoseLeaderIsGoneTellsWhatItKnowsItself() {
-        try (var cluster = new TestCluster(temp).founded(3)) {
+    void aFollowerReturnsItsOwnViewWhenTheLeaderIsDown() {
+        try (var cluster = new TestCluster(temp).bootstrap(3)) {
             // given
-            decided(cluster.leader(), node(1, 1, null));
+            submitAndWait(cluster.leader(), node(1, 1, null));
             var follower = cluster.follower();
             cluster.leader().kill();
 
@@ -53,19 +53,19 @@ class QuorumDescriptionTest {
     /// Ratis closes briefly when a voter becomes an observer, and tools may send requests at that
     /// time.
     @Test
-    void aNodeWhoseQuorumHasClosedTellsWhatItKnew() {
-        try (var cluster = new TestCluster(temp).founded(3)) {
+    void aClosedQuorumReturnsItsLastStatus() {
+        try (var cluster = new TestCluster(temp).bootstrap(3)) {
             // given
-            decided(cluster.leader(), node(1, 1, null));
+            submitAndWait(cluster.leader(), node(1, 1, null));
             var leader = cluster.leader();
             var quorum = leader.quorum();
             leader.kill();
 
             // when
-            var known = quorum.status();
+            var status = quorum.status();
 
             // then
-            assertThat(known.voters())
+            assertThat(status.voters())
                     .hasSize(3)
                     .filteredOn(voter -> voter.id() == leader.id)
                     .allMatch(voter -> voter.logEndOffset() > 0);

@@ -64,8 +64,8 @@ class QuorumKillTest {
                 long found = number(lines, "found");
                 assertThat(found).as("round %s", round).isGreaterThanOrEqualTo(acknowledged);
                 acknowledged = found;
-                int life = 50 + random.nextInt(1500);
-                for (int i = 0; i < life; i++) {
+                int commitsBeforeKill = 50 + random.nextInt(1500);
+                for (int i = 0; i < commitsBeforeKill; i++) {
                     acknowledged = number(lines, "acknowledged");
                 }
                 // Kill through the handle, because `Process.destroyForcibly` would also close the
@@ -84,13 +84,13 @@ class QuorumKillTest {
         assertThat(acknowledged).isPositive();
     }
 
-    private static long number(BufferedReader lines, String word) throws IOException {
+    private static long number(BufferedReader lines, String prefix) throws IOException {
         for (var line = lines.readLine(); line != null; line = lines.readLine()) {
-            if (line.startsWith(word + " ")) {
-                return Long.parseLong(line.substring(word.length() + 1));
+            if (line.startsWith(prefix + " ")) {
+                return Long.parseLong(line.substring(prefix.length() + 1));
             }
         }
-        throw new AssertionError("the process exited without printing " + word);
+        throw new AssertionError("the process exited without printing " + prefix);
     }
 
     private Process startVictim() throws IOException {

@@ -41,17 +41,17 @@ class QuorumRecoveryTest {
     void aQuorumIsKilledAfterSomeCommits() throws Exception {
         var running = temp.resolve("running");
         try (var quorum = MetadataQuorum.start(QuorumConfig.of(running, 1))) {
-            decided(quorum, node(1, 1, null));
-            decided(quorum, topic("t", 1, 1, 1));
+            submitAndWait(quorum, node(1, 1, null));
+            submitAndWait(quorum, topic("t", 1, 1, 1));
             for (int offset = 1; offset <= COMMITS; offset++) {
-                decided(quorum, commit(offset));
-                usedBytes.add(used(Files.readAllBytes(Killed.file(running, "log_inprogress"))));
+                submitAndWait(quorum, commit(offset));
+                usedBytes.add(used(Files.readAllBytes(CrashFiles.file(running, "log_inprogress"))));
             }
-            dir = Killed.copyOf(running, temp.resolve("killed"));
+            dir = CrashFiles.copyOf(running, temp.resolve("killed"));
         }
     }
 
-    private static void decided(MetadataQuorum quorum, MetadataCommand command) throws Exception {
+    private static void submitAndWait(MetadataQuorum quorum, MetadataCommand command) throws Exception {
         quorum.submit(command).get(30, TimeUnit.SECONDS);
     }
 
@@ -110,25 +110,25 @@ class QuorumRecoveryTest {
     }
 
     @Test
-    void keepsWhatWasAcknowledgedOfALogTornAtAnyByte() throws IOException {
-        var log = Killed.file(dir, "log_inprogress");
+    void keepsAcknowledgedEntriesOfALogTornAtAnyByte() throws IOException {
+        var log = CrashFiles.file(dir, "log_inprogress");
         byte[] all = Files.readAllBytes(log);
-        byte[] whole = Arrays.copyOf(all, used(all) + 40);
+        byte[] intact = Arrays.copyOf(all, used(all) + 40);
 
-        for (int position = 0; position < whole.length; position++) {
+        for (int position = 0; position < intact.length; position++) {
             for (var tear : Tear.values()) {
-                byte[] torn = tear.applyTo(whole, position);
-                byte[] mended = Arrays.copyOf(torn, LogTail.soundLength(log, torn, 0));
+                byte[] torn = tear.applyTo(intact, position);
+                byte[] repaired = Arrays.copyOf(torn, RaftLogTail.validLength(log, torn, 0));
 
-                int kept = Math.min(used(mended), position);
-                assertThat(Arrays.mismatch(mended, 0, kept, whole, 0, kept)).isEqualTo(-1);
+                int kept = Math.min(used(repaired), position);
+                assertThat(Arrays.mismatch(repaired, 0, kept, intact, 0, kept)).isEqualTo(-1);
                 for (int used : usedBytes) {
                     if (used + ZEROS_IN_A_CRC <= position) {
-                        assertThat(mended.length).isGreaterThanOrEqualTo(used);
+                        assertThat(repaired.length).isGreaterThanOrEqualTo(used);
                     }
                 }
                 // Repair is idempotent.
-                assertThat(LogTail.soundLength(log, mended, 0)).isEqualTo(mended.length);
+                assertThat(RaftLogTail.validLength(log, repaired, 0)).isEqualTo(repaired.length);
             }
         }
     }
@@ -136,15 +136,15 @@ class QuorumRecoveryTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
     void losesNothingAcknowledgedToATornLog(long seed) throws IOException {
-        var log = Killed.file(dir, "log_inprogress");
-        byte[] whole = Files.readAllBytes(log);
+        var log = CrashFiles.file(dir, "log_inprogress");
+        byte[] intact = Files.readAllBytes(log);
         var random = new Random(seed);
 
         for (var tear : Tear.values()) {
             for (int i = 0; i < 2; i++) {
-                int position = random.nextInt(used(whole) + 20);
-                Files.write(log, tear.applyTo(whole, position));
-                var copy = Killed.copyOf(dir, temp.resolve(tear + "-" + i));
+                int position = random.nextInt(used(intact) + 20);
+                Files.write(log, tear.applyTo(intact, position));
+                var copy = CrashFiles.copyOf(dir, temp.resolve(tear + "-" + i));
 
                 long offset = offsetAfterStart(copy);
 
@@ -159,8 +159,8 @@ class QuorumRecoveryTest {
     }
 
     @Test
-    void refusesALogThatIsDamagedWhereItWasAcknowledged() throws IOException {
-        var log = Killed.file(dir, "log_inprogress");
+    void rejectsALogWithACorruptAcknowledgedEntry() throws IOException {
+        var log = CrashFiles.file(dir, "log_inprogress");
         byte[] bytes = Files.readAllBytes(log);
         bytes[usedBytes.getFirst() + 10] ^= 0x40;
         Files.write(log, bytes);
@@ -174,15 +174,15 @@ class QuorumRecoveryTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "term=", "term=x\nvotedFor=1", "term=3"})
-    void votesAnewWhenItsVoteIsLost(String left) throws IOException {
-        Files.writeString(Killed.voteOf(dir), left);
+    void startsWhenItsVoteIsLost(String content) throws IOException {
+        Files.writeString(CrashFiles.voteOf(dir), content);
 
         assertThat(offsetAfterStart(dir)).isEqualTo(COMMITS);
     }
 
     @Test
-    void startsWithoutTheFilesOfVoteAndVoters() throws IOException {
-        for (var file : Killed.files(dir)) {
+    void startsWithoutItsRaftMetaFiles() throws IOException {
+        for (var file : CrashFiles.files(dir)) {
             if (file.getFileName().toString().startsWith("raft-meta")) {
                 Files.delete(file);
             }
@@ -192,8 +192,8 @@ class QuorumRecoveryTest {
     }
 
     @Test
-    void clearsAwayWhatWasHalfWritten() throws IOException {
-        var current = Killed.file(dir, "log_inprogress").getParent();
+    void deletesPartiallyWrittenFiles() throws IOException {
+        var current = CrashFiles.file(dir, "log_inprogress").getParent();
         var snapshots = current.resolveSibling("sm");
         Files.createDirectories(snapshots);
         Files.writeString(snapshots.resolve("snapshot.1_9.tmp"), "half");
@@ -207,15 +207,15 @@ class QuorumRecoveryTest {
 
     @Test
     void startsAfterAKillAtAnyMomentOfTheFirstStart() throws IOException {
-        var group = Killed.file(dir, "log_inprogress").getParent().getParent();
-        var identity = Files.readString(dir.resolve(Identity.FILE));
+        var group = CrashFiles.file(dir, "log_inprogress").getParent().getParent();
+        var identity = Files.readString(dir.resolve(QuorumIdentity.FILE));
         for (var step :
                 List.of("nothing", "empty identity", "identity", "group", "current", "meta.tmp")) {
             var first = temp.resolve(step);
             Files.createDirectories(first);
             if (!step.equals("nothing")) {
                 Files.writeString(
-                        first.resolve(Identity.FILE),
+                        first.resolve(QuorumIdentity.FILE),
                         step.equals("empty identity") ? "" : identity);
             }
             var current = first.resolve(group.getFileName()).resolve("current");
@@ -235,8 +235,8 @@ class QuorumRecoveryTest {
     }
 
     @Test
-    void refusesAnIdentityItCannotRead() throws IOException {
-        Files.writeString(dir.resolve(Identity.FILE), "cluster.id=x\n");
+    void rejectsACorruptIdentityFile() throws IOException {
+        Files.writeString(dir.resolve(QuorumIdentity.FILE), "cluster.id=x\n");
 
         assertThatThrownBy(() -> offsetAfterStart(dir))
                 .isInstanceOf(QuorumStartException.class)

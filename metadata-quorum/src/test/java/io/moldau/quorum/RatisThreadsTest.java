@@ -32,12 +32,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
 class RatisThreadsTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final RaftGroupId GROUP = RaftGroupId.valueOf(new UUID(1, 1));
     private static final Executor DAEMONS = task -> Thread.ofPlatform().daemon().start(task);
 
     private final RaftPeer leader = peer(1, RaftPeerRole.FOLLOWER);
-    private final RaftPeer listener = peer(2, RaftPeerRole.LISTENER);
+    private final RaftPeer observer = peer(2, RaftPeerRole.LISTENER);
 
     @TempDir Path temp;
 
@@ -48,13 +48,13 @@ class RatisThreadsTest {
                 .build();
     }
 
-    private RaftServer startListener() throws IOException {
+    private RaftServer startObserver() throws IOException {
         var parameters = new Parameters();
         parameters.put(RaftTransport.LINK, new RaftLink(), RaftLink.class);
         var server =
                 RaftServer.newBuilder()
-                        .setServerId(listener.getId())
-                        .setGroup(RaftGroup.valueOf(GROUP, leader, listener))
+                        .setServerId(observer.getId())
+                        .setGroup(RaftGroup.valueOf(GROUP, leader, observer))
                         .setStateMachine(new BaseStateMachine())
                         .setProperties(RatisSettings.of(QuorumConfig.of(temp, 2), false))
                         .setParameters(parameters)
@@ -73,7 +73,7 @@ class RatisThreadsTest {
                 .setServerRequest(
                         RaftRpcRequestProto.newBuilder()
                                 .setRequestorId(leader.getId().toByteString())
-                                .setReplyId(listener.getId().toByteString())
+                                .setReplyId(observer.getId().toByteString())
                                 .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(GROUP)))
                 .setLeaderTerm(1)
                 .addEntries(
@@ -87,9 +87,9 @@ class RatisThreadsTest {
     /// Regression test: in a chaos run, a node that rejoined after losing its disk stopped
     /// replicating when it was promoted to a voter.
     @Test
-    void aListenerBecomesAVoterEvenWhileItsOwnThreadWantsTheLock() throws Exception {
+    void promotesAnObserverWhileItsElectionTimerWaitsForTheLock() throws Exception {
         // given
-        var server = startListener();
+        var server = startObserver();
         var division = server.getDivision(GROUP);
 
         // when
@@ -97,7 +97,7 @@ class RatisThreadsTest {
                 CompletableFuture.supplyAsync(() -> promoteUnderLock(server, division), DAEMONS);
 
         // then
-        assertThat(reply).succeedsWithin(PATIENCE).isEqualTo(AppendResult.SUCCESS);
+        assertThat(reply).succeedsWithin(TIMEOUT).isEqualTo(AppendResult.SUCCESS);
         assertThat(division.getInfo().isFollower()).isTrue();
         server.close();
     }
@@ -107,16 +107,16 @@ class RatisThreadsTest {
     private AppendResult promoteUnderLock(RaftServer server, RaftServer.Division division) {
         CompletableFuture<AppendEntriesReplyProto> reply;
         synchronized (division) {
-            var watch = division.getMemberId() + "-FollowerState";
-            await().atMost(PATIENCE)
+            var timerThreadName = division.getMemberId() + "-FollowerState";
+            await().atMost(TIMEOUT)
                     .until(() ->
                             Thread.getAllStackTraces().keySet().stream()
-                                    .filter(thread -> thread.getName().equals(watch))
+                                    .filter(thread -> thread.getName().equals(timerThreadName))
                                     .allMatch(thread -> thread.getState() == Thread.State.BLOCKED));
             try {
                 reply = server.appendEntriesAsync(promotion());
-            } catch (IOException refused) {
-                throw new UncheckedIOException(refused);
+            } catch (IOException failure) {
+                throw new UncheckedIOException(failure);
             }
         }
         return reply.join().getResult();

@@ -33,17 +33,17 @@ class SnapshotRecoveryTest {
                 quorum.submit(topic("t" + i, i + 1, 1, 1)).get(30, TimeUnit.SECONDS);
             }
             await().atMost(Duration.ofSeconds(30))
-                    .until(() -> snapshots(running).size() == 2 && settled(running));
-            dir = Killed.copyOf(running, temp.resolve("killed"));
+                    .until(() -> snapshots(running).size() == 2 && hasNoTemporaryFiles(running));
+            dir = CrashFiles.copyOf(running, temp.resolve("killed"));
         }
     }
 
-    private static boolean settled(Path directory) throws IOException {
-        return Killed.files(directory).stream().noneMatch(file -> file.toString().endsWith(".tmp"));
+    private static boolean hasNoTemporaryFiles(Path directory) throws IOException {
+        return CrashFiles.files(directory).stream().noneMatch(file -> file.toString().endsWith(".tmp"));
     }
 
     private static List<Path> snapshots(Path directory) throws IOException {
-        return Killed.files(directory).stream()
+        return CrashFiles.files(directory).stream()
                 .filter(file ->
                         QuorumDirectory.SNAPSHOT.matcher(file.getFileName().toString()).matches())
                 .sorted((a, b) -> Long.compare(index(b), index(a)))
@@ -75,7 +75,7 @@ class SnapshotRecoveryTest {
     }
 
     @Test
-    void fallsBackToAnOlderSnapshotWhileTheLogReachesBack() throws IOException {
+    void fallsBackToAnOlderSnapshotIfTheLogCoversTheGap() throws IOException {
         var newest = snapshots(dir).getFirst();
         byte[] bytes = Files.readAllBytes(newest);
         bytes[bytes.length / 2] ^= 1;
@@ -86,7 +86,7 @@ class SnapshotRecoveryTest {
     }
 
     @Test
-    void startsFromTheLogAloneWhenItIsAllThere() throws IOException {
+    void startsFromTheLogAloneIfItIsComplete() throws IOException {
         for (var snapshot : snapshots(dir)) {
             Files.write(snapshot, new byte[] {1, 2, 3});
         }
@@ -95,8 +95,8 @@ class SnapshotRecoveryTest {
     }
 
     @Test
-    void refusesToStartWithAGapBetweenSnapshotAndLog() throws IOException {
-        var log = Killed.file(dir, "log_inprogress");
+    void failsToStartWithAGapBetweenSnapshotAndLog() throws IOException {
+        var log = CrashFiles.file(dir, "log_inprogress");
         Files.move(log, log.resolveSibling("log_inprogress_1000"));
 
         assertThatThrownBy(() -> topicsAfterStart(dir))

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Several quorum nodes in this process, connected by real sockets.
 final class TestCluster implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(30);
+    static final Duration TIMEOUT = Duration.ofSeconds(30);
     static final String CLUSTER = "cluster";
 
     private final Path temp;
@@ -65,10 +65,10 @@ final class TestCluster implements AutoCloseable {
             port = server.address().getPort();
         }
 
-        Member member() {
+        QuorumMember member() {
             try {
-                return new Member(
-                        id, Identity.at(dir).directoryId(), new PeerAddress("127.0.0.1", port));
+                return new QuorumMember(
+                        id, QuorumIdentity.readOrCreate(dir).directoryId(), new PeerAddress("127.0.0.1", port));
             } catch (IOException failed) {
                 throw new UncheckedIOException("no identity", failed);
             }
@@ -100,10 +100,10 @@ final class TestCluster implements AutoCloseable {
                                     .withSnapshotThreshold(snapshotThreshold));
         }
 
-        void startAlone() {
+        void startStandalone() {
             quorum =
                     MetadataQuorum.start(
-                            QuorumConfig.of(dir, id).withGroup(new Group.Lone(CLUSTER)));
+                            QuorumConfig.of(dir, id).withGroup(new Group.Standalone(CLUSTER)));
         }
 
         /// Opens the quorum to other nodes.
@@ -123,18 +123,18 @@ final class TestCluster implements AutoCloseable {
         void restartElsewhere() {
             port = 0;
             openPort();
-            start(new Group.Lone(CLUSTER));
+            start(new Group.Standalone(CLUSTER));
         }
 
         void restart() {
             // The kernel may have assigned the port to an outbound connection in the meantime.
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .ignoreException(PeerUnavailableException.class)
                     .until(() -> {
                         openPort();
                         return true;
                     });
-            start(new Group.Lone(CLUSTER));
+            start(new Group.Standalone(CLUSTER));
         }
     }
 
@@ -149,32 +149,32 @@ final class TestCluster implements AutoCloseable {
     }
 
     /// Starts a cluster of `count` voters with ids from 1.
-    TestCluster founded(int count) {
+    TestCluster bootstrap(int count) {
         for (int id = 1; id <= count; id++) {
             nodes.put(id, new Node(id));
         }
         var voters = nodes.values().stream().map(Node::member).toList();
-        each(
+        forEachConcurrently(
                 nodes.values().stream().toList(),
-                node -> node.start(new Group.Founding(CLUSTER, voters)));
+                node -> node.start(new Group.Bootstrapping(CLUSTER, voters)));
         return this;
     }
 
     /// Starts a single-node cluster without an inter-node port, see [Node#open()].
-    TestCluster alone() {
+    TestCluster standalone() {
         var node = new Node(1);
         nodes.put(1, node);
-        node.startAlone();
+        node.startStandalone();
         return this;
     }
 
-    static void each(List<Node> nodes, Consumer<Node> action) {
+    static void forEachConcurrently(List<Node> nodes, Consumer<Node> action) {
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             var done = new ArrayList<CompletableFuture<Void>>();
             nodes.forEach(node ->
                     done.add(CompletableFuture.runAsync(() -> action.accept(node), threads)));
             CompletableFuture.allOf(done.toArray(CompletableFuture[]::new))
-                    .orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                    .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                     .join();
         }
     }
@@ -184,7 +184,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     /// Adds a node without starting it.
-    Node added(int id) {
+    Node addNode(int id) {
         var node = new Node(id);
         nodes.put(id, node);
         return node;
@@ -195,7 +195,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     Node leader() {
-        return await().atMost(PATIENCE)
+        return await().atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(2))
                 .until(
                         () ->
@@ -211,10 +211,10 @@ final class TestCluster implements AutoCloseable {
         return running().stream().filter(node -> node != leader).findFirst().orElseThrow();
     }
 
-    static Outcome decided(Node node, MetadataCommand command) {
+    static Outcome submitAndWait(Node node, MetadataCommand command) {
         return node.quorum()
                 .submit(command)
-                .orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .join();
     }
 
@@ -226,7 +226,7 @@ final class TestCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        each(
+        forEachConcurrently(
                 running(),
                 node -> {
                     node.quorum().close();

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 ///
 /// The overloads with `long` arguments allocate nothing while the condition holds.
 public final class Invariant {
-    private static volatile Consumer<InvariantError> whenBroken = _ -> {};
+    private static volatile Consumer<InvariantError> violationHandler = _ -> {};
 
     private Invariant() {}
 
@@ -23,61 +23,61 @@ public final class Invariant {
     /// default does nothing.
     ///
     /// @return the previous handler
-    public static Consumer<InvariantError> whenBroken(Consumer<InvariantError> told) {
-        var before = whenBroken;
-        whenBroken = told;
-        return before;
+    public static Consumer<InvariantError> setViolationHandler(Consumer<InvariantError> handler) {
+        var previous = violationHandler;
+        violationHandler = handler;
+        return previous;
     }
 
-    /// @throws InvariantError if `holds` is false
-    public static void check(boolean holds, String sentence) {
-        if (!holds) {
-            throw broken("%s", sentence);
+    /// @throws InvariantError if `condition` is false
+    public static void check(boolean condition, String message) {
+        if (!condition) {
+            throw violation("%s", message);
         }
     }
 
-    /// @param sentence describes the violation, with a `%s` for the argument
-    /// @throws InvariantError if `holds` is false
+    /// @param message describes the violation, with a `%s` for the argument
+    /// @throws InvariantError if `condition` is false
     @FormatMethod
-    public static void check(boolean holds, String sentence, long fact) {
-        if (!holds) {
-            throw broken(sentence, fact);
+    public static void check(boolean condition, String message, long argument) {
+        if (!condition) {
+            throw violation(message, argument);
         }
     }
 
-    /// @param sentence describes the violation, with a `%s` for each argument
-    /// @throws InvariantError if `holds` is false
+    /// @param message describes the violation, with a `%s` for each argument
+    /// @throws InvariantError if `condition` is false
     @FormatMethod
-    public static void check(boolean holds, String sentence, long first, long second) {
-        if (!holds) {
-            throw broken(sentence, first, second);
+    public static void check(boolean condition, String message, long first, long second) {
+        if (!condition) {
+            throw violation(message, first, second);
         }
     }
 
-    /// @param sentence describes the violation, with a `%s` for each argument
-    /// @throws InvariantError if `holds` is false
+    /// @param message describes the violation, with a `%s` for each argument
+    /// @throws InvariantError if `condition` is false
     @FormatMethod
-    public static void check(boolean holds, String sentence, long first, long second, long third) {
-        if (!holds) {
-            throw broken(sentence, first, second, third);
+    public static void check(boolean condition, String message, long first, long second, long third) {
+        if (!condition) {
+            throw violation(message, first, second, third);
         }
     }
 
     /// Accepts arguments of any type. Allocates an array on every call, so do not use it per
     /// record.
     ///
-    /// @throws InvariantError if `holds` is false
+    /// @throws InvariantError if `condition` is false
     @FormatMethod
-    public static void check(boolean holds, String sentence, Object... facts) {
-        if (!holds) {
-            throw broken(sentence, facts);
+    public static void check(boolean condition, String message, Object... arguments) {
+        if (!condition) {
+            throw violation(message, arguments);
         }
     }
 
     @FormatMethod
-    private static InvariantError broken(String sentence, Object... facts) {
-        var error = new InvariantError(String.format(Locale.ROOT, sentence, facts));
-        whenBroken.accept(error);
+    private static InvariantError violation(String message, Object... arguments) {
+        var error = new InvariantError(String.format(Locale.ROOT, message, arguments));
+        violationHandler.accept(error);
         return error;
     }
 }

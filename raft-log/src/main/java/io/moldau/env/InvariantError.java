@@ -4,7 +4,7 @@ package io.moldau.env;
 public final class InvariantError extends Error {
     private static final long serialVersionUID = 1;
 
-    InvariantError(String sentence) {
-        super(sentence);
+    InvariantError(String message) {
+        super(message);
     }
 }

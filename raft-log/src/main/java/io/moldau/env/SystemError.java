@@ -33,7 +33,7 @@ public enum SystemError {
 
     private static final boolean IS_MAC = System.getProperty("os.name").startsWith("Mac");
     private static final int CAUSES_MAX = 8;
-    private static final long SENTENCE_BYTES_MAX = 1024;
+    private static final long MESSAGE_BYTES_MAX = 1024;
 
     private final int onLinux;
     private final int onMac;
@@ -49,25 +49,25 @@ public enum SystemError {
     }
 
     /// Returns the operating system's message for this error, in the system locale.
-    public @Nullable String sentence() {
-        return Sentences.OF.get(this);
+    public @Nullable String message() {
+        return Messages.BY_ERROR.get(this);
     }
 
     /// Returns the exception that Java would throw for this error.
     public IOException exception() {
-        return new IOException(sentence());
+        return new IOException(message());
     }
 
     /// Returns the error that an exception or one of its causes reports.
     public static Optional<SystemError> of(Throwable failure) {
         var cause = failure;
         for (int i = 0; i < CAUSES_MAX && cause != null; i++) {
-            var said =
+            var text =
                     cause instanceof FileSystemException file
                             ? file.getReason()
                             : cause.getMessage();
-            if (said != null && cause instanceof IOException) {
-                var found = Arrays.stream(values()).filter(error -> error.isIn(said)).findFirst();
+            if (text != null && cause instanceof IOException) {
+                var found = Arrays.stream(values()).filter(error -> error.matches(text)).findFirst();
                 if (found.isPresent()) {
                     return found;
                 }
@@ -79,33 +79,33 @@ public enum SystemError {
 
     /// The message appears alone, after a description of the operation, or in parentheses after a
     /// file name.
-    private boolean isIn(String said) {
-        return said.endsWith(sentence()) || said.endsWith(sentence() + ")");
+    private boolean matches(String text) {
+        return text.endsWith(message()) || text.endsWith(message() + ")");
     }
 
     /// Initialized when the first failure is classified, because native linking takes a large
     /// fraction of a second.
     @SuppressWarnings("restricted")
-    private static final class Sentences {
-        static final Map<SystemError, String> OF = ask();
+    private static final class Messages {
+        static final Map<SystemError, String> BY_ERROR = load();
 
-        private static Map<SystemError, String> ask() {
+        private static Map<SystemError, String> load() {
             var linker = Linker.nativeLinker();
             var strerror =
                     linker.downcallHandle(
                             library(linker).findOrThrow("strerror"),
                             FunctionDescriptor.of(ValueLayout.ADDRESS, ValueLayout.JAVA_INT));
-            var sentences = new EnumMap<SystemError, String>(SystemError.class);
+            var messages = new EnumMap<SystemError, String>(SystemError.class);
             for (var error : SystemError.values()) {
                 try {
                     var text = (MemorySegment) strerror.invokeExact(error.number());
-                    sentences.put(
-                            error, text.reinterpret(SENTENCE_BYTES_MAX).getString(0, charset()));
+                    messages.put(
+                            error, text.reinterpret(MESSAGE_BYTES_MAX).getString(0, charset()));
                 } catch (Throwable e) {
                     throw new IllegalStateException("failed to call strerror", e);
                 }
             }
-            return sentences;
+            return messages;
         }
 
         /// Prefers the C library that is already loaded. Loading another one fails when no file
@@ -113,7 +113,7 @@ public enum SystemError {
         private static SymbolLookup library(Linker linker) {
             try {
                 return SymbolLookup.libraryLookup("libc.so.6", Arena.global());
-            } catch (IllegalArgumentException notOfGnu) {
+            } catch (IllegalArgumentException notGlibc) {
                 return linker.defaultLookup();
             }
         }

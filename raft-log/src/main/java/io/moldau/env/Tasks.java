@@ -10,15 +10,15 @@ import org.slf4j.Logger;
 public final class Tasks {
     private Tasks() {}
 
-    /// @param failed the message to log if the task throws
+    /// @param failureMessage the message to log if the task throws
     /// @return true if the task completed normally
     @SuppressWarnings("CatchingUnchecked") // Catching everything is the purpose of this method.
-    public static boolean runSafely(Runnable task, Logger logger, String failed) {
+    public static boolean runSafely(Runnable task, Logger logger, String failureMessage) {
         try {
             task.run();
             return true;
         } catch (RuntimeException | Error e) {
-            logger.atError().setCause(e).log(failed);
+            logger.atError().setCause(e).log(failureMessage);
             return false;
         }
     }

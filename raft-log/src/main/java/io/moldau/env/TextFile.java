@@ -24,10 +24,10 @@ import java.util.regex.Pattern;
 /// is rejected with its line number.
 public final class TextFile {
     private static final int HEAD_BYTES = 64;
-    private static final char MARK = '\ufeff';
+    private static final char BOM = '\ufeff';
     private static final Pattern SECRET =
             Pattern.compile("password|secret|jaas|credential|token", Pattern.CASE_INSENSITIVE);
-    private static final Pattern BROKEN_ESCAPE =
+    private static final Pattern MALFORMED_ESCAPE =
             Pattern.compile("(?<!\\\\)(?:\\\\\\\\)*\\\\u(?![0-9a-fA-F]{4})");
 
     private TextFile() {}
@@ -43,7 +43,7 @@ public final class TextFile {
         try {
             properties.load(new StringReader(text));
         } catch (IllegalArgumentException e) {
-            throw brokenEscape(file, text, e);
+            throw malformedEscape(file, text, e);
         }
         var settings = new LinkedHashMap<String, String>();
         properties.stringPropertyNames().stream()
@@ -58,12 +58,12 @@ public final class TextFile {
         in.mark(HEAD_BYTES);
         var charset = charsetOf(in.readNBytes(HEAD_BYTES));
         in.reset();
-        return withoutMark(new BufferedReader(new InputStreamReader(in, charset)));
+        return skipBom(new BufferedReader(new InputStreamReader(in, charset)));
     }
 
-    private static BufferedReader withoutMark(BufferedReader reader) throws IOException {
+    private static BufferedReader skipBom(BufferedReader reader) throws IOException {
         reader.mark(1);
-        if (reader.read() != MARK) {
+        if (reader.read() != BOM) {
             reader.reset();
         }
         return reader;
@@ -88,12 +88,12 @@ public final class TextFile {
         byte[] bytes = bytesOf(file);
         var charset = charsetOf(bytes);
         if (!charset.equals(StandardCharsets.UTF_8)) {
-            return unmarked(new String(bytes, charset));
+            return stripBom(new String(bytes, charset));
         }
         try {
-            return unmarked(strict(bytes));
+            return stripBom(decodeUtf8(bytes));
         } catch (CharacterCodingException otherEncoding) {
-            return withoutForeignComments(file, new String(bytes, StandardCharsets.ISO_8859_1));
+            return decodeSkippingComments(file, new String(bytes, StandardCharsets.ISO_8859_1));
         }
     }
 
@@ -103,67 +103,67 @@ public final class TextFile {
         }
     }
 
-    private static String unmarked(String text) {
-        return !text.isEmpty() && text.charAt(0) == MARK ? text.substring(1) : text;
+    private static String stripBom(String text) {
+        return !text.isEmpty() && text.charAt(0) == BOM ? text.substring(1) : text;
     }
 
-    private static String strict(byte[] bytes) throws CharacterCodingException {
+    private static String decodeUtf8(byte[] bytes) throws CharacterCodingException {
         return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
     }
 
     /// @param text the file decoded as ISO-8859-1, so one character per byte
-    private static String withoutForeignComments(Path file, String text)
+    private static String decodeSkippingComments(Path file, String text)
             throws UnreadableTextException {
         var decoded = new StringBuilder();
-        int number = 0;
+        int lineNumber = 0;
         boolean continues = false;
         for (var line : text.split("\r\n|\r|\n", -1)) {
-            number++;
+            lineNumber++;
             boolean isComment = !continues && line.matches("\\s*[#!].*");
             try {
-                var read = strict(line.getBytes(StandardCharsets.ISO_8859_1));
+                var read = decodeUtf8(line.getBytes(StandardCharsets.ISO_8859_1));
                 decoded.append(isComment ? "" : read).append('\n');
-            } catch (CharacterCodingException foreign) {
+            } catch (CharacterCodingException notUtf8) {
                 if (!isComment) {
                     throw new UnreadableTextException(
                             "%s, line %s: the encoding of %s is not known; save the file as UTF-8, or write such characters as \\uXXXX"
-                                    .formatted(file, number, shown(line)));
+                                    .formatted(file, lineNumber, printable(line)));
                 }
                 decoded.append('\n');
             }
             continues = !isComment && line.matches(".*(?<!\\\\)(\\\\\\\\)*\\\\");
         }
-        return unmarked(decoded.toString());
+        return stripBom(decoded.toString());
     }
 
     /// Formats a line for an error message. Escapes non-ASCII bytes, and shows only the name of a
     /// secret.
-    private static String shown(String line) {
+    private static String printable(String line) {
         if (SECRET.matcher(line).find()) {
             return line.strip().split("[=:\\s]", 2)[0];
         }
-        var shown = new StringBuilder();
+        var result = new StringBuilder();
         line.strip()
                 .chars()
                 .forEach(b -> {
                     if (b < 0x80) {
-                        shown.append((char) b);
+                        result.append((char) b);
                     } else {
-                        shown.append(String.format(Locale.ROOT, "\\x%02x", b));
+                        result.append(String.format(Locale.ROOT, "\\x%02x", b));
                     }
                 });
-        return shown.toString();
+        return result.toString();
     }
 
-    private static UnreadableTextException brokenEscape(
+    private static UnreadableTextException malformedEscape(
             Path file, String text, IllegalArgumentException cause) {
-        int number = 0;
+        int lineNumber = 0;
         for (var line : text.split("\r\n|\r|\n", -1)) {
-            number++;
-            if (!line.matches("\\s*[#!].*") && BROKEN_ESCAPE.matcher(line).find()) {
+            lineNumber++;
+            if (!line.matches("\\s*[#!].*") && MALFORMED_ESCAPE.matcher(line).find()) {
                 return new UnreadableTextException(
                         "%s, line %s: malformed \\u escape in %s; write \\\\ for a backslash"
-                                .formatted(file, number, shown(line)));
+                                .formatted(file, lineNumber, printable(line)));
             }
         }
         return new UnreadableTextException("%s: %s".formatted(file, cause.getMessage()));

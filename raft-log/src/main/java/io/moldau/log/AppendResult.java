@@ -20,13 +20,13 @@ public sealed interface AppendResult {
     /// The append was rejected and nothing was written.
     ///
     /// @param records the invalid records; empty if the batch as a whole is invalid
-    record Refused(Errors error, String message, List<RecordRefusal> records)
+    record Rejected(Errors error, String message, List<RecordRejection> records)
             implements AppendResult {
-        static Refused of(Errors error, String message) {
-            return new Refused(error, message, List.of());
+        static Rejected of(Errors error, String message) {
+            return new Rejected(error, message, List.of());
         }
     }
 
     /// An invalid record, identified by its index in the batch.
-    record RecordRefusal(int index, String message) {}
+    record RecordRejection(int index, String message) {}
 }

@@ -18,9 +18,9 @@ final class AtomicFile {
     /// @param durable whether to fsync. If false, a machine crash may leave the old content, the
     ///     new content or an empty file, and the reader must handle all three.
     static void replace(Disk disk, Path file, ByteBuffer content, boolean durable) {
-        var fresh = file.resolveSibling(file.getFileName() + ".tmp");
-        disk.delete(fresh);
-        try (FileChannel channel = disk.create(fresh)) {
+        var temporary = file.resolveSibling(file.getFileName() + ".tmp");
+        disk.delete(temporary);
+        try (FileChannel channel = disk.create(temporary)) {
             long position = 0;
             while (content.hasRemaining()) {
                 position += channel.write(content, position);
@@ -29,9 +29,9 @@ final class AtomicFile {
                 channel.force(true);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot write " + fresh, e);
+            throw new UncheckedIOException("cannot write " + temporary, e);
         }
-        disk.rename(fresh, file);
+        disk.rename(temporary, file);
         if (durable) {
             disk.syncDirectory(file.getParent());
         }

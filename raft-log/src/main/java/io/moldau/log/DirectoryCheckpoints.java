@@ -15,76 +15,76 @@ import org.jspecify.annotations.Nullable;
 /// The offset checkpoint files of one log directory, in Kafka's format. Any thread may read the
 /// loaded offsets; only one thread at a time may write the files.
 final class DirectoryCheckpoints {
-    private final One recoveryPoints;
-    private final One logStarts;
-    private final One highWatermarks;
-    private final One cleaned;
-    private final One lacked;
+    private final Checkpoint recoveryPoints;
+    private final Checkpoint logStarts;
+    private final Checkpoint highWatermarks;
+    private final Checkpoint cleaned;
+    private final Checkpoint dataLosses;
 
     DirectoryCheckpoints(Disk disk, Path root) {
         recoveryPoints =
-                new One(
+                new Checkpoint(
                         disk,
                         root.resolve(OffsetCheckpoint.RECOVERY_POINTS),
                         PartitionLog::recoveryPoint);
         logStarts =
-                new One(
+                new Checkpoint(
                         disk,
                         root.resolve(OffsetCheckpoint.LOG_STARTS),
                         PartitionLog::logStartOffset);
         highWatermarks =
-                new One(
+                new Checkpoint(
                         disk,
                         root.resolve(OffsetCheckpoint.HIGH_WATERMARKS),
                         PartitionLog::highWatermark);
         cleaned =
-                new One(
+                new Checkpoint(
                         disk,
                         root.resolve(OffsetCheckpoint.CLEANED),
                         log -> log.cleaning().cleanedUpTo());
-        lacked = new One(disk, root.resolve(OffsetCheckpoint.LACKED), PartitionLog::lackedUpTo);
+        dataLosses = new Checkpoint(disk, root.resolve(OffsetCheckpoint.DATA_LOSSES), PartitionLog::dataLossEndOffset);
     }
 
     /// One checkpoint file, with the offsets loaded from it and those last written to it.
-    private static final class One {
+    private static final class Checkpoint {
         private final Disk disk;
         private final Path file;
         private final ToLongFunction<PartitionLog> offsetOf;
 
         /// The offsets of logs that are not open. Entries for open logs are stale.
-        private final Map<TopicPartition, Long> found;
+        private final Map<TopicPartition, Long> loaded;
 
         private @Nullable Map<TopicPartition, Long> written;
 
-        One(Disk disk, Path file, ToLongFunction<PartitionLog> offsetOf) {
+        Checkpoint(Disk disk, Path file, ToLongFunction<PartitionLog> offsetOf) {
             this.disk = disk;
             this.file = file;
             this.offsetOf = offsetOf;
-            this.found = new ConcurrentHashMap<>(OffsetCheckpoint.read(disk, file));
+            this.loaded = new ConcurrentHashMap<>(OffsetCheckpoint.read(disk, file));
         }
 
-        OptionalLong of(TopicPartition partition) {
-            var offset = found.get(partition);
+        OptionalLong get(TopicPartition partition) {
+            var offset = loaded.get(partition);
             return offset == null ? OptionalLong.empty() : OptionalLong.of(offset);
         }
 
-        void keep(PartitionLog log) {
-            found.put(log.partition(), offsetOf.applyAsLong(log));
+        void retain(PartitionLog log) {
+            loaded.put(log.partition(), offsetOf.applyAsLong(log));
         }
 
-        boolean forget(TopicPartition partition) {
-            return found.remove(partition) != null;
+        boolean remove(TopicPartition partition) {
+            return loaded.remove(partition) != null;
         }
 
-        Map<TopicPartition, Long> now(Collection<PartitionLog> open) {
-            var offsets = new HashMap<>(found);
+        Map<TopicPartition, Long> currentOffsets(Collection<PartitionLog> open) {
+            var offsets = new HashMap<>(loaded);
             open.forEach(log -> offsets.put(log.partition(), offsetOf.applyAsLong(log)));
             return offsets;
         }
 
-        /// Like [#now], but omits logs whose offset is 0.
+        /// Like [#currentOffsets], but omits logs whose offset is 0.
         Map<TopicPartition, Long> aboveZero(Collection<PartitionLog> open) {
-            var offsets = now(open);
+            var offsets = currentOffsets(open);
             offsets.values().removeIf(offset -> offset == 0);
             return offsets;
         }
@@ -99,26 +99,26 @@ final class DirectoryCheckpoints {
 
     /// Returns the offset below which all records were flushed, or empty if it is unknown.
     OptionalLong recoveryPoint(TopicPartition partition) {
-        return recoveryPoints.of(partition);
+        return recoveryPoints.get(partition);
     }
 
     OptionalLong logStart(TopicPartition partition) {
-        return logStarts.of(partition);
+        return logStarts.get(partition);
     }
 
     long highWatermark(TopicPartition partition) {
-        return highWatermarks.of(partition).orElse(0);
+        return highWatermarks.get(partition).orElse(0);
     }
 
     /// Returns the offset up to which the log is compacted; empty or 0 if it was never compacted.
     OptionalLong cleanedUpTo(TopicPartition partition) {
-        return cleaned.of(partition);
+        return cleaned.get(partition);
     }
 
     /// Returns the end offset of flushed records whose loss has not been reported to the cluster,
     /// or 0 if there are none.
-    long lackedUpTo(TopicPartition partition) {
-        return lacked.of(partition).orElse(0);
+    long dataLossEndOffset(TopicPartition partition) {
+        return dataLosses.get(partition).orElse(0);
     }
 
     /// Lowers the stored recovery point if the log has lost flushed records. Returns true if the
@@ -126,29 +126,29 @@ final class DirectoryCheckpoints {
     boolean lowerRecoveryPoint(PartitionLog log) {
         boolean lower = log.recoveryPoint() < recoveryPoint(log.partition()).orElse(0);
         if (lower) {
-            recoveryPoints.keep(log);
+            recoveryPoints.retain(log);
         }
         return lower;
     }
 
     /// Retains the offsets of a log that is being released and will be reopened.
-    void keep(PartitionLog log) {
-        recoveryPoints.keep(log);
-        logStarts.keep(log);
-        highWatermarks.keep(log);
-        cleaned.keep(log);
-        lacked.keep(log);
+    void retain(PartitionLog log) {
+        recoveryPoints.retain(log);
+        logStarts.retain(log);
+        highWatermarks.retain(log);
+        cleaned.retain(log);
+        dataLosses.retain(log);
     }
 
     /// Removes the offsets of a deleted log. Returns true if a recovery point, log start offset or
     /// high watermark was stored for it.
-    boolean forget(TopicPartition partition) {
-        boolean known = recoveryPoints.forget(partition);
-        known |= logStarts.forget(partition);
-        known |= highWatermarks.forget(partition);
-        cleaned.forget(partition);
-        lacked.forget(partition);
-        return known;
+    boolean remove(TopicPartition partition) {
+        boolean removed = recoveryPoints.remove(partition);
+        removed |= logStarts.remove(partition);
+        removed |= highWatermarks.remove(partition);
+        cleaned.remove(partition);
+        dataLosses.remove(partition);
+        return removed;
     }
 
     /// Writes all checkpoint files.
@@ -156,8 +156,8 @@ final class DirectoryCheckpoints {
     /// @param durable whether to fsync the high watermarks as well, which is required after logs
     ///     were deleted
     void write(Collection<PartitionLog> open, boolean durable) {
-        writeIfAny(lacked, open); // First: lowered recovery points hide the loss.
-        recoveryPoints.write(recoveryPoints.now(open), true);
+        writeIfAny(dataLosses, open); // First: lowered recovery points hide the loss.
+        recoveryPoints.write(recoveryPoints.currentOffsets(open), true);
         writeLogStarts(open);
         if (durable) {
             highWatermarks.written = null;
@@ -182,9 +182,9 @@ final class DirectoryCheckpoints {
     }
 
     /// Writes a checkpoint file only if it has or had entries. Most directories never need it.
-    private static void writeIfAny(One checkpoint, Collection<PartitionLog> open) {
+    private static void writeIfAny(Checkpoint checkpoint, Collection<PartitionLog> open) {
         var offsets = checkpoint.aboveZero(open);
-        if (checkpoint.written != null || !checkpoint.found.isEmpty() || !offsets.isEmpty()) {
+        if (checkpoint.written != null || !checkpoint.loaded.isEmpty() || !offsets.isEmpty()) {
             checkpoint.write(offsets, true);
         }
     }

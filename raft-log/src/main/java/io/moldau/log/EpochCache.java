@@ -27,52 +27,52 @@ final class EpochCache {
     private record Entry(int epoch, long startOffset) {}
 
     private final Disk disk;
-    private final Backlog backlog;
-    private Path folder;
+    private final DeferredFileOps deferredOps;
+    private Path directory;
     private List<Entry> entries;
-    private boolean damaged;
+    private boolean corrupt;
     private boolean dirty;
     private boolean unsynced;
 
     /// True if the file may contain an epoch whose records were truncated.
-    private boolean overstates;
+    private boolean hasRemovedEpochs;
 
     private LongSupplier logEnd = () -> Long.MAX_VALUE;
 
     /// The offset from which epochs rebuilt from the records may be wrong.
-    private long doubtfulFrom = EpochReader.NOWHERE;
+    private long suspectFrom = EpochReader.NONE;
 
     /// @param clean whether the existing file is known to be durable
-    EpochCache(Disk disk, Path folder, Backlog backlog, boolean clean) {
-        this.backlog = backlog;
-        this.unsynced = !clean && disk.exists(folder.resolve(FILE));
+    EpochCache(Disk disk, Path directory, DeferredFileOps deferredOps, boolean clean) {
+        this.deferredOps = deferredOps;
+        this.unsynced = !clean && disk.exists(directory.resolve(FILE));
         this.disk = disk;
-        this.folder = folder;
+        this.directory = directory;
     }
 
     /// Returns the latest epoch in the file, or -1 if it is empty, missing or corrupt.
-    static int latestIn(Disk disk, Path folder) {
-        return new EpochCache(disk, folder, new Backlog(Runnable::run), true).latest();
+    static int latestIn(Disk disk, Path directory) {
+        return new EpochCache(disk, directory, new DeferredFileOps(Runnable::run), true).latest();
     }
 
     /// Sets the source of the log end offset. A rebuild ignores batches that claim offsets beyond
     /// it.
-    void endAt(LongSupplier logEndOffset) {
+    void setLogEndSupplier(LongSupplier logEndOffset) {
         logEnd = logEndOffset;
     }
 
     /// Returns true if the file is missing or corrupt, so the epochs must be rebuilt from the
     /// records.
-    boolean isDamaged() {
+    boolean isCorrupt() {
         entries();
-        return damaged;
+        return corrupt;
     }
 
     /// Returns this cache, after rebuilding it from the records if the file was missing or corrupt.
-    EpochCache sound(LogSegments segments) {
-        if (isDamaged()) {
+    EpochCache rebuildIfCorrupt(LogSegments segments) {
+        if (isCorrupt()) {
             if (segments.isEmpty()) {
-                damaged = false; // An empty log has no epochs to lose.
+                corrupt = false; // An empty log has no epochs to lose.
             } else {
                 rebuild(segments);
             }
@@ -104,7 +104,7 @@ final class EpochCache {
         var list = entries();
         if (list.removeIf(entry -> entry.startOffset() <= offset && entry.epoch() > epoch)) {
             dirty = true;
-            overstates = true;
+            hasRemovedEpochs = true;
         }
         if (epochOf(offset).orElse(-1) < epoch) {
             truncateFromEnd(offset);
@@ -115,10 +115,10 @@ final class EpochCache {
     /// Rebuilds the cache from the leader epochs in the batch headers.
     void rebuild(LogSegments segments) {
         entries = new ArrayList<>();
-        damaged = false;
+        corrupt = false;
         var reader = new EpochReader(this, logEnd.getAsLong());
         segments.all().forEach(reader::read);
-        doubtfulFrom = reader.doubtfulFrom();
+        suspectFrom = reader.suspectFrom();
         dirty = true;
     }
 
@@ -144,10 +144,10 @@ final class EpochCache {
     /// Like [#endOffsetFor], for clients, which cannot see records below the log start offset. An
     /// epoch that ended below it is reported as ending at it.
     ///
-    /// @param present the current leader epoch, which starts at the log end offset until a record
+    /// @param currentEpoch the current leader epoch, which starts at the log end offset until a record
     ///     is written in it
-    EpochEnd visibleEndFor(int epoch, int present, LogBounds bounds) {
-        if (epoch == present) {
+    EpochEnd visibleEndFor(int epoch, int currentEpoch, LogBounds bounds) {
+        if (epoch == currentEpoch) {
             return new EpochEnd(epoch, bounds.endOffset());
         }
         var end = endOffsetFor(epoch, bounds.endOffset());
@@ -156,7 +156,7 @@ final class EpochCache {
                     ? new EpochEnd(epoch, bounds.startOffset())
                     : end;
         }
-        return epoch == EpochEnd.UNKNOWN.epoch() || epoch > present
+        return epoch == EpochEnd.UNKNOWN.epoch() || epoch > currentEpoch
                 ? end
                 : new EpochEnd(latest() < 0 ? epoch : latest(), bounds.endOffset());
     }
@@ -183,12 +183,12 @@ final class EpochCache {
 
     /// Returns an immutable, thread-safe snapshot that maps an offset to its epoch, or to -1 if
     /// that is unknown.
-    LongToIntFunction frozen() {
-        var seen = List.copyOf(entries());
+    LongToIntFunction snapshot() {
+        var copy = List.copyOf(entries());
         return offset -> {
-            for (int i = seen.size() - 1; i >= 0; i--) {
-                if (seen.get(i).startOffset() <= offset) {
-                    return seen.get(i).epoch();
+            for (int i = copy.size() - 1; i >= 0; i--) {
+                if (copy.get(i).startOffset() <= offset) {
+                    return copy.get(i).epoch();
                 }
             }
             return -1;
@@ -199,7 +199,7 @@ final class EpochCache {
     void truncateFromEnd(long endOffset) {
         if (entries().removeIf(entry -> entry.startOffset() >= endOffset)) {
             dirty = true;
-            overstates = true;
+            hasRemovedEpochs = true;
         }
     }
 
@@ -207,16 +207,16 @@ final class EpochCache {
     ///
     /// @return the first offset whose epoch is suspect, either for that reason or because of
     ///     inconsistencies found during a rebuild; -1 if there is none
-    long mend(int newest) {
+    long repair(int newest) {
         long from = startAfter(newest);
         if (from >= 0) {
             entries().removeIf(entry -> entry.epoch() > newest);
             dirty = true;
-            overstates = true;
+            hasRemovedEpochs = true;
         }
-        if (doubtfulFrom != EpochReader.NOWHERE) {
-            from = from < 0 ? doubtfulFrom : Math.min(from, doubtfulFrom);
-            doubtfulFrom = EpochReader.NOWHERE;
+        if (suspectFrom != EpochReader.NONE) {
+            from = from < 0 ? suspectFrom : Math.min(from, suspectFrom);
+            suspectFrom = EpochReader.NONE;
         }
         return from;
     }
@@ -251,12 +251,12 @@ final class EpochCache {
         }
         var lines =
                 entries().stream().map(entry -> entry.epoch() + " " + entry.startOffset()).toList();
-        backlog.add(() -> CheckpointFile.write(disk, folder.resolve(FILE), lines, false));
+        deferredOps.add(() -> CheckpointFile.write(disk, directory.resolve(FILE), lines, false));
         dirty = false;
         unsynced = true;
-        if (overstates) {
-            backlog.finish();
-            overstates = false;
+        if (hasRemovedEpochs) {
+            deferredOps.runPending();
+            hasRemovedEpochs = false;
         }
     }
 
@@ -274,13 +274,13 @@ final class EpochCache {
 
     /// Returns the file if it needs an fsync, otherwise null. The caller must perform the fsync.
     @Nullable Path takeUnsynced() {
-        var file = unsynced ? folder.resolve(FILE) : null;
+        var file = unsynced ? directory.resolve(FILE) : null;
         unsynced = false;
         return file;
     }
 
     /// Marks the file as unsynced again after a cancelled flush.
-    void giveBackUnsynced() {
+    void markUnsynced() {
         unsynced = true;
     }
 
@@ -292,17 +292,17 @@ final class EpochCache {
     }
 
     private Optional<List<Entry>> load() {
-        var file = folder.resolve(FILE);
+        var file = directory.resolve(FILE);
         var lines = CheckpointFile.read(disk, file);
         var loaded = new ArrayList<Entry>();
-        damaged = lines.isEmpty();
+        corrupt = lines.isEmpty();
         for (var line : lines.orElse(List.of())) {
             try {
                 int space = line.indexOf(' ');
                 int epoch = Integer.parseInt(line.substring(0, Math.max(0, space)));
                 loaded.add(new Entry(epoch, Long.parseLong(line.substring(space + 1))));
             } catch (NumberFormatException _) {
-                damaged = true;
+                corrupt = true;
                 return Optional.empty();
             }
         }

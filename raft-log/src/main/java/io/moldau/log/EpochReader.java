@@ -10,13 +10,13 @@ import io.moldau.log.segment.Segment;
 /// one batch to the next. A decrease therefore indicates corruption, either in this batch or in
 /// earlier ones; the headers do not show which.
 final class EpochReader {
-    static final long NOWHERE = -1;
+    static final long NONE = -1;
 
     private final EpochCache epochs;
     private final long logEnd;
     private long next;
     private long gapFrom;
-    private long doubtfulFrom = NOWHERE;
+    private long suspectFrom = NONE;
 
     EpochReader(EpochCache epochs, long logEnd) {
         this.epochs = epochs;
@@ -32,29 +32,29 @@ final class EpochReader {
     private void read(BatchScanner batch) {
         int epoch = BatchLayout.leaderEpoch(batch.header(), batch.headerAt());
         if (batch.lastOffset() >= logEnd) {
-            doubt(next);
+            markSuspect(next);
             return;
         }
         if (batch.baseOffset() < next) {
-            doubt(gapFrom);
+            markSuspect(gapFrom);
         } else if (batch.baseOffset() > next) {
             gapFrom = next; // Caused by compaction or by corruption.
         }
         next = batch.lastOffset() + 1;
         if (epoch >= 0 && epoch < epochs.latest()) {
-            doubt(epochs.startAfter(epoch));
+            markSuspect(epochs.startAfter(epoch));
             epochs.observe(epoch, batch.baseOffset());
         } else {
             epochs.assign(epoch, batch.baseOffset());
         }
     }
 
-    private void doubt(long from) {
-        doubtfulFrom = doubtfulFrom == NOWHERE ? from : Math.min(doubtfulFrom, from);
+    private void markSuspect(long from) {
+        suspectFrom = suspectFrom == NONE ? from : Math.min(suspectFrom, from);
     }
 
-    /// Returns the offset from which the rebuilt epochs may be wrong, or [#NOWHERE].
-    long doubtfulFrom() {
-        return doubtfulFrom;
+    /// Returns the offset from which the rebuilt epochs may be wrong, or [#NONE].
+    long suspectFrom() {
+        return suspectFrom;
     }
 }

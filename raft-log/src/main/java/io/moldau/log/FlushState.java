@@ -1,6 +1,6 @@
 package io.moldau.log;
 
-import io.moldau.env.DiskTrouble;
+import io.moldau.env.DiskErrorType;
 import io.moldau.env.Invariant;
 import io.moldau.log.segment.PooledFile;
 import io.moldau.log.segment.Segment;
@@ -17,32 +17,32 @@ final class FlushState {
     static final long UNFLUSHED_BYTES_MAX = 64L << 20;
 
     private final LogContext context;
-    private final Path folder;
-    private final Backlog backlog;
+    private final Path directory;
+    private final DeferredFileOps deferredOps;
     private volatile long recoveryPoint;
     private volatile UncheckedIOException failure;
     private volatile boolean abandoned;
     private long lastFlushMs;
     private long unflushedBytes; // Excludes the bytes of the flush in progress.
-    private long bytesUnderWay;
+    private long inFlightBytes;
     private int truncations;
-    private boolean newNames;
+    private boolean needsDirectorySync;
     private boolean closing;
-    private volatile boolean identified;
-    private boolean underWay;
+    private volatile boolean topicIdSynced;
+    private boolean inProgress;
 
     /// @param clean whether all existing files and their directory entries are durable
     FlushState(
             LogContext context,
-            Path folder,
-            Backlog backlog,
+            Path directory,
+            DeferredFileOps deferredOps,
             long recoveryPoint,
             long nowMs,
             boolean clean) {
-        this.backlog = backlog;
-        this.newNames = !clean; // The previous process may not have synced the directory.
+        this.deferredOps = deferredOps;
+        this.needsDirectorySync = !clean; // The previous process may not have synced the directory.
         this.context = context;
-        this.folder = folder;
+        this.directory = directory;
         this.recoveryPoint = recoveryPoint;
         this.lastFlushMs = nowMs;
     }
@@ -52,8 +52,8 @@ final class FlushState {
         return recoveryPoint;
     }
 
-    boolean isUnderWay() {
-        return underWay;
+    boolean isInProgress() {
+        return inProgress;
     }
 
     /// Returns the cause of a failed flush, or null if none has failed. The operating system may
@@ -63,8 +63,8 @@ final class FlushState {
     }
 
     /// Records that a file was created, so the next flush must also fsync the directory.
-    void onNewName() {
-        newNames = true;
+    void onFileCreated() {
+        needsDirectorySync = true;
     }
 
     void onAppended(int bytes) {
@@ -73,17 +73,17 @@ final class FlushState {
 
     /// See [PartitionLog#flushDue].
     boolean isDue(LogConfig config, LogSegments segments, long unflushedRecords, long nowMs) {
-        if (unflushedRecords == 0 || underWay) {
+        if (unflushedRecords == 0 || inProgress) {
             return false;
         }
         return unflushedRecords >= config.flushMessages()
                 || nowMs - lastFlushMs >= config.flushMs()
-                || isMuchUnflushed()
+                || exceedsUnflushedLimit()
                 || (!segments.isEmpty() && segments.last().baseOffset() > recoveryPoint);
     }
 
     /// Returns true if recovering the unflushed bytes after a process kill would take too long.
-    private boolean isMuchUnflushed() {
+    private boolean exceedsUnflushedLimit() {
         return unflushedBytes >= UNFLUSHED_BYTES_MAX;
     }
 
@@ -95,9 +95,9 @@ final class FlushState {
     /// Prepares the final flush. Returns true if a directory entry or an index is not yet durable.
     boolean onClose(LogSegments segments) {
         closing = true;
-        newNames |= underWay; // The flush in progress will never be completed.
-        if (newNames || segments.isEmpty()) {
-            return newNames;
+        needsDirectorySync |= inProgress; // The flush in progress will never be completed.
+        if (needsDirectorySync || segments.isEmpty()) {
+            return needsDirectorySync;
         }
         return hasUnsyncedIndexes(segments.last());
     }
@@ -139,25 +139,25 @@ final class FlushState {
                         .forEach(files::add);
             }
         }
-        underWay = true;
-        bytesUnderWay = unflushedBytes;
+        inProgress = true;
+        inFlightBytes = unflushedBytes;
         unflushedBytes = 0;
-        var ticket = new Ticket(this, files, endOffset, truncations, newNames, epochsFile);
-        newNames = false;
+        var ticket = new Ticket(this, files, endOffset, truncations, needsDirectorySync, epochsFile);
+        needsDirectorySync = false;
         return ticket;
     }
 
     /// Cancels a flush. The next flush takes over its work.
     void cancel(Ticket ticket) {
-        underWay = false;
-        unflushedBytes += bytesUnderWay;
-        newNames |= ticket.newNames;
+        inProgress = false;
+        unflushedBytes += inFlightBytes;
+        needsDirectorySync |= ticket.needsDirectorySync;
     }
 
     long complete(Ticket ticket, long logEndOffset, long nowMs) {
-        underWay = false;
+        inProgress = false;
         lastFlushMs = nowMs;
-        context.flushedBytes().addAndGet(bytesUnderWay);
+        context.flushedBytes().addAndGet(inFlightBytes);
         if (ticket.truncations == truncations) {
             Invariant.check(
                     ticket.endOffset <= logEndOffset,
@@ -170,39 +170,39 @@ final class FlushState {
     }
 
     record Ticket(
-            FlushState log,
+            FlushState state,
             List<PooledFile> files,
             long endOffset,
             int truncations,
-            boolean newNames,
+            boolean needsDirectorySync,
             @Nullable Path epochsFile)
             implements FlushTicket {
         @Override
         public void sync() {
             // Deleted segments are no longer flushed, so rename them first. Otherwise a crash could
             // restore them without their records, as a gap before the flushed segments.
-            log.backlog.finish();
+            state.deferredOps.runPending();
             try {
                 files.forEach(this::syncFile);
-                if (!log.identified) {
+                if (!state.topicIdSynced) {
                     // Otherwise a crash could leave records without a topic id.
                     AtomicFile.force(
-                            log.context.disk(), log.folder.resolve(PartitionMetadata.FILE));
+                            state.context.disk(), state.directory.resolve(PartitionMetadata.FILE));
                 }
                 if (epochsFile != null) {
-                    AtomicFile.force(log.context.disk(), epochsFile);
+                    AtomicFile.force(state.context.disk(), epochsFile);
                 }
-                if (newNames || epochsFile != null) {
-                    log.context.disk().syncDirectory(log.folder);
+                if (needsDirectorySync || epochsFile != null) {
+                    state.context.disk().syncDirectory(state.directory);
                 }
-                log.context.syncRoot().run();
-                log.identified = true;
+                state.context.syncRoot().run();
+                state.topicIdSynced = true;
             } catch (UncheckedIOException e) {
-                if (!log.abandoned) {
+                if (!state.abandoned) {
                     // If a file could not be opened, no fsync has failed yet.
-                    if (DiskTrouble.of(e) != DiskTrouble.TOO_MANY_FILES) {
-                        log.failure = e;
-                        SyncFailure.mark(log.context.disk(), log.folder);
+                    if (DiskErrorType.of(e) != DiskErrorType.TOO_MANY_FILES) {
+                        state.failure = e;
+                        SyncFailure.mark(state.context.disk(), state.directory);
                     }
                     throw e;
                 }

@@ -3,18 +3,19 @@ package io.moldau.log;
 import io.moldau.env.Invariant;
 import io.moldau.log.AppendResult.Appended;
 import io.moldau.log.AppendResult.Duplicate;
-import io.moldau.log.AppendResult.RecordRefusal;
-import io.moldau.log.AppendResult.Refused;
+import io.moldau.log.AppendResult.RecordRejection;
+import io.moldau.log.AppendResult.Rejected;
 import io.moldau.log.batch.BatchEditor;
-import io.moldau.log.batch.BatchFault;
 import io.moldau.log.batch.BatchLayout;
 import io.moldau.log.batch.BatchRules;
+import io.moldau.log.batch.BatchValidationError;
 import io.moldau.log.batch.BatchValidator;
 import io.moldau.log.batch.CodecMissingException;
 import io.moldau.log.batch.DecompressionLimits;
-import io.moldau.log.batch.EndMarker;
-import io.moldau.log.segment.DamagedLogException;
-import io.moldau.log.segment.LogDamage;
+import io.moldau.log.batch.ReplicaBatchValidator;
+import io.moldau.log.batch.TxnEndMarker;
+import io.moldau.log.segment.CorruptLogException;
+import io.moldau.log.segment.LogCorruption;
 import io.moldau.log.segment.Segment;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.compress.Compression;
@@ -41,23 +42,23 @@ final class LogAppender {
     private long lastAppendMs;
 
     /// True if the active segment has an aborted transaction that is not yet in its index file.
-    private boolean abortedWaits;
+    private boolean hasPendingAborts;
 
     LogAppender(
             LogBounds bounds,
-            OpenedLog opened,
+            LoadedLog loaded,
             FlushState flushes,
             RecentPositions positions,
             LogCleaning cleaning,
             long nowMs) {
         this.bounds = bounds;
-        this.segments = opened.segments();
-        this.epochs = opened.epochs();
-        this.producers = opened.producers();
+        this.segments = loaded.segments();
+        this.epochs = loaded.epochs();
+        this.producers = loaded.producers();
         this.flushes = flushes;
         this.positions = positions;
         this.cleaning = cleaning;
-        this.jitterSeed = opened.partition().hashCode();
+        this.jitterSeed = loaded.partition().hashCode();
         this.lastAppendMs = nowMs;
     }
 
@@ -67,7 +68,7 @@ final class LogAppender {
         rules =
                 new BatchRules(
                         newConfig.compacts(),
-                        newConfig.stampsAppendTime(),
+                        newConfig.usesLogAppendTime(),
                         newConfig.messageTimestampBeforeMaxMs(),
                         newConfig.messageTimestampAfterMaxMs(),
                         newConfig.maxMessageBytes(),
@@ -95,69 +96,69 @@ final class LogAppender {
     }
 
     private AppendResult appendFromClient(
-            ByteBuffer records, BatchRules demands, int leaderEpoch, long nowMs) {
+            ByteBuffer records, BatchRules batchRules, int leaderEpoch, long nowMs) {
         Invariant.check(
                 leaderEpoch >= latestEpoch(),
                 "leader epoch %s is lower than the latest epoch %s",
                 leaderEpoch,
                 latestEpoch());
-        var validator = BatchValidator.ofThisThread();
-        var fault = validator.check(records, demands, nowMs);
+        var validator = BatchValidator.forCurrentThread();
+        var fault = validator.check(records, batchRules, nowMs);
         if (fault != null) {
-            return refused(fault);
+            return toRejection(fault);
         }
-        var known = producers.load(segments, bounds.endOffset(), nowMs);
-        var verdict = checkSequence(known, records);
-        if (verdict != null) {
-            return verdict;
+        var states = producers.load(segments, bounds.endOffset(), nowMs);
+        var result = checkSequence(states, records);
+        if (result != null) {
+            return result;
         }
-        boolean stamped = rules.stampsAppendTime();
-        long maxTimestamp = stamped ? nowMs : validator.maxTimestampMs();
-        BatchEditor.stampTime(records, maxTimestamp, stamped);
+        boolean useLogAppendTime = rules.usesLogAppendTime();
+        long maxTimestamp = useLogAppendTime ? nowMs : validator.maxTimestampMs();
+        BatchEditor.setTimestamp(records, maxTimestamp, useLogAppendTime);
         ByteBuffer batch;
         try {
             batch = recompressed(records);
         } catch (CodecMissingException e) {
-            return Refused.of(Errors.UNSUPPORTED_COMPRESSION_TYPE, e.getMessage());
+            return Rejected.of(Errors.UNSUPPORTED_COMPRESSION_TYPE, e.getMessage());
         }
         if (batch.remaining() > Math.min(config.maxMessageBytes(), config.segmentBytes())) {
             return tooLarge(batch.remaining());
         }
         long baseOffset = bounds.endOffset();
-        BatchLayout.stamp(batch, batch.position(), baseOffset, leaderEpoch);
+        BatchLayout.putOffsetAndEpoch(batch, batch.position(), baseOffset, leaderEpoch);
         long lastOffset = write(batch, leaderEpoch, maxTimestamp, nowMs);
-        noteProducer(known, batch, batch.position(), nowMs);
-        return new Appended(baseOffset, lastOffset, stamped ? nowMs : -1, batch.remaining());
+        updateProducerState(states, batch, batch.position(), nowMs);
+        return new Appended(baseOffset, lastOffset, useLogAppendTime ? nowMs : -1, batch.remaining());
     }
 
     /// See [PartitionLog#appendMarker].
-    AppendResult appendMarker(EndMarker marker, int leaderEpoch, long nowMs) {
+    AppendResult appendMarker(TxnEndMarker marker, int leaderEpoch, long nowMs) {
         Invariant.check(
                 leaderEpoch >= latestEpoch(),
                 "leader epoch %s is lower than the latest epoch %s",
                 leaderEpoch,
                 latestEpoch());
-        var known = producers.load(segments, bounds.endOffset(), nowMs);
-        var refusal = known.check(marker);
-        if (refusal != null) {
-            return refusal;
+        var states = producers.load(segments, bounds.endOffset(), nowMs);
+        var rejection = states.check(marker);
+        if (rejection != null) {
+            return rejection;
         }
         var batch = marker.toBatch(nowMs);
         long offset = bounds.endOffset();
-        BatchLayout.stamp(batch, batch.position(), offset, leaderEpoch);
+        BatchLayout.putOffsetAndEpoch(batch, batch.position(), offset, leaderEpoch);
         write(batch, leaderEpoch, nowMs, nowMs);
-        noteProducer(known, batch, batch.position(), nowMs);
+        updateProducerState(states, batch, batch.position(), nowMs);
         return new Appended(offset, offset, -1, batch.remaining());
     }
 
     /// Updates the producer state for a written batch, and the transaction index if the batch
     /// aborts a transaction. The batch is already in the log, so a full disk must not fail the
     /// append here.
-    private void noteProducer(ProducerStates known, ByteBuffer batch, int at, long nowMs) {
-        var aborted = ProducerStore.note(known, batch, at, nowMs);
+    private void updateProducerState(ProducerStates states, ByteBuffer batch, int at, long nowMs) {
+        var aborted = ProducerStore.applyBatch(states, batch, at, nowMs);
         if (aborted != null) {
-            flushes.onNewName();
-            abortedWaits |= !segments.last().files().transactions().note(aborted);
+            flushes.onFileCreated();
+            hasPendingAborts |= !segments.last().files().transactions().tryAdd(aborted);
         }
     }
 
@@ -165,21 +166,21 @@ final class LogAppender {
     /// flush and before a roll.
     ///
     /// @throws java.io.UncheckedIOException if the disk is still full
-    void storeAborted() {
-        if (abortedWaits) {
+    void writePendingAborts() {
+        if (hasPendingAborts) {
             segments.last().files().transactions().store();
-            abortedWaits = false;
+            hasPendingAborts = false;
         }
     }
 
-    private @Nullable AppendResult checkSequence(ProducerStates known, ByteBuffer batch) {
+    private @Nullable AppendResult checkSequence(ProducerStates states, ByteBuffer batch) {
         int at = batch.position();
         long producerId = BatchLayout.producerId(batch, at);
         if (producerId < 0) {
             return null;
         }
-        if (!known.hasCapacityFor(producerId, config.maxProducerIds())) {
-            return Refused.of(
+        if (!states.hasCapacityFor(producerId, config.maxProducerIds())) {
+            return Rejected.of(
                     Errors.POLICY_VIOLATION,
                     "the partition has reached max.producer.ids.per.partition %s"
                             .formatted(config.maxProducerIds()));
@@ -187,21 +188,21 @@ final class LogAppender {
         int first = BatchLayout.baseSequence(batch, at);
         int last = ProducerEntry.increment(first, BatchLayout.lastOffsetDelta(batch, at));
         short epoch = BatchLayout.producerEpoch(batch, at);
-        var verdict =
-                known.check(producerId, epoch, first, last, BatchLayout.isTransactional(batch, at));
-        if (!(verdict instanceof Duplicate again)) {
-            return verdict;
+        var result =
+                states.check(producerId, epoch, first, last, BatchLayout.isTransactional(batch, at));
+        if (!(result instanceof Duplicate duplicate)) {
+            return result;
         }
         // Otherwise a retry of a truncated batch would be acknowledged.
         Invariant.check(
-                again.lastOffset() < bounds.endOffset(),
+                duplicate.lastOffset() < bounds.endOffset(),
                 "producer %s has a batch at offset %s, beyond the log end offset %s",
                 producerId,
-                again.lastOffset(),
+                duplicate.lastOffset(),
                 bounds.endOffset());
-        return rules.stampsAppendTime()
-                ? again
-                : new Duplicate(again.baseOffset(), again.lastOffset(), -1);
+        return rules.usesLogAppendTime()
+                ? duplicate
+                : new Duplicate(duplicate.baseOffset(), duplicate.lastOffset(), -1);
     }
 
     private ByteBuffer recompressed(ByteBuffer batch) {
@@ -210,28 +211,28 @@ final class LogAppender {
                 : BatchEditor.recompressed(batch, codec);
     }
 
-    private Refused tooLarge(int batchBytes) {
+    private Rejected tooLarge(int batchBytes) {
         if (batchBytes > config.maxMessageBytes()) {
-            return refused(BatchValidator.tooLarge(batchBytes, config.maxMessageBytes()));
+            return toRejection(BatchValidator.tooLarge(batchBytes, config.maxMessageBytes()));
         }
-        return Refused.of(
+        return Rejected.of(
                 Errors.RECORD_LIST_TOO_LARGE,
                 "batch of %s bytes exceeds segment.bytes %s"
                         .formatted(batchBytes, config.segmentBytes()));
     }
 
     private AppendResult appendFromLeader(ByteBuffer records, int leaderEpoch, long nowMs) {
-        var known = producers.load(segments, bounds.endOffset(), nowMs);
+        var states = producers.load(segments, bounds.endOffset(), nowMs);
         long baseOffset = bounds.endOffset();
         int position = records.position();
         int limit = records.limit();
         try {
             while (records.position() < limit) {
                 int at = records.position();
-                var flaw =
-                        ReplicaBatches.flawAt(records, at, limit, bounds.endOffset(), leaderEpoch);
-                if (flaw != null) {
-                    return Refused.of(Errors.CORRUPT_MESSAGE, flaw);
+                var reason =
+                        ReplicaBatchValidator.validate(records, at, limit, bounds.endOffset(), leaderEpoch);
+                if (reason != null) {
+                    return Rejected.of(Errors.CORRUPT_MESSAGE, reason);
                 }
                 records.limit(at + (int) BatchLayout.sizeBytes(records, at));
                 int epoch = BatchLayout.leaderEpoch(records, at);
@@ -241,7 +242,7 @@ final class LogAppender {
                 if (isGap) {
                     cleaning.onGap();
                 }
-                noteProducer(known, records, at, nowMs);
+                updateProducerState(states, records, at, nowMs);
                 records.position(records.limit()).limit(limit);
             }
         } finally {
@@ -255,8 +256,8 @@ final class LogAppender {
     private void checkEpoch(int next) {
         long from = next < latestEpoch() ? epochs.startAfter(next) : -1;
         if (from >= 0 && from < bounds.endOffset() && !segments.isEmpty()) {
-            throw new DamagedLogException(
-                    new LogDamage(
+            throw new CorruptLogException(
+                    new LogCorruption(
                             segments.last().file().path(),
                             0,
                             from,
@@ -296,12 +297,12 @@ final class LogAppender {
     }
 
     private int latestEpoch() {
-        return epochs.sound(segments).latest();
+        return epochs.rebuildIfCorrupt(segments).latest();
     }
 
     private Segment segmentFor(int batchBytes, long lastOffset, long timestamp, long nowMs) {
         if (segments.isEmpty()) {
-            flushes.onNewName();
+            flushes.onFileCreated();
             return segments.add(bounds.endOffset(), nowMs);
         }
         var active = segments.last();
@@ -330,19 +331,19 @@ final class LogAppender {
     /// Seals the active segment and starts a new one.
     Segment roll(long nowMs) {
         producers.load(segments, bounds.endOffset(), nowMs);
-        storeAborted();
+        writePendingAborts();
         segments.last().seal();
-        flushes.onNewName();
+        flushes.onFileCreated();
         var active = segments.add(bounds.endOffset(), nowMs);
         producers.snapshot(bounds.endOffset(), segments);
         return active;
     }
 
-    private static Refused refused(BatchFault fault) {
+    private static Rejected toRejection(BatchValidationError fault) {
         var records =
                 fault.records().stream()
-                        .map(record -> new RecordRefusal(record.index(), record.message()))
+                        .map(record -> new RecordRejection(record.index(), record.message()))
                         .toList();
-        return new Refused(fault.error(), fault.message(), records);
+        return new Rejected(fault.error(), fault.message(), records);
     }
 }

@@ -70,9 +70,9 @@ final class LogBounds {
                 bytes,
                 endOffset,
                 newEndOffset);
-        long grown = sizeBytes + bytes;
+        long newSize = sizeBytes + bytes;
         endOffset = newEndOffset;
-        sizeBytes = grown;
+        sizeBytes = newSize;
     }
 
     /// Lowers the log end offset to `offset` after a truncation.

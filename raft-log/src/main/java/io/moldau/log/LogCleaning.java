@@ -5,7 +5,7 @@ import static io.moldau.env.Invariant.check;
 import io.moldau.log.clean.CleanJob;
 import io.moldau.log.clean.CleanPlan;
 import io.moldau.log.clean.CleanSource;
-import io.moldau.log.clean.LastBatches;
+import io.moldau.log.clean.ProducerLastBatches;
 import io.moldau.log.segment.Segment;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Confined to the partition's shard thread, unless a method states otherwise.
 public final class LogCleaning {
     private final LogContext context;
-    private final OpenedLog opened;
+    private final LoadedLog loaded;
     private final LogSegments segments;
     private final LogBounds bounds;
     private final FlushState flushes;
@@ -29,13 +29,13 @@ public final class LogCleaning {
 
     LogCleaning(
             LogContext context,
-            OpenedLog opened,
+            LoadedLog loaded,
             LogBounds bounds,
             FlushState flushes,
             RecentPositions positions) {
         this.context = context;
-        this.opened = opened;
-        this.segments = opened.segments();
+        this.loaded = loaded;
+        this.segments = loaded.segments();
         this.bounds = bounds;
         this.flushes = flushes;
         this.positions = positions;
@@ -83,7 +83,7 @@ public final class LogCleaning {
     /// @param stableEnd the last stable offset
     public CleanPlan plan(long nowMs, long stableEnd) {
         var closed = new ArrayList<CleanPlan.Candidate>();
-        if (config.compacts() && !logClosed && hasDirt()) {
+        if (config.compacts() && !logClosed && hasDirtySegments()) {
             for (int i = 0; i < segments.count() - 1; i++) {
                 var segment = segments.get(i);
                 closed.add(
@@ -105,7 +105,7 @@ public final class LogCleaning {
         return CleanPlan.of(closed, cleanedUpTo, end, rules, nowMs);
     }
 
-    private boolean hasDirt() {
+    private boolean hasDirtySegments() {
         return segments.count() > 1 && segments.last().baseOffset() > cleanedUpTo;
     }
 
@@ -115,8 +115,8 @@ public final class LogCleaning {
         if (plan.segments() == 0) {
             return null;
         }
-        var last = new LastBatches();
-        opened.producers()
+        var last = new ProducerLastBatches();
+        loaded.producers()
                 .load(segments, bounds.endOffset(), nowMs)
                 .entries()
                 .forEach(entry ->
@@ -125,10 +125,10 @@ public final class LogCleaning {
                                 entry.epoch,
                                 entry.count() == 0 ? -1 : entry.lastOffset(0)));
         return new CleanJob(
-                opened.partition().toString(),
+                loaded.partition().toString(),
                 context.disk(),
                 context.files(),
-                opened.folder(),
+                loaded.directory(),
                 sources(0, plan.segments()),
                 sources(plan.segments(), segments.count()),
                 plan.firstDirty(),
@@ -139,7 +139,7 @@ public final class LogCleaning {
                         config.deleteRetentionMs()),
                 generation,
                 context.checkpoint(),
-                segments.backlog()::finish,
+                segments.deferredOps()::runPending,
                 nowMs);
     }
 
@@ -173,7 +173,7 @@ public final class LogCleaning {
         }
         long dueMs = context.clock().wallMs() + config.fileDeleteDelayMs();
         SegmentSwap.replace(
-                context, opened.folder(), segments, first, group.size(), cleaned, dueMs);
+                context, loaded.directory(), segments, first, group.size(), cleaned, dueMs);
         positions.clear();
         bounds.resize(segments.sizeBytes());
         return true;

@@ -91,7 +91,7 @@ public record LogConfig(
     /// @param name the topic-level name, such as `segment.bytes`; other names are ignored
     /// @throws NumberFormatException if a numeric setting has a non-numeric value
     public LogConfig with(String name, String value) {
-        var changed = new LogConfigDraft(this);
+        var changed = new LogConfigBuilder(this);
         changed.set(name, value);
         return changed.toConfig();
     }
@@ -129,7 +129,7 @@ public record LogConfig(
     }
 
     /// Returns true if the broker sets the record timestamps (`LogAppendTime`).
-    public boolean stampsAppendTime() {
+    public boolean usesLogAppendTime() {
         return messageTimestampType.equals("LogAppendTime");
     }
 }

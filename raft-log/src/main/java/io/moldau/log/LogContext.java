@@ -2,6 +2,7 @@ package io.moldau.log;
 
 import io.moldau.env.Clock;
 import io.moldau.env.Disk;
+import io.moldau.log.segment.AsyncFileDeleter;
 import io.moldau.log.segment.FilePool;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -11,16 +12,16 @@ import java.util.function.LongConsumer;
 ///
 /// @param syncRoot fsyncs the log directory if partition directories were created in it
 /// @param checkpoint writes the directory's checkpoints; called when a recovery point decreases
-/// @param aside runs tasks that may block on the disk, which a shard thread should not
+/// @param backgroundExecutor runs tasks that may block on the disk, which a shard thread should not
 /// @param flushedBytes the bytes flushed since the last checkpoint
 /// @param onRecovered receives the number of segment bytes that recovery has processed
 record LogContext(
         Disk disk,
         FilePool files,
-        Trash trash,
+        AsyncFileDeleter fileDeleter,
         Clock clock,
         Runnable checkpoint,
         Runnable syncRoot,
-        Executor aside,
+        Executor backgroundExecutor,
         AtomicLong flushedBytes,
         LongConsumer onRecovered) {}

@@ -2,6 +2,7 @@ package io.moldau.log;
 
 import io.moldau.env.Clock;
 import io.moldau.env.Disk;
+import io.moldau.log.segment.AsyncFileDeleter;
 import io.moldau.log.segment.FilePool;
 import io.moldau.log.segment.PooledFile;
 import java.io.UncheckedIOException;
@@ -29,7 +30,7 @@ public final class LogDirectory implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(LogDirectory.class);
 
     private static final int CLOSING_THREADS = 8;
-    private static final int GUARDS = 1024;
+    private static final int LOCK_STRIPES = 1024;
     private static final String LOCK = ".lock";
     private static final String CLEAN_SHUTDOWN = ".kafka_cleanshutdown";
     private static final String CLEAN_SHUTDOWN_CONTENT = "{\"version\":0,\"brokerEpoch\":-1}";
@@ -39,43 +40,43 @@ public final class LogDirectory implements AutoCloseable {
     private final Clock clock;
     private final Disk.Lock lock;
     private final FilePool files;
-    private final Trash trash;
+    private final AsyncFileDeleter fileDeleter;
     private final LogContext context;
     private final boolean cleanShutdown;
     private final DirectoryCheckpoints checkpoints;
-    private final PartitionFolders folders;
+    private final PartitionDirectories partitionDirectories;
     private final Map<TopicPartition, PartitionLog> logs = new ConcurrentHashMap<>();
-    private final Object[] guards = new Object[GUARDS];
+    private final Object[] partitionLocks = new Object[LOCK_STRIPES];
     private final AtomicLong bytesRecovered = new AtomicLong();
     private final Set<TopicPartition> abandoned = ConcurrentHashMap.newKeySet();
-    private final Map<TopicPartition, UncheckedIOException> unsynced = new ConcurrentHashMap<>();
+    private final Map<TopicPartition, UncheckedIOException> syncFailures = new ConcurrentHashMap<>();
     private final AtomicLong flushedBytes = new AtomicLong(); // Since the last checkpoint.
-    private final Map<TopicPartition, Backlog> letGo = new ConcurrentHashMap<>();
-    private volatile Executor aside = Runnable::run;
+    private final Map<TopicPartition, DeferredFileOps> releasedLogOps = new ConcurrentHashMap<>();
+    private volatile Executor backgroundExecutor = Runnable::run;
     private volatile ScrubPosition scrubPosition;
     private boolean closed;
 
     private LogDirectory(Path root, Disk disk, Clock clock, int maxOpenFiles, Disk.Lock lock) {
         this.root = root;
-        Arrays.setAll(guards, _ -> new Object());
+        Arrays.setAll(partitionLocks, _ -> new Object());
         this.disk = disk;
         this.clock = clock;
         this.lock = lock;
         this.files = new FilePool(maxOpenFiles);
-        this.trash = new Trash(disk);
+        this.fileDeleter = new AsyncFileDeleter(disk);
         this.cleanShutdown = disk.exists(root.resolve(CLEAN_SHUTDOWN));
         this.checkpoints = new DirectoryCheckpoints(disk, root);
         this.scrubPosition = ScrubPosition.read(disk, root);
-        this.folders = new PartitionFolders(root, disk, checkpoints, this::checkpoint);
+        this.partitionDirectories = new PartitionDirectories(root, disk, checkpoints, this::checkpoint);
         this.context =
                 new LogContext(
                         disk,
                         files,
-                        trash,
+                        fileDeleter,
                         clock,
                         this::checkpoint,
-                        folders::sync,
-                        task -> aside.execute(task),
+                        partitionDirectories::sync,
+                        task -> backgroundExecutor.execute(task),
                         flushedBytes,
                         bytesRecovered::addAndGet);
     }
@@ -116,10 +117,10 @@ public final class LogDirectory implements AutoCloseable {
         disk.delete(root.resolve(CLEAN_SHUTDOWN));
         disk.syncDirectory(root);
         for (var name : disk.list(root)) {
-            if (FolderName.isDeleted(name)) {
-                trash.add(root.resolve(name), clock.wallMs());
-            } else if (FolderName.parseStray(name).isPresent()) {
-                folders.onStrayFound(root.resolve(name));
+            if (PartitionDirectoryName.isDeleted(name)) {
+                fileDeleter.add(root.resolve(name), clock.wallMs());
+            } else if (PartitionDirectoryName.parseStray(name).isPresent()) {
+                partitionDirectories.onStrayFound(root.resolve(name));
             }
         }
         if (strayCount() > 0) {
@@ -132,8 +133,8 @@ public final class LogDirectory implements AutoCloseable {
 
     /// Sets the executor for file operations that may block. Until this is called, each log runs
     /// them on its own thread.
-    public void workOn(Executor executor) {
-        aside = executor;
+    public void setBackgroundExecutor(Executor executor) {
+        backgroundExecutor = executor;
     }
 
     public Path root() {
@@ -148,7 +149,7 @@ public final class LogDirectory implements AutoCloseable {
     /// Returns all partition directories on disk, including those that are not open or not assigned
     /// to this node.
     public List<LogName> partitions() {
-        return folders.all();
+        return partitionDirectories.all();
     }
 
     /// Opens the partition's log, recovering or creating it as needed. Different partitions may be
@@ -159,7 +160,7 @@ public final class LogDirectory implements AutoCloseable {
     /// @throws UncheckedIOException if an I/O operation fails, or an earlier fsync of this log
     ///     failed
     public PartitionLog openLog(TopicPartition partition, Uuid topicId, LogConfig config) {
-        checkSynced(partition);
+        checkNoSyncFailure(partition);
         var log = logs.get(partition);
         if (log == null) {
             log = openOnce(partition, topicId, config);
@@ -178,12 +179,12 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     private PartitionLog openOnce(TopicPartition partition, Uuid topicId, LogConfig config) {
-        synchronized (guardOf(partition)) {
+        synchronized (lockFor(partition)) {
             var log = logs.get(partition);
             if (log == null) {
-                var former = letGo.remove(partition);
-                if (former != null) {
-                    former.awaitEnd();
+                var previousOps = releasedLogOps.remove(partition);
+                if (previousOps != null) {
+                    previousOps.awaitTermination();
                 }
                 log = open(partition, topicId, config);
                 logs.put(partition, log);
@@ -193,25 +194,25 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /// Returns the striped lock for the partition, which few other partitions share.
-    private Object guardOf(TopicPartition partition) {
-        return guards[Math.floorMod(partition.hashCode(), guards.length)];
+    private Object lockFor(TopicPartition partition) {
+        return partitionLocks[Math.floorMod(partition.hashCode(), partitionLocks.length)];
     }
 
     /// Loads a log in advance, so that [#openLog] does not have to recover it. Does nothing if the
     /// log is open or its directory no longer exists.
     ///
     /// @throws UncheckedIOException if an I/O operation fails
-    public void openAhead(TopicPartition partition, Uuid topicId, LogConfig config) {
-        openAhead(partition, topicId, config, () -> folders.isOf(partition, topicId));
+    public void preloadLog(TopicPartition partition, Uuid topicId, LogConfig config) {
+        preloadLog(partition, topicId, config, () -> partitionDirectories.hasTopicId(partition, topicId));
     }
 
     /// Loads a log in advance, and creates it if it is missing.
     ///
     /// @param isWanted returns false once the log is about to be deleted
     /// @throws UncheckedIOException if an I/O operation fails
-    public void openAhead(
+    public void preloadLog(
             TopicPartition partition, Uuid topicId, LogConfig config, BooleanSupplier isWanted) {
-        synchronized (guardOf(partition)) {
+        synchronized (lockFor(partition)) {
             if (!logs.containsKey(partition) && isWanted.getAsBoolean()) {
                 openLog(partition, topicId, config);
             }
@@ -221,7 +222,7 @@ public final class LogDirectory implements AutoCloseable {
     /// Estimates the bytes that [#openLog] must recover; 0 if the log is open or the last shutdown
     /// was clean.
     public long bytesToRecover(TopicPartition partition) {
-        return cleanShutdown || logs.containsKey(partition) ? 0 : folders.unflushedBytes(partition);
+        return cleanShutdown || logs.containsKey(partition) ? 0 : partitionDirectories.unflushedBytes(partition);
     }
 
     /// Returns the bytes recovered since startup, counted as in [#bytesToRecover].
@@ -230,22 +231,22 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     private PartitionLog open(TopicPartition partition, Uuid topicId, LogConfig config) {
-        var folder = folders.make(partition, topicId);
+        var partitionDirectory = partitionDirectories.getOrCreate(partition, topicId);
         long cleaned = checkpoints.cleanedUpTo(partition).orElse(0);
-        var opener = new LogOpener(context, config, folder, partition, cleaned > 0);
-        var opened =
-                opener.open(
+        var loader = new LogLoader(context, config, partitionDirectory, partition, cleaned > 0);
+        var loaded =
+                loader.open(
                         topicId,
                         cleanShutdown && !abandoned.contains(partition),
                         checkpoints.recoveryPoint(partition),
                         checkpoints.logStart(partition));
         long committed = checkpoints.highWatermark(partition);
-        long due = Math.max(committed, checkpoints.lackedUpTo(partition));
-        var log = new PartitionLog(context, config, opened.having(due));
-        log.noteHighWatermark(Math.max(committed, log.logStartOffset()));
-        if (log.damageAtOpening() != null) {
+        long requiredEndOffset = Math.max(committed, checkpoints.dataLossEndOffset(partition));
+        var log = new PartitionLog(context, config, loaded.requireEndOffset(requiredEndOffset));
+        log.updateHighWatermark(Math.max(committed, log.logStartOffset()));
+        if (log.corruptionAtLoad() != null) {
             long flushed = checkpoints.recoveryPoint(partition).orElse(0);
-            log.lack(Math.max(due, flushed));
+            log.recordDataLoss(Math.max(requiredEndOffset, flushed));
         }
         log.cleaning().resumeAt(cleaned);
         return log;
@@ -253,10 +254,10 @@ public final class LogDirectory implements AutoCloseable {
 
     /// Prevents reopening a log after an fsync failure. The operating system may still serve data
     /// from the page cache that it will never write, and recovery would treat that data as durable.
-    private void checkSynced(TopicPartition partition) {
-        var failure = unsynced.get(partition);
+    private void checkNoSyncFailure(TopicPartition partition) {
+        var failure = syncFailures.get(partition);
         if (failure != null) {
-            SyncFailure.mark(disk, folders.of(partition)); // The first attempt may have failed.
+            SyncFailure.mark(disk, partitionDirectories.of(partition)); // The first attempt may have failed.
             throw new UncheckedIOException(
                     "the log of %s failed to fsync and stays closed until the node restarts"
                             .formatted(partition),
@@ -267,35 +268,35 @@ public final class LogDirectory implements AutoCloseable {
     /// Renames the log's directory immediately and deletes it after `file.delete.delay.ms`. Must
     /// run on the partition's shard thread.
     public void deleteLog(PartitionLog log) {
-        synchronized (guardOf(log.partition())) {
+        synchronized (lockFor(log.partition())) {
             logs.remove(log.partition(), log);
             var files = release(log);
-            var aside = putAside(log.partition());
-            trash.add(aside, clock.wallMs() + log.config().fileDeleteDelayMs(), files);
+            var renamed = renameForDeletion(log.partition());
+            fileDeleter.add(renamed, clock.wallMs() + log.config().fileDeleteDelayMs(), files);
         }
     }
 
     /// Like [#deleteLog], for a log that is not open.
     public void deleteClosedLog(TopicPartition partition) {
         checkClosed(partition);
-        trash.add(putAside(partition), clock.wallMs() + LogConfig.defaults().fileDeleteDelayMs());
+        fileDeleter.add(renameForDeletion(partition), clock.wallMs() + LogConfig.defaults().fileDeleteDelayMs());
     }
 
     /// Turns a log that is not open into a [StrayLog].
     ///
     /// @param reason logged for the operator
-    public void setAside(TopicPartition partition, String reason) {
+    public void markAsStray(TopicPartition partition, String reason) {
         checkClosed(partition);
-        folders.setAside(partition, reason);
+        partitionDirectories.markAsStray(partition, reason);
     }
 
     /// Like [#deleteLog], but the files are kept as a [StrayLog].
-    public void setAside(PartitionLog log, String reason) {
-        synchronized (guardOf(log.partition())) {
-            log.backlog().finish();
+    public void markAsStray(PartitionLog log, String reason) {
+        synchronized (lockFor(log.partition())) {
+            log.deferredOps().runPending();
             logs.remove(log.partition(), log);
             release(log);
-            folders.setAside(log.partition(), reason);
+            partitionDirectories.markAsStray(log.partition(), reason);
         }
     }
 
@@ -308,22 +309,22 @@ public final class LogDirectory implements AutoCloseable {
     /// Returns the latest leader epoch in the checkpoint of a log that is not open, or -1 if there
     /// is none.
     public int latestEpoch(TopicPartition partition) {
-        return EpochCache.latestIn(disk, folders.of(partition));
+        return EpochCache.latestIn(disk, partitionDirectories.of(partition));
     }
 
     /// Returns the number of [StrayLog]s. Does no I/O.
     public int strayCount() {
-        return folders.strayCount();
+        return partitionDirectories.strayCount();
     }
 
     /// Stops counting the strays that an operator has removed. Call every few seconds.
-    public void forgetRemovedStrays() {
-        folders.forgetRemovedStrays();
+    public void pruneRemovedStrays() {
+        partitionDirectories.pruneRemovedStrays();
     }
 
-    private Path putAside(TopicPartition partition) {
-        unsynced.remove(partition);
-        return folders.putAside(partition, FolderName.DELETED);
+    private Path renameForDeletion(TopicPartition partition) {
+        syncFailures.remove(partition);
+        return partitionDirectories.rename(partition, PartitionDirectoryName.DELETED);
     }
 
     /// Releases a log after a disk failure, without any I/O. The next [#openLog] recovers it,
@@ -331,9 +332,9 @@ public final class LogDirectory implements AutoCloseable {
     public void abandonLog(PartitionLog log) {
         abandoned.add(log.partition());
         if (log.syncFailure() != null) {
-            unsynced.put(log.partition(), log.syncFailure());
+            syncFailures.put(log.partition(), log.syncFailure());
         }
-        checkpoints.keep(log);
+        checkpoints.retain(log);
         logs.remove(log.partition(), log);
         release(log);
     }
@@ -342,8 +343,8 @@ public final class LogDirectory implements AutoCloseable {
     /// running in its directory.
     private List<PooledFile> release(PartitionLog log) {
         var files = log.release();
-        if (log.backlog().isWorking()) {
-            letGo.put(log.partition(), log.backlog());
+        if (log.deferredOps().isRunning()) {
+            releasedLogOps.put(log.partition(), log.deferredOps());
         }
         return files;
     }
@@ -352,16 +353,16 @@ public final class LogDirectory implements AutoCloseable {
     /// after records were deleted.
     public synchronized void checkpoint() {
         flushedBytes.set(0);
-        var gone = folders.gone();
-        checkpoints.write(logs.values(), !gone.isEmpty());
-        folders.onForgotten(gone);
+        var removed = partitionDirectories.removedPartitions();
+        checkpoints.write(logs.values(), !removed.isEmpty());
+        partitionDirectories.onCheckpointed(removed);
     }
 
     /// Returns true if a checkpoint should be written before the next scheduled one: either so much
     /// was flushed since the last one that recovery would be slow, or the last one lists deleted
     /// logs, so that creating a log of the same name would have to wait for a new one.
     public boolean checkpointDue() {
-        return flushedBytes.get() >= FlushState.UNFLUSHED_BYTES_MAX || folders.hasGone();
+        return flushedBytes.get() >= FlushState.UNFLUSHED_BYTES_MAX || partitionDirectories.hasRemovedPartitions();
     }
 
     /// Writes only the high watermarks, without fsync. They may be stale or lost, because a replica
@@ -377,17 +378,17 @@ public final class LogDirectory implements AutoCloseable {
 
     /// Returns true if any file is due for deletion.
     public boolean isSweepDue() {
-        return trash.isDue(clock.wallMs());
+        return fileDeleter.isDue(clock.wallMs());
     }
 
     /// Deletes the files that are due. Throttled, to leave disk bandwidth for requests.
     public void sweep() {
-        trash.sweep(clock.wallMs());
+        fileDeleter.sweep(clock.wallMs());
     }
 
     /// Permanently stops [#sweep()]. The remaining files are deleted after the next start.
     public void stopSweeping() {
-        trash.close();
+        fileDeleter.close();
     }
 
     /// Makes the log start offsets durable; see [PartitionLog#durableStartOffset()].
@@ -408,7 +409,7 @@ public final class LogDirectory implements AutoCloseable {
     /// Saves the scrub progress. If it is lost, the segments are scrubbed again.
     ///
     /// @throws UncheckedIOException if the write fails; this process still uses the new position
-    public synchronized void noteScrub(ScrubPosition position) {
+    public synchronized void saveScrubPosition(ScrubPosition position) {
         scrubPosition = position;
         position.write(disk, root);
     }
@@ -416,7 +417,7 @@ public final class LogDirectory implements AutoCloseable {
     /// Deletes all files that await deletion immediately, to free disk space. Reads in progress
     /// keep their open files.
     public void sweepAll() {
-        trash.sweepAll();
+        fileDeleter.sweepAll();
     }
 
     public long usableBytes() {
@@ -446,17 +447,17 @@ public final class LogDirectory implements AutoCloseable {
             return;
         }
         closed = true;
-        trash.close();
+        fileDeleter.close();
         // A log that was never opened is clean only if the previous shutdown was.
         boolean clean =
                 abandoned.isEmpty() && (cleanShutdown || logs.size() == partitions().size());
         try {
             clean &= closeLogs(closers);
-            unsynced.keySet().forEach(name -> SyncFailure.mark(disk, folders.of(name)));
+            syncFailures.keySet().forEach(name -> SyncFailure.mark(disk, partitionDirectories.of(name)));
             checkpoint();
             if (clean) {
-                var mark = StandardCharsets.UTF_8.encode(CLEAN_SHUTDOWN_CONTENT);
-                AtomicFile.replace(disk, root.resolve(CLEAN_SHUTDOWN), mark, true);
+                var marker = StandardCharsets.UTF_8.encode(CLEAN_SHUTDOWN_CONTENT);
+                AtomicFile.replace(disk, root.resolve(CLEAN_SHUTDOWN), marker, true);
             }
         } finally {
             files.close();
@@ -478,7 +479,7 @@ public final class LogDirectory implements AutoCloseable {
     /// the next start.
     public void abandon() {
         closed = true;
-        trash.close();
+        fileDeleter.close();
         logs.values().forEach(PartitionLog::release);
         files.close();
         lock.close();

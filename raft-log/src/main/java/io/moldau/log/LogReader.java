@@ -1,9 +1,9 @@
 package io.moldau.log;
 
 import io.moldau.log.batch.BatchLayout;
-import io.moldau.log.segment.DamagedLogException;
-import io.moldau.log.segment.RecordPoint;
+import io.moldau.log.segment.CorruptLogException;
 import io.moldau.log.segment.Segment;
+import io.moldau.log.segment.TimestampAndOffset;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -19,11 +19,11 @@ final class LogReader {
 
     /// See [PartitionLog#read]. The requested offset must be within the log.
     ///
-    /// @param scrubs validates the batches before they are returned, and handles missing records
+    /// @param scrubber validates the batches before they are returned, and handles missing records
     LogRead read(
-            LogRead nothing, long limit, int maxBytes, boolean atLeastOneBatch, LogScrubs scrubs) {
-        long offset = nothing.startOffset();
-        long end = nothing.logEndOffset();
+            LogRead emptyRead, long limit, int maxBytes, boolean atLeastOneBatch, LogScrubber scrubber) {
+        long offset = emptyRead.startOffset();
+        long end = emptyRead.logEndOffset();
         for (int i = segments.floor(offset); offset < limit && i < segments.count(); i++) {
             var segment = segments.get(i);
             int position = positionIn(segment, offset);
@@ -31,24 +31,24 @@ final class LogReader {
             if (available > 0) {
                 int length = lengthAt(segment, position, available, maxBytes, atLeastOneBatch);
                 if (length == 0) {
-                    return nothing;
+                    return emptyRead;
                 }
                 boolean isSearched = position != positions.find(offset);
-                int sound = scrubs.soundBytes(i, position, length, offset, isSearched);
-                return nothing.with(segment.slice(position, sound));
+                int validBytes = scrubber.validBytes(i, position, length, offset, isSearched);
+                return emptyRead.with(segment.slice(position, validBytes));
             }
             if (segments.endOffset(i, end) >= limit) {
                 break;
             }
         }
         if (offset < limit) {
-            scrubs.onMissing(offset);
+            scrubber.onMissing(offset);
         }
-        return nothing;
+        return emptyRead;
     }
 
     /// Returns an offset slightly past the end of `read`, at most `limit`.
-    long boundOf(LogRead read, long limit) {
+    long upperBoundOffset(LogRead read, long limit) {
         int index = segments.floor(read.startOffset());
         var slice = read.slice();
         if (index < 0 || positionIn(segments.get(index), read.startOffset()) != slice.position()) {
@@ -58,18 +58,18 @@ final class LogReader {
             return limit;
         }
         long end = slice.position() + slice.length();
-        long bound = segments.get(index).search().offsetBehind((int) end);
+        long bound = segments.get(index).search().offsetAfter((int) end);
         return Math.min(limit, bound < 0 ? segments.endOffset(index, limit) : bound);
     }
 
     /// See [PartitionLog#readWhole]. `offset` must be within the log.
-    @Nullable WholeBatches readWhole(long offset, long end, int maxBytes, LogScrubs scrubs) {
+    @Nullable WholeBatches readWhole(long offset, long end, int maxBytes, LogScrubber scrubber) {
         for (int i = segments.floor(offset); offset < end && i < segments.count(); i++) {
             var segment = segments.get(i);
             int position = positionIn(segment, offset);
             int available = endPositionIn(i, end, end) - position;
             if (available > maxBytes) {
-                return cut(segment, offset, position, maxBytes);
+                return readUpTo(segment, offset, position, maxBytes);
             }
             if (available > 0) {
                 return new WholeBatches(
@@ -77,7 +77,7 @@ final class LogReader {
             }
         }
         if (offset < end) {
-            scrubs.onMissing(offset);
+            scrubber.onMissing(offset);
         }
         return null;
     }
@@ -92,7 +92,7 @@ final class LogReader {
             }
             var batches = segment.batchesFrom(positionIn(segment, offset));
             while (batches.next() && batches.baseOffset() < end) {
-                if (batches.hasRecordsForReaders()) {
+                if (batches.hasDataRecords()) {
                     return Optional.of(
                             new TimestampOffset(
                                     batches.firstTimestamp(),
@@ -100,8 +100,8 @@ final class LogReader {
                                     batches.leaderEpoch()));
                 }
             }
-            if (batches.flaw() != null) {
-                throw segment.damaged(batches, offset);
+            if (batches.error() != null) {
+                throw segment.corruptionError(batches, offset);
             }
         }
         return Optional.empty();
@@ -118,13 +118,13 @@ final class LogReader {
         try {
             var batches = segment.batchesFrom(positionIn(segment, offset));
             return batches.next() ? Math.min(offset, batches.baseOffset()) : offset;
-        } catch (DamagedLogException _) {
+        } catch (CorruptLogException _) {
             return offset;
         }
     }
 
     /// Returns as many whole batches as fit in `maxBytes`, and at least one.
-    private WholeBatches cut(Segment segment, long offset, int position, int maxBytes) {
+    private WholeBatches readUpTo(Segment segment, long offset, int position, int maxBytes) {
         var batches = segment.batchesFrom(position);
         int length = 0;
         long nextOffset = -1;
@@ -133,7 +133,7 @@ final class LogReader {
             nextOffset = batches.lastOffset() + 1;
         }
         if (length == 0) {
-            throw segment.damaged(batches, offset);
+            throw segment.corruptionError(batches, offset);
         }
         positions.onRead(nextOffset, position + length);
         return new WholeBatches(segment.slice(position, length), nextOffset);
@@ -174,7 +174,7 @@ final class LogReader {
         for (int i = Math.max(0, segments.floor(fromOffset)); i < segments.count(); i++) {
             var segment = segments.get(i);
             if (segment.maxTimestamp() >= timestampMs) {
-                var found = segment.search().firstNotBefore(timestampMs, fromOffset);
+                var found = segment.search().firstAtOrAfter(timestampMs, fromOffset);
                 if (found.isPresent()) {
                     return found.map(LogReader::toTimestampOffset);
                 }
@@ -188,20 +188,20 @@ final class LogReader {
             return Optional.empty();
         }
         int first = Math.max(0, segments.floor(fromOffset));
-        var found = segments.get(first).search().latestRecord(fromOffset);
-        long youngest = found.map(RecordPoint::timestampMs).orElse(BatchLayout.NO_TIMESTAMP);
+        var found = segments.get(first).search().maxTimestampRecord(fromOffset);
+        long largestTimestamp = found.map(TimestampAndOffset::timestampMs).orElse(BatchLayout.NO_TIMESTAMP);
         Segment later = null;
         for (int i = first + 1; i < segments.count(); i++) {
-            if (segments.get(i).maxTimestamp() > youngest) {
+            if (segments.get(i).maxTimestamp() > largestTimestamp) {
                 later = segments.get(i);
-                youngest = later.maxTimestamp();
+                largestTimestamp = later.maxTimestamp();
             }
         }
-        return (later == null ? found : later.search().latestRecord(fromOffset))
+        return (later == null ? found : later.search().maxTimestampRecord(fromOffset))
                 .map(LogReader::toTimestampOffset);
     }
 
-    private static TimestampOffset toTimestampOffset(RecordPoint point) {
+    private static TimestampOffset toTimestampOffset(TimestampAndOffset point) {
         return new TimestampOffset(point.timestampMs(), point.offset(), point.leaderEpoch());
     }
 }

@@ -10,21 +10,21 @@ import java.util.List;
 /// The segments of one log, ordered by base offset. The last one is the active segment.
 final class LogSegments {
     private final LogContext context;
-    private final Path folder;
+    private final Path directory;
     private final ArrayList<Segment> segments;
-    private final Backlog backlog;
+    private final DeferredFileOps deferredOps;
 
     /// @param existing sorted by base offset
-    LogSegments(LogContext context, Path folder, List<Segment> existing, Backlog backlog) {
+    LogSegments(LogContext context, Path directory, List<Segment> existing, DeferredFileOps deferredOps) {
         this.context = context;
-        this.folder = folder;
+        this.directory = directory;
         this.segments = new ArrayList<>(existing);
-        this.backlog = backlog;
+        this.deferredOps = deferredOps;
     }
 
     /// Returns the pending operations on the segment files.
-    Backlog backlog() {
-        return backlog;
+    DeferredFileOps deferredOps() {
+        return deferredOps;
     }
 
     boolean isEmpty() {
@@ -89,7 +89,7 @@ final class LogSegments {
                 "active segment has base offset %s, cannot add a segment at %s",
                 segments.isEmpty() ? -1 : last().baseOffset(),
                 baseOffset);
-        var segment = Segment.create(context.disk(), context.files(), folder, baseOffset, nowMs);
+        var segment = Segment.create(context.disk(), context.files(), directory, baseOffset, nowMs);
         segments.add(segment);
         return segment;
     }
@@ -101,7 +101,7 @@ final class LogSegments {
         var oldest = segments.subList(0, count);
         var dropped = List.copyOf(oldest);
         oldest.clear();
-        backlog.add(() -> putAside(dropped, dueMs));
+        deferredOps.add(() -> scheduleDeletion(dropped, dueMs));
     }
 
     /// Removes the segment at `index` and all later ones.
@@ -123,25 +123,25 @@ final class LogSegments {
         return replaced;
     }
 
-    private void drop(List<Segment> which, long dueMs) {
-        putAside(which, dueMs);
-        which.clear();
+    private void drop(List<Segment> toDelete, long dueMs) {
+        scheduleDeletion(toDelete, dueMs);
+        toDelete.clear();
     }
 
     /// Renames the files of the segments and schedules their deletion for `dueMs`.
-    void putAside(List<Segment> which, long dueMs) {
-        for (var segment : which) {
-            segment.files().renameForDeletion().forEach(file -> context.trash().add(file, dueMs));
+    void scheduleDeletion(List<Segment> toDelete, long dueMs) {
+        for (var segment : toDelete) {
+            segment.files().renameForDeletion().forEach(file -> context.fileDeleter().add(file, dueMs));
         }
-        var aborted = which.stream().filter(segment -> segment.files().mayHaveAborted()).toList();
+        var aborted = toDelete.stream().filter(segment -> segment.files().mayHaveAborted()).toList();
         if (!aborted.isEmpty()) {
             // Rename the transaction indexes last, between directory syncs. A crash must neither
             // restore the records without their index, which would expose aborted records, nor
             // leave the index to a new segment with the same name.
-            context.disk().syncDirectory(folder);
+            context.disk().syncDirectory(directory);
             aborted.forEach(segment ->
-                    context.trash().add(segment.files().renameTransactionsForDeletion(), dueMs));
-            context.disk().syncDirectory(folder);
+                    context.fileDeleter().add(segment.files().renameTransactionsForDeletion(), dueMs));
+            context.disk().syncDirectory(directory);
         }
     }
 }

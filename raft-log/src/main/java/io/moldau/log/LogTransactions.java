@@ -32,7 +32,7 @@ public final class LogTransactions {
         long offset = read.startOffset();
         return read.slice() == null
                 ? List.of()
-                : AbortedIndexes.find(segments, offset, reader.boundOf(read, stableOffset));
+                : TransactionIndexes.find(segments, offset, reader.upperBoundOffset(read, stableOffset));
     }
 
     /// Returns the producer epoch of the producer's open transaction in this partition, or -1 if it
@@ -53,7 +53,7 @@ public final class LogTransactions {
     /// Returns the producers that have an open transaction in this partition. Does no I/O, so the
     /// list is empty if the producer state has not been loaded yet.
     public List<ProducerView> open() {
-        var known = producers.loaded();
-        return known == null ? List.of() : known.open();
+        var states = producers.loaded();
+        return states == null ? List.of() : states.open();
     }
 }

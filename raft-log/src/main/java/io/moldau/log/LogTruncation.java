@@ -1,7 +1,7 @@
 package io.moldau.log;
 
-import io.moldau.log.segment.DamagedLogException;
-import io.moldau.log.segment.LogDamage;
+import io.moldau.log.segment.CorruptLogException;
+import io.moldau.log.segment.LogCorruption;
 import io.moldau.log.segment.PooledFile;
 import io.moldau.log.segment.Segment;
 
@@ -9,7 +9,7 @@ import io.moldau.log.segment.Segment;
 /// records. Confined to the partition's shard thread.
 final class LogTruncation {
     private final LogContext context;
-    private final OpenedLog opened;
+    private final LoadedLog loaded;
     private final LogSegments segments;
     private final EpochCache epochs;
     private final ProducerStore producers;
@@ -20,16 +20,16 @@ final class LogTruncation {
 
     LogTruncation(
             LogContext context,
-            OpenedLog opened,
+            LoadedLog loaded,
             LogBounds bounds,
             FlushState flushes,
             RecentPositions positions,
             LogCleaning cleaning) {
         this.context = context;
-        this.opened = opened;
-        this.segments = opened.segments();
-        this.epochs = opened.epochs();
-        this.producers = opened.producers();
+        this.loaded = loaded;
+        this.segments = loaded.segments();
+        this.epochs = loaded.epochs();
+        this.producers = loaded.producers();
         this.bounds = bounds;
         this.flushes = flushes;
         this.positions = positions;
@@ -39,8 +39,8 @@ final class LogTruncation {
     /// Removes the records at and after `offset`, which must be within the log.
     ///
     /// @throws DamagedLogException if the preceding batches are corrupt; the log is unchanged
-    void cutAt(long offset, int indexIntervalBytes) {
-        segments.backlog().finish();
+    void truncateTo(long offset, int indexIntervalBytes) {
+        segments.deferredOps().runPending();
         int index = segments.floor(offset);
         int position = positionOf(offset, segments.get(index));
         long nowMs = context.clock().wallMs();
@@ -52,10 +52,10 @@ final class LogTruncation {
         segments.dropFrom(index + 1, nowMs);
         segments.get(index).truncateTo(offset, position, indexIntervalBytes);
         bounds.endAt(offset, segments.sizeBytes());
-        forgetFrom(offset);
+        truncateStateTo(offset);
         // Otherwise a crash could restore the truncated data after new appends.
         segments.get(index).files().toFlush().forEach(PooledFile::force);
-        context.disk().syncDirectory(opened.folder());
+        context.disk().syncDirectory(loaded.directory());
     }
 
     /// Returns the position of the batch that contains `offset`, or the end of the batches before
@@ -65,14 +65,14 @@ final class LogTruncation {
         if (cleaning.mayHaveGaps() || offset <= segment.baseOffset()) {
             return segment.positionOf(offset);
         }
-        long next = segment.search().offsetNotBehind(offset);
+        long next = segment.search().batchBoundaryBefore(offset);
         var batches = segment.batchesFrom(segment.positionOf(next));
         long end = batches.position();
         while (next < offset) {
             if (!batches.next() || batches.baseOffset() != next) {
                 var reason = "cannot locate offset " + offset;
-                throw new DamagedLogException(
-                        new LogDamage(segment.file().path(), (int) end, next, -1, reason));
+                throw new CorruptLogException(
+                        new LogCorruption(segment.file().path(), (int) end, next, -1, reason));
             }
             if (batches.lastOffset() >= offset) {
                 return (int) end;
@@ -84,30 +84,30 @@ final class LogTruncation {
     }
 
     /// Removes all records; the next record gets `offset`.
-    void startAfreshAt(long offset) {
-        segments.backlog().finish();
+    void truncateFullyAndStartAt(long offset) {
+        segments.deferredOps().runPending();
         long nowMs = context.clock().wallMs();
         flushes.onTruncation(Math.min(offset, bounds.startOffset()));
         context.checkpoint().run();
         producers.clear();
         segments.dropFrom(0, nowMs);
-        flushes.onNewName();
+        flushes.onFileCreated();
         segments.add(offset, nowMs);
-        context.disk().syncDirectory(opened.folder());
+        context.disk().syncDirectory(loaded.directory());
         bounds.restartAt(offset, segments.sizeBytes());
-        forgetFrom(offset);
+        truncateStateTo(offset);
         epochs.clear();
         epochs.store();
-        segments.backlog().finish();
+        segments.deferredOps().runPending();
         producers.clear();
         // Otherwise a crash could restore the deleted files next to new appends.
-        context.disk().syncDirectory(opened.folder());
+        context.disk().syncDirectory(loaded.directory());
         context.checkpoint().run();
     }
 
-    private void forgetFrom(long offset) {
+    private void truncateStateTo(long offset) {
         positions.clear();
-        epochs.sound(segments).truncateFromEnd(offset);
+        epochs.rebuildIfCorrupt(segments).truncateFromEnd(offset);
         producers.truncateTo(offset);
         cleaning.onTruncated(offset);
     }

@@ -17,7 +17,7 @@ final class OffsetCheckpoint {
     static final String LOG_STARTS = "log-start-offset-checkpoint";
 
     static final String CLEANED = "cleaner-offset-checkpoint";
-    static final String LACKED = "lacked-offset-checkpoint";
+    static final String DATA_LOSSES = "lacked-offset-checkpoint";
     static final String HIGH_WATERMARKS = "replication-offset-checkpoint";
 
     private static final Logger LOGGER = LoggerFactory.getLogger(OffsetCheckpoint.class);
@@ -48,10 +48,10 @@ final class OffsetCheckpoint {
     }
 
     private static Optional<Map.Entry<TopicPartition, Long>> parse(String line) {
-        var words = line.split(" ", -1);
+        var fields = line.split(" ", -1);
         try {
-            var partition = new TopicPartition(words[0], Integer.parseInt(words[1]));
-            long offset = Long.parseLong(words[2]);
+            var partition = new TopicPartition(fields[0], Integer.parseInt(fields[1]));
+            long offset = Long.parseLong(fields[2]);
             if (offset >= 0) {
                 return Optional.of(Map.entry(partition, offset));
             }

@@ -33,9 +33,9 @@ final class OpenTransactions {
         ended.addLast(new Ended(firstOffset, markerOffset));
     }
 
-    /// Returns the first offset of the oldest open transaction, or `otherwise` if none is open.
-    long firstOpen(long otherwise) {
-        return open.isEmpty() ? otherwise : open.first();
+    /// Returns the first offset of the oldest open transaction, or `defaultOffset` if none is open.
+    long firstOpen(long defaultOffset) {
+        return open.isEmpty() ? defaultOffset : open.first();
     }
 
     /// Returns the first offset of the oldest transaction that has no marker below the high

@@ -1,7 +1,7 @@
 package io.moldau.log;
 
-import io.moldau.log.batch.EndMarker;
-import io.moldau.log.segment.LogDamage;
+import io.moldau.log.batch.TxnEndMarker;
+import io.moldau.log.segment.LogCorruption;
 import io.moldau.log.segment.PooledFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,56 +23,56 @@ public final class PartitionLog {
     private final LogContext context;
     private final TopicPartition partition;
     private final Uuid topicId;
-    private final Path folder;
+    private final Path directory;
     private final LogSegments segments;
     private final EpochCache epochs;
     private final ProducerStore producers;
     private final FlushState flushes;
     private final LogReader reader;
-    private final @Nullable LogDamage damageAtOpening;
-    private final @Nullable LogDamage illegibleAtOpening;
+    private final @Nullable LogCorruption corruptionAtLoad;
+    private final @Nullable LogCorruption unreadableAtLoad;
     private final LogCleaning cleaning;
     private final LogBounds bounds;
     private final LogAppender appender;
-    private final LogUpkeep upkeep;
-    private final LogScrubs scrubs;
+    private final LogMaintenance maintenance;
+    private final LogScrubber scrubber;
     private final LogTruncation truncation;
     private final LogTransactions transactions;
 
     private LogConfig config;
     private volatile long highWatermark;
-    private volatile long lackedUpTo;
+    private volatile long dataLossEndOffset;
     private boolean closed;
 
-    PartitionLog(LogContext context, LogConfig config, OpenedLog opened) {
+    PartitionLog(LogContext context, LogConfig config, LoadedLog loaded) {
         long nowMs = context.clock().wallMs();
         this.context = context;
-        this.partition = opened.partition();
-        this.topicId = opened.topicId();
-        this.folder = opened.folder();
-        this.segments = opened.segments();
+        this.partition = loaded.partition();
+        this.topicId = loaded.topicId();
+        this.directory = loaded.directory();
+        this.segments = loaded.segments();
         var positions = new RecentPositions();
         this.reader = new LogReader(segments, positions);
-        this.epochs = opened.epochs();
-        this.producers = opened.producers();
-        this.damageAtOpening = opened.damage();
-        this.illegibleAtOpening = opened.illegible();
+        this.epochs = loaded.epochs();
+        this.producers = loaded.producers();
+        this.corruptionAtLoad = loaded.corruption();
+        this.unreadableAtLoad = loaded.unreadable();
         this.bounds =
-                new LogBounds(opened.logStartOffset(), opened.logEndOffset(), segments.sizeBytes());
-        epochs.endAt(bounds::endOffset);
+                new LogBounds(loaded.logStartOffset(), loaded.logEndOffset(), segments.sizeBytes());
+        epochs.setLogEndSupplier(bounds::endOffset);
         this.flushes =
                 new FlushState(
                         context,
-                        folder,
-                        segments.backlog(),
-                        Math.min(opened.recoveryPoint(), opened.logEndOffset()),
+                        directory,
+                        segments.deferredOps(),
+                        Math.min(loaded.recoveryPoint(), loaded.logEndOffset()),
                         nowMs,
-                        opened.clean());
-        this.cleaning = new LogCleaning(context, opened, bounds, flushes, positions);
-        this.scrubs = new LogScrubs(context, opened, bounds, flushes, cleaning);
-        this.appender = new LogAppender(bounds, opened, flushes, positions, cleaning, nowMs);
-        this.truncation = new LogTruncation(context, opened, bounds, flushes, positions, cleaning);
-        this.upkeep = new LogUpkeep(bounds, opened, appender);
+                        loaded.clean());
+        this.cleaning = new LogCleaning(context, loaded, bounds, flushes, positions);
+        this.scrubber = new LogScrubber(context, loaded, bounds, flushes, cleaning);
+        this.appender = new LogAppender(bounds, loaded, flushes, positions, cleaning, nowMs);
+        this.truncation = new LogTruncation(context, loaded, bounds, flushes, positions, cleaning);
+        this.maintenance = new LogMaintenance(bounds, loaded, appender);
         this.transactions = new LogTransactions(segments, reader, producers, bounds, context);
         reconfigure(config);
     }
@@ -85,8 +85,8 @@ public final class PartitionLog {
         return topicId;
     }
 
-    Backlog backlog() {
-        return segments.backlog();
+    DeferredFileOps deferredOps() {
+        return segments.deferredOps();
     }
 
     /// Appends the buffer's remaining bytes and assigns offsets to the records. The base offset and
@@ -101,7 +101,7 @@ public final class PartitionLog {
     /// @throws UncheckedIOException if the write fails; nothing was appended
     public AppendResult append(ByteBuffer records, AppendMode mode, int leaderEpoch, long nowMs) {
         checkWritable();
-        upkeep.onChange();
+        maintenance.onChange();
         return appender.append(records, mode, leaderEpoch, nowMs);
     }
 
@@ -109,9 +109,9 @@ public final class PartitionLog {
     /// producer has no open transaction, the marker only updates its epoch.
     ///
     /// @throws UncheckedIOException if the write fails
-    public AppendResult appendMarker(EndMarker marker, int leaderEpoch, long nowMs) {
+    public AppendResult appendMarker(TxnEndMarker marker, int leaderEpoch, long nowMs) {
         checkWritable();
-        upkeep.onChange();
+        maintenance.onChange();
         return appender.appendMarker(marker, leaderEpoch, nowMs);
     }
 
@@ -124,9 +124,9 @@ public final class PartitionLog {
     /// @throws UncheckedIOException if the read fails or the records are corrupt
     public LogRead read(long offset, long maxOffset, int maxBytes, boolean atLeastOneBatch) {
         long end = bounds.endOffset();
-        checkWithin(offset);
-        var nothing = new LogRead(null, offset, bounds.startOffset(), end);
-        return reader.read(nothing, Math.min(maxOffset, end), maxBytes, atLeastOneBatch, scrubs);
+        checkInRange(offset);
+        var emptyRead = new LogRead(null, offset, bounds.startOffset(), end);
+        return reader.read(emptyRead, Math.min(maxOffset, end), maxBytes, atLeastOneBatch, scrubber);
     }
 
     /// Reads at most `maxBytes` of whole batches from one segment, starting with the batch that
@@ -137,10 +137,10 @@ public final class PartitionLog {
     /// @throws OffsetOutOfRangeException if `offset` is outside the log
     /// @throws UncheckedIOException if the read fails or the records are corrupt
     public @Nullable WholeBatches readWhole(long offset, int maxBytes) {
-        if (isForgotten(offset)) {
-            throw outside(offset);
+        if (isBeforeFirstBatch(offset)) {
+            throw outOfRange(offset);
         }
-        return reader.readWhole(offset, bounds.endOffset(), maxBytes, scrubs);
+        return reader.readWhole(offset, bounds.endOffset(), maxBytes, scrubber);
     }
 
     /// Returns the first record at or after `offset` and below `end` that a consumer would receive,
@@ -164,18 +164,18 @@ public final class PartitionLog {
         return transactions;
     }
 
-    private void checkWithin(long offset) {
+    private void checkInRange(long offset) {
         if (offset < bounds.startOffset() || offset > bounds.endOffset()) {
-            throw outside(offset);
+            throw outOfRange(offset);
         }
     }
 
     /// Returns true if `offset` is before the batch that contains the log start offset.
-    private boolean isForgotten(long offset) {
+    private boolean isBeforeFirstBatch(long offset) {
         return offset < bounds.startOffset() && offset < batchStart(bounds.startOffset());
     }
 
-    private OffsetOutOfRangeException outside(long offset) {
+    private OffsetOutOfRangeException outOfRange(long offset) {
         return new OffsetOutOfRangeException(
                 "offset %s of %s is outside the range %s to %s"
                         .formatted(offset, partition, bounds.startOffset(), bounds.endOffset()));
@@ -196,21 +196,21 @@ public final class PartitionLog {
 
     /// Records the high watermark for the directory's next checkpoint. The log does not interpret
     /// it.
-    public void noteHighWatermark(long offset) {
+    public void updateHighWatermark(long offset) {
         highWatermark = offset;
     }
 
     /// Records that recovery lost records below `offset` that the cluster still assumes this
     /// replica has.
-    void lack(long offset) {
-        lackedUpTo = offset;
+    void recordDataLoss(long offset) {
+        dataLossEndOffset = offset;
     }
 
     /// Clears the recorded data loss after the cluster has learned of it. Until then, every process
-    /// that opens the log reports the same [#damageAtOpening()].
-    public void onLossKnown() {
-        if (lackedUpTo > 0) {
-            lackedUpTo = 0;
+    /// that opens the log reports the same [#corruptionAtLoad()].
+    public void onDataLossReported() {
+        if (dataLossEndOffset > 0) {
+            dataLossEndOffset = 0;
             context.checkpoint().run();
         }
     }
@@ -218,14 +218,14 @@ public final class PartitionLog {
     /// Sets whether this replica is the only copy of its records. If so, the log continues without
     /// the producer state of corrupt records. Otherwise loading that state fails, so that another
     /// replica becomes the leader.
-    public void standAlone(boolean alone) {
-        producers.standAlone(alone);
+    public void setOnlyCopy(boolean onlyCopy) {
+        producers.setOnlyCopy(onlyCopy);
     }
 
     /// Returns the end offset of lost records that the cluster still assumes this replica has, or 0
     /// if there are none. Thread-safe.
-    long lackedUpTo() {
-        return lackedUpTo;
+    long dataLossEndOffset() {
+        return dataLossEndOffset;
     }
 
     /// Thread-safe.
@@ -260,12 +260,12 @@ public final class PartitionLog {
 
     /// Returns the epoch of the last append or [#startEpoch], or -1 for an empty log.
     public int latestEpoch() {
-        return epochs.sound(segments).latest();
+        return epochs.rebuildIfCorrupt(segments).latest();
     }
 
     /// Starts a new leader epoch at the log end offset, before any record is appended in it.
     public void startEpoch(int epoch) {
-        epochs.sound(segments).assign(epoch, bounds.endOffset());
+        epochs.rebuildIfCorrupt(segments).assign(epoch, bounds.endOffset());
     }
 
     /// Removes leader epochs later than `newest`, the partition's current epoch, so that the log
@@ -274,23 +274,23 @@ public final class PartitionLog {
     ///
     /// @return the corruption, starting at the first offset whose epoch is suspect; null if there
     ///     is none
-    public @Nullable LogDamage mendEpochs(int newest) {
-        long from = epochs.sound(segments).mend(newest);
-        return from < 0 ? null : new LogDamage(folder, 0, from, -1, "invalid leader epochs");
+    public @Nullable LogCorruption repairEpochCache(int newest) {
+        long from = epochs.rebuildIfCorrupt(segments).repair(newest);
+        return from < 0 ? null : new LogCorruption(directory, 0, from, -1, "invalid leader epochs");
     }
 
     public EpochEnd endOffsetFor(int epoch) {
-        return epochs.sound(segments).endOffsetFor(epoch, bounds.endOffset());
+        return epochs.rebuildIfCorrupt(segments).endOffsetFor(epoch, bounds.endOffset());
     }
 
     /// Like [#endOffsetFor], for clients, which cannot see records below the log start offset.
-    /// `present` is the current leader epoch.
-    public EpochEnd visibleEndFor(int epoch, int present) {
-        return epochs.sound(segments).visibleEndFor(epoch, present, bounds);
+    /// `currentEpoch` is the current leader epoch.
+    public EpochEnd visibleEndFor(int epoch, int currentEpoch) {
+        return epochs.rebuildIfCorrupt(segments).visibleEndFor(epoch, currentEpoch, bounds);
     }
 
     public OptionalInt epochOf(long offset) {
-        return epochs.sound(segments).epochOf(offset);
+        return epochs.rebuildIfCorrupt(segments).epochOf(offset);
     }
 
     /// Returns the first record whose timestamp is at least `timestampMs`.
@@ -319,7 +319,7 @@ public final class PartitionLog {
             return;
         }
         bounds.startAt(offset);
-        upkeep.drop(upkeep.countUnneeded(), context.clock().wallMs());
+        maintenance.drop(maintenance.countBelowLogStart(), context.clock().wallMs());
     }
 
     /// Expires idle producers, rolls the active segment if it is too old, even without appends, and
@@ -329,20 +329,20 @@ public final class PartitionLog {
     /// If nothing is due, this costs one comparison, so it can be called frequently on thousands of
     /// idle logs.
     public boolean maintain(long nowMs, long highWatermark) {
-        return !closed && upkeep.run(nowMs, highWatermark);
+        return !closed && maintenance.run(nowMs, highWatermark);
     }
 
     /// Returns a snapshot of the segments and the compaction state.
     ///
     /// @param stableEnd the last stable offset
-    public LogFacts facts(long nowMs, long stableEnd) {
-        return upkeep.facts(nowMs, stableEnd, cleaning, recoveryPoint());
+    public LogSummary summary(long nowMs, long stableEnd) {
+        return maintenance.summary(nowMs, stableEnd, cleaning, recoveryPoint());
     }
 
-    /// Returns the offset to truncate to in order to remove `damage`. Reads the batch headers of
+    /// Returns the offset to truncate to in order to remove `corruption`. Reads the batch headers of
     /// the affected segment.
-    public long soundEndBefore(LogDamage damage) {
-        return scrubs.soundEndBefore(damage);
+    public long validEndBefore(LogCorruption corruption) {
+        return scrubber.validEndBefore(corruption);
     }
 
     /// Removes the records at and after `offset`.
@@ -351,16 +351,16 @@ public final class PartitionLog {
         if (offset < bounds.startOffset()) {
             truncateFullyAndStartAt(offset);
         } else if (offset < bounds.endOffset()) {
-            truncation.cutAt(offset, config.indexIntervalBytes());
-            upkeep.onChange();
+            truncation.truncateTo(offset, config.indexIntervalBytes());
+            maintenance.onChange();
         }
     }
 
     /// Removes all records; the next record gets `offset`.
     public void truncateFullyAndStartAt(long offset) {
         checkWritable();
-        truncation.startAfreshAt(offset);
-        upkeep.onChange();
+        truncation.truncateFullyAndStartAt(offset);
+        maintenance.onChange();
     }
 
     /// Returns the compaction state of this log.
@@ -372,7 +372,7 @@ public final class PartitionLog {
         config = newConfig;
         cleaning.reconfigure(newConfig);
         appender.reconfigure(newConfig);
-        upkeep.reconfigure(newConfig);
+        maintenance.reconfigure(newConfig);
     }
 
     public LogConfig config() {
@@ -392,7 +392,7 @@ public final class PartitionLog {
 
     /// Begins a flush of all records appended so far.
     public FlushTicket beginFlush() {
-        appender.storeAborted();
+        appender.writePendingAborts();
         return flushes.begin(segments, bounds.endOffset(), epochs.takeUnsynced());
     }
 
@@ -408,7 +408,7 @@ public final class PartitionLog {
         var cancelled = (FlushState.Ticket) ticket;
         flushes.cancel(cancelled);
         if (cancelled.epochsFile() != null) {
-            epochs.giveBackUnsynced();
+            epochs.markUnsynced();
         }
     }
 
@@ -423,28 +423,28 @@ public final class PartitionLog {
     /// null if there is none.
     public @Nullable ScrubTicket beginScrub(long offset) {
         checkWritable();
-        return scrubs.begin(offset);
+        return scrubber.begin(offset);
     }
 
     /// Begins a scrub of the flushed part of the active segment. Returns null if there is none, or
     /// if `offset` shows that it was already scrubbed.
     public @Nullable ScrubTicket beginTailScrub(long offset) {
         checkWritable();
-        return scrubs.beginTail(offset);
+        return scrubber.beginTail(offset);
     }
 
     /// Completes a scrub. Returns the corruption that it found and could not repair, or null if
     /// there is none or the scrubbed data is no longer part of the log.
-    public @Nullable LogDamage completeScrub(ScrubTicket ticket) {
-        return scrubs.complete(ticket);
+    public @Nullable LogCorruption completeScrub(ScrubTicket ticket) {
+        return scrubber.complete(ticket);
     }
 
     /// Checks the records at `offset` after a reader failed to process them. Synchronously reads
     /// about `maxBytes`, flushed or not, starting shortly before the offset. Returns the
     /// corruption, or null if there is none.
-    public @Nullable LogDamage damageNear(long offset, int maxBytes) {
+    public @Nullable LogCorruption findCorruptionNear(long offset, int maxBytes) {
         checkWritable();
-        return isForgotten(offset) ? null : scrubs.damageNear(offset, maxBytes);
+        return isBeforeFirstBatch(offset) ? null : scrubber.findCorruptionNear(offset, maxBytes);
     }
 
     /// Validates the header fields that the CRC does not cover, before batches are sent to a
@@ -453,26 +453,26 @@ public final class PartitionLog {
     /// @param read the bytes of `batches`, from position to limit
     /// @param offset the requested offset
     /// @throws DamagedLogException if the batches are corrupt
-    public void checkRead(ByteBuffer read, WholeBatches batches, long offset) {
-        scrubs.checkRead(read, batches, offset);
+    public void validateRead(ByteBuffer read, WholeBatches batches, long offset) {
+        scrubber.validateRead(read, batches, offset);
     }
 
     /// Returns a reader for replicating this log when it is corrupt and no other replica has the
     /// records.
-    public Remains remains() {
-        return new Remains(segments, bounds, epochs, cleaning.mayHaveGaps());
+    public SalvageReader salvageReader() {
+        return new SalvageReader(segments, bounds, epochs, cleaning.mayHaveGaps());
     }
 
     /// Returns the corruption for which recovery truncated flushed records when the log was loaded,
     /// or null if there was none. Thread-safe.
-    public @Nullable LogDamage damageAtOpening() {
-        return damageAtOpening;
+    public @Nullable LogCorruption corruptionAtLoad() {
+        return corruptionAtLoad;
     }
 
     /// Returns the flushed records that recovery could not read and left in place, or null if there
     /// were none. Their transactions are unknown. Thread-safe.
-    public @Nullable LogDamage illegibleAtOpening() {
-        return illegibleAtOpening;
+    public @Nullable LogCorruption unreadableAtLoad() {
+        return unreadableAtLoad;
     }
 
     /// Flushes the log and releases its resources. The log must not be used afterwards.
@@ -482,15 +482,15 @@ public final class PartitionLog {
         }
         checkWritable();
         if (!segments.isEmpty()) {
-            appender.storeAborted();
+            appender.writePendingAborts();
             segments.last().seal();
             producers.snapshot(bounds.endOffset(), segments);
         }
         epochs.store();
-        if (flushes.isUnderWay()) {
-            epochs.sound(segments).rewrite(); // Do not replace a corrupt file with an empty one.
+        if (flushes.isInProgress()) {
+            epochs.rebuildIfCorrupt(segments).rewrite(); // Do not replace a corrupt file with an empty one.
         }
-        backlog().finish();
+        deferredOps().runPending();
         if (flushes.onClose(segments) || unflushedRecords() > 0 || epochs.isUnsynced()) {
             flush();
         }
@@ -503,7 +503,7 @@ public final class PartitionLog {
         closed = true;
         cleaning.close();
         flushes.abandon();
-        backlog().abandon();
+        deferredOps().abandon();
         return segments.all().stream().map(segment -> segment.files().abandon()).toList();
     }
 

@@ -18,24 +18,24 @@ final class PartitionMetadata {
 
     private PartitionMetadata() {}
 
-    static void write(Disk disk, Path folder, Uuid topicId) {
-        write(disk, folder, topicId, false);
+    static void write(Disk disk, Path directory, Uuid topicId) {
+        write(disk, directory, topicId, false);
     }
 
     /// @param durable see [AtomicFile#replace]; if false, the first flush fsyncs the file
-    static void write(Disk disk, Path folder, Uuid topicId, boolean durable) {
+    static void write(Disk disk, Path directory, Uuid topicId, boolean durable) {
         var text = "version: 0\n" + TOPIC_ID + ' ' + topicId + '\n';
         var bytes = StandardCharsets.UTF_8.encode(text);
-        AtomicFile.replace(disk, folder.resolve(FILE), bytes, durable);
+        AtomicFile.replace(disk, directory.resolve(FILE), bytes, durable);
     }
 
     /// Returns the topic id, or [Uuid#ZERO_UUID] if the file is missing or corrupt.
-    static Uuid read(Disk disk, Path folder) {
-        var id = idIn(disk, folder.resolve(FILE));
-        return id.equals(Uuid.ZERO_UUID) ? idIn(disk, folder.resolve(SyncFailure.FILE)) : id;
+    static Uuid read(Disk disk, Path directory) {
+        var id = readTopicId(disk, directory.resolve(FILE));
+        return id.equals(Uuid.ZERO_UUID) ? readTopicId(disk, directory.resolve(SyncFailure.FILE)) : id;
     }
 
-    private static Uuid idIn(Disk disk, Path file) {
+    private static Uuid readTopicId(Disk disk, Path file) {
         var bytes = AtomicFile.read(disk, file);
         var text = StandardCharsets.UTF_8.decode(bytes).toString();
         return text.lines()

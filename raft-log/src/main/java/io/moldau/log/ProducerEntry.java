@@ -19,7 +19,7 @@ final class ProducerEntry {
 
     /// True if only a marker is known for this epoch. Batches may have preceded it, so any sequence
     /// number is accepted next.
-    boolean beginsAnywhere;
+    boolean acceptsAnySequence;
 
     private int count;
     private int newest = -1;
@@ -68,7 +68,7 @@ final class ProducerEntry {
     }
 
     void add(int lastSequence, long lastOffset, int offsetDelta, long timestampMs) {
-        beginsAnywhere = false;
+        acceptsAnySequence = false;
         newest = (newest + 1) % BATCHES_MAX;
         count = Math.min(count + 1, BATCHES_MAX);
         lastSequences[newest] = lastSequence;
@@ -81,7 +81,7 @@ final class ProducerEntry {
     /// Moves to a new producer epoch and discards the retained batches.
     void toEpoch(short newEpoch) {
         epoch = newEpoch;
-        beginsAnywhere = false;
+        acceptsAnySequence = false;
         count = 0;
         newest = -1;
     }

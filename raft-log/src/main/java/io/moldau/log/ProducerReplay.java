@@ -1,9 +1,10 @@
 package io.moldau.log;
 
+import io.moldau.log.batch.BatchContinuityCheck;
 import io.moldau.log.batch.BatchLayout;
 import io.moldau.log.segment.BatchScanner;
-import io.moldau.log.segment.DamagedLogException;
-import io.moldau.log.segment.LogDamage;
+import io.moldau.log.segment.CorruptLogException;
+import io.moldau.log.segment.LogCorruption;
 import io.moldau.log.segment.Segment;
 
 /// Rebuilds producer state from the batches of one segment.
@@ -14,19 +15,19 @@ import io.moldau.log.segment.Segment;
 final class ProducerReplay {
     private final Segment segment;
     private final long from;
-    private final BatchSequence offsets;
+    private final BatchContinuityCheck continuity;
     private final ProducerStates states;
     private final long nowMs;
 
     /// The offset after the last batch whose offsets are confirmed.
-    private long certainEnd;
+    private long confirmedEnd;
 
     private ProducerReplay(Segment segment, long from, long to, ProducerStates states, long nowMs) {
         this.segment = segment;
         this.from = from;
-        this.certainEnd = from;
+        this.confirmedEnd = from;
         // Gaps are allowed here. One caused by corruption shows in the next batch or at the end.
-        this.offsets = new BatchSequence(from, to, false, _ -> -1);
+        this.continuity = new BatchContinuityCheck(from, to, false, _ -> -1);
         this.states = states;
         this.nowMs = nowMs;
     }
@@ -35,7 +36,7 @@ final class ProducerReplay {
     ///
     /// @param to the base offset of a segment, or the log end offset
     /// @throws DamagedLogException if the batches are corrupt
-    static void of(LogSegments segments, long from, long to, ProducerStates states, long nowMs) {
+    static void replay(LogSegments segments, long from, long to, ProducerStates states, long nowMs) {
         for (int i = Math.max(0, segments.floor(from)); i < segments.count(); i++) {
             var segment = segments.get(i);
             if (segment.baseOffset() >= to) {
@@ -46,51 +47,51 @@ final class ProducerReplay {
             // Skip an empty range. A corrupt batch before `from` would appear to lie after it, at
             // the log end, where a repair has nothing to truncate.
             if (segment.sizeBytes() > 0 && first < end) {
-                var replay = new ProducerReplay(segment, first, end, states, nowMs);
-                segment.visit(first, replay::note);
+                var segmentReplay = new ProducerReplay(segment, first, end, states, nowMs);
+                segment.visit(first, segmentReplay::apply);
             }
         }
     }
 
-    private void note(BatchScanner batch) {
+    private void apply(BatchScanner batch) {
         checkOffsets(batch);
-        if (!isSound(batch)) {
-            throw segment.damaged(batch, batch.baseOffset());
+        if (!isValid(batch)) {
+            throw segment.corruptionError(batch, batch.baseOffset());
         }
-        ProducerStore.note(states, batch, from, nowMs);
+        ProducerStore.applyBatch(states, batch, from, nowMs);
     }
 
     private void checkOffsets(BatchScanner batch) {
-        var flaw =
+        var error =
                 batch.baseOffset() < from
                         ? "batch has base offset %s, expected at least %s".formatted(batch.baseOffset(), from)
-                        : offsets.flawOf(batch.header(), batch.headerAt());
-        if (flaw != null) {
-            throw new DamagedLogException(
-                    new LogDamage(segment.file().path(), batch.position(), certainEnd, -1, flaw));
+                        : continuity.validateNext(batch.header(), batch.headerAt());
+        if (error != null) {
+            throw new CorruptLogException(
+                    new LogCorruption(segment.file().path(), batch.position(), confirmedEnd, -1, error));
         }
-        if (offsets.isCertain()) {
-            certainEnd = offsets.nextOffset();
+        if (continuity.isConfirmed()) {
+            confirmedEnd = continuity.nextOffset();
         }
     }
 
-    private boolean isSound(BatchScanner batch) {
+    private boolean isValid(BatchScanner batch) {
         var header = batch.header();
         int at = batch.headerAt();
         long producerId = BatchLayout.producerId(header, at);
         return producerId == BatchLayout.NO_PRODUCER_ID
-                || (isPlain(batch)
-                        && states.goesOn(
+                || (isDenseDataBatch(batch)
+                        && states.continuesSequence(
                                 producerId,
                                 BatchLayout.producerEpoch(header, at),
                                 BatchLayout.baseSequence(header, at),
                                 BatchLayout.isTransactional(header, at)))
-                || batch.checkWhole();
+                || batch.verifyCrc();
     }
 
     /// Returns true for a data batch with one record per offset, and therefore one sequence number
     /// per offset.
-    private static boolean isPlain(BatchScanner batch) {
+    private static boolean isDenseDataBatch(BatchScanner batch) {
         var header = batch.header();
         int at = batch.headerAt();
         return !BatchLayout.isControl(header, at)

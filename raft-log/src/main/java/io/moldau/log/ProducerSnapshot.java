@@ -53,12 +53,12 @@ final class ProducerSnapshot {
         var out = ByteBuffer.allocate(ENTRIES_AT + 2 * Integer.BYTES + entries.size() * perEntry);
         out.putShort(VERSION).putInt(0).putInt(entries.size());
         for (var entry : entries) {
-            boolean any = entry.count() > 0;
+            boolean hasBatch = entry.count() > 0;
             out.putLong(entry.producerId)
                     .putShort(entry.epoch)
                     .putInt(entry.lastSequence())
-                    .putLong(any ? entry.lastOffset(0) : -1)
-                    .putInt(any ? entry.offsetDelta(0) : 0)
+                    .putLong(hasBatch ? entry.lastOffset(0) : -1)
+                    .putInt(hasBatch ? entry.offsetDelta(0) : 0)
                     .putLong(entry.lastTimestampMs)
                     .putInt(entry.coordinatorEpoch)
                     .putLong(entry.currentTxnFirstOffset);
@@ -72,7 +72,7 @@ final class ProducerSnapshot {
     }
 
     private static void encodeOlder(ByteBuffer out, ProducerEntry entry) {
-        out.put((byte) (entry.beginsAnywhere ? -1 : Math.max(0, entry.count() - 1)));
+        out.put((byte) (entry.acceptsAnySequence ? -1 : Math.max(0, entry.count() - 1)));
         for (int age = 1; age < entry.count(); age++) {
             out.putInt(entry.lastSequence(age))
                     .putLong(entry.lastOffset(age))
@@ -117,9 +117,9 @@ final class ProducerSnapshot {
             entry.currentTxnFirstOffset = in.getLong();
             entries.add(entry);
         }
-        boolean ours = in.remaining() >= Integer.BYTES && in.getInt() == TAG;
+        boolean hasOlderBatches = in.remaining() >= Integer.BYTES && in.getInt() == TAG;
         for (int i = 0; i < count; i++) {
-            if (ours) {
+            if (hasOlderBatches) {
                 decodeOlder(in, entries.get(i));
             }
             if (newest.get(i).lastSequence() >= 0) {
@@ -131,7 +131,7 @@ final class ProducerSnapshot {
 
     private static void decodeOlder(ByteBuffer in, ProducerEntry entry) {
         int count = in.get();
-        entry.beginsAnywhere = count < 0;
+        entry.acceptsAnySequence = count < 0;
         var older = new ArrayList<Batch>();
         for (int i = 0; i < count; i++) {
             older.add(Batch.read(in));

@@ -1,8 +1,8 @@
 package io.moldau.log;
 
 import io.moldau.log.AppendResult.Duplicate;
-import io.moldau.log.AppendResult.Refused;
-import io.moldau.log.batch.EndMarker;
+import io.moldau.log.AppendResult.Rejected;
+import io.moldau.log.batch.TxnEndMarker;
 import io.moldau.log.segment.AbortedTransaction;
 import java.util.Collection;
 import java.util.HashMap;
@@ -41,7 +41,7 @@ final class ProducerStates {
             return null;
         }
         if (epoch < entry.epoch) {
-            return Refused.of(
+            return Rejected.of(
                     Errors.INVALID_PRODUCER_EPOCH,
                     "producer %s has epoch %s, but the batch has the older epoch %s"
                             .formatted(producerId, entry.epoch, epoch));
@@ -56,11 +56,11 @@ final class ProducerStates {
                     lastOffset - entry.offsetDelta(age), lastOffset, entry.timestamp(age));
         }
         if (entry.currentTxnFirstOffset >= 0 && !transactional) {
-            return Refused.of(
+            return Rejected.of(
                     Errors.INVALID_TXN_STATE,
                     "producer %s sent a non-transactional batch while its transaction is open".formatted(producerId));
         }
-        if (entry.beginsAnywhere) {
+        if (entry.acceptsAnySequence) {
             return null;
         }
         // If there are no batches, a marker started this epoch and the sequence restarts at 0.
@@ -68,27 +68,27 @@ final class ProducerStates {
         return firstSequence == expected ? null : outOfOrder(producerId, firstSequence, expected);
     }
 
-    private static Refused outOfOrder(long producerId, int sequence, int expected) {
-        return Refused.of(
+    private static Rejected outOfOrder(long producerId, int sequence, int expected) {
+        return Rejected.of(
                 Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
                 "producer %s sent sequence number %s, expected %s"
                         .formatted(producerId, sequence, expected));
     }
 
     /// Returns null if the marker may be written, otherwise the rejection.
-    @Nullable Refused check(EndMarker marker) {
+    @Nullable Rejected check(TxnEndMarker marker) {
         var entry = entries.get(marker.producerId());
         if (entry == null) {
             return null;
         }
         if (marker.producerEpoch() < entry.epoch) {
-            return Refused.of(
+            return Rejected.of(
                     Errors.INVALID_PRODUCER_EPOCH,
                     "producer %s has epoch %s, but the marker has the older epoch %s"
                             .formatted(entry.producerId, entry.epoch, marker.producerEpoch()));
         }
         if (marker.coordinatorEpoch() < entry.coordinatorEpoch) {
-            return Refused.of(
+            return Rejected.of(
                     Errors.TRANSACTION_COORDINATOR_FENCED,
                     "the current coordinator epoch is %s, but the marker has the older epoch %s"
                             .formatted(entry.coordinatorEpoch, marker.coordinatorEpoch()));
@@ -98,7 +98,7 @@ final class ProducerStates {
 
     /// Returns true if a batch directly continues the producer's previous one. Any other batch
     /// starts a new producer, epoch or transaction.
-    boolean goesOn(long producerId, short epoch, int firstSequence, boolean transactional) {
+    boolean continuesSequence(long producerId, short epoch, int firstSequence, boolean transactional) {
         var entry = entries.get(producerId);
         return entry != null
                 && entry.epoch == epoch
@@ -127,10 +127,10 @@ final class ProducerStates {
 
     /// Updates the state for the marker at `offset`. Returns the aborted transaction, or null if
     /// the marker commits or the producer had no open transaction in this partition.
-    @Nullable AbortedTransaction end(EndMarker marker, long offset, long timestampMs, long nowMs) {
+    @Nullable AbortedTransaction completeTransaction(TxnEndMarker marker, long offset, long timestampMs, long nowMs) {
         boolean unknown = !entries.containsKey(marker.producerId());
         var entry = entryOf(marker.producerId(), marker.producerEpoch(), nowMs);
-        entry.beginsAnywhere |= unknown;
+        entry.acceptsAnySequence |= unknown;
         entry.coordinatorEpoch = marker.coordinatorEpoch();
         entry.lastTimestampMs = timestampMs;
         long first = entry.currentTxnFirstOffset;

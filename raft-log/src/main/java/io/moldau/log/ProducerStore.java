@@ -2,10 +2,10 @@ package io.moldau.log;
 
 import io.moldau.env.Disk;
 import io.moldau.log.batch.BatchLayout;
-import io.moldau.log.batch.EndMarker;
+import io.moldau.log.batch.TxnEndMarker;
 import io.moldau.log.segment.AbortedTransaction;
 import io.moldau.log.segment.BatchScanner;
-import io.moldau.log.segment.DamagedLogException;
+import io.moldau.log.segment.CorruptLogException;
 import io.moldau.log.segment.SegmentNames;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -25,22 +25,22 @@ final class ProducerStore {
     private static final Logger LOGGER = LoggerFactory.getLogger(ProducerStore.class);
 
     private final Disk disk;
-    private final Path folder;
+    private final Path directory;
     private final TreeSet<Long> snapshots;
-    private final Backlog backlog;
+    private final DeferredFileOps deferredOps;
 
     /// Offsets of the snapshots that this process wrote, which are known to be valid.
-    private final Set<Long> sound = new HashSet<>();
+    private final Set<Long> validSnapshots = new HashSet<>();
 
     private @Nullable ProducerStates states;
-    private boolean alone;
+    private boolean onlyCopy;
 
     /// @param snapshotOffsets the offsets of the existing snapshot files
-    ProducerStore(Disk disk, Path folder, Collection<Long> snapshotOffsets, Backlog backlog) {
+    ProducerStore(Disk disk, Path directory, Collection<Long> snapshotOffsets, DeferredFileOps deferredOps) {
         this.disk = disk;
-        this.folder = folder;
+        this.directory = directory;
         this.snapshots = new TreeSet<>(snapshotOffsets);
-        this.backlog = backlog;
+        this.deferredOps = deferredOps;
     }
 
     /// Returns the state, or null if it has not been loaded.
@@ -48,23 +48,23 @@ final class ProducerStore {
         return states;
     }
 
-    /// See [PartitionLog#standAlone].
-    void standAlone(boolean isAlone) {
-        alone = isAlone;
+    /// See [PartitionLog#setOnlyCopy].
+    void setOnlyCopy(boolean isOnlyCopy) {
+        onlyCopy = isOnlyCopy;
     }
 
     /// @throws DamagedLogException if the records are corrupt and another replica may have them
     ProducerStates load(LogSegments segments, long logEndOffset, long nowMs) {
         if (states == null) {
             try {
-                states = learn(segments, logEndOffset, nowMs);
-            } catch (DamagedLogException damaged) {
-                if (!alone) {
-                    throw damaged;
+                states = rebuildState(segments, logEndOffset, nowMs);
+            } catch (CorruptLogException e) {
+                if (!onlyCopy) {
+                    throw e;
                 }
                 LOGGER.atWarn()
-                        .addKeyValue("folder", folder)
-                        .setCause(damaged)
+                        .addKeyValue("folder", directory)
+                        .setCause(e)
                         .log("records are corrupt; continuing without producer state");
                 states = new ProducerStates(); // Unknown producers are safer than stale state.
             }
@@ -74,11 +74,11 @@ final class ProducerStore {
 
     /// Replays the log from the latest snapshot, even below the log start offset, because a
     /// transaction that is open in the snapshot may have ended there.
-    private ProducerStates learn(LogSegments segments, long logEndOffset, long nowMs) {
-        var learnt = new ProducerStates();
-        long from = restore(learnt, segments, logEndOffset, nowMs);
-        ProducerReplay.of(segments, from, logEndOffset, learnt, nowMs);
-        return learnt;
+    private ProducerStates rebuildState(LogSegments segments, long logEndOffset, long nowMs) {
+        var rebuilt = new ProducerStates();
+        long from = restore(rebuilt, segments, logEndOffset, nowMs);
+        ProducerReplay.replay(segments, from, logEndOffset, rebuilt, nowMs);
+        return rebuilt;
     }
 
     /// Returns the snapshot file for `offset`, or null if there is none.
@@ -108,20 +108,20 @@ final class ProducerStore {
     }
 
     /// Applies a batch read from disk to the state, unless it starts before `from`.
-    static @Nullable AbortedTransaction note(
+    static @Nullable AbortedTransaction applyBatch(
             ProducerStates states, BatchScanner batch, long from, long nowMs) {
         if (batch.baseOffset() < from) {
             return null;
         }
         boolean control = BatchLayout.isControl(batch.header(), batch.headerAt());
         return control
-                ? note(states, batch.wholeBatch(), 0, nowMs)
-                : note(states, batch.header(), batch.headerAt(), nowMs);
+                ? applyBatch(states, batch.wholeBatch(), 0, nowMs)
+                : applyBatch(states, batch.header(), batch.headerAt(), nowMs);
     }
 
     /// Applies the batch at index `at`, which is in the log, to the state. Returns the transaction
     /// that it aborted, or null.
-    static @Nullable AbortedTransaction note(
+    static @Nullable AbortedTransaction applyBatch(
             ProducerStates states, ByteBuffer batch, int at, long nowMs) {
         long producerId = BatchLayout.producerId(batch, at);
         if (producerId < 0) {
@@ -130,8 +130,8 @@ final class ProducerStore {
         long timestampMs = BatchLayout.maxTimestamp(batch, at);
         if (BatchLayout.isControl(batch, at)) {
             long offset = BatchLayout.baseOffset(batch, at);
-            return EndMarker.read(batch, at)
-                    .map(marker -> states.end(marker, offset, timestampMs, nowMs))
+            return TxnEndMarker.read(batch, at)
+                    .map(marker -> states.completeTransaction(marker, offset, timestampMs, nowMs))
                     .orElse(null);
         }
         int delta = BatchLayout.lastOffsetDelta(batch, at);
@@ -163,9 +163,9 @@ final class ProducerStore {
     private void write(long offset, Collection<ProducerEntry> entries) {
         var content = ProducerSnapshot.encode(entries);
         var file = file(offset);
-        backlog.add(() -> ProducerSnapshot.write(disk, file, content.duplicate()));
+        deferredOps.add(() -> ProducerSnapshot.write(disk, file, content.duplicate()));
         snapshots.add(offset);
-        sound.add(offset);
+        validSnapshots.add(offset);
     }
 
     /// Discards the state and the snapshots after `offset`. Returns true if files were deleted; the
@@ -180,31 +180,31 @@ final class ProducerStore {
     /// after it.
     ///
     /// @param offset the base offset of a segment
-    void secure(LogSegments segments, long offset, long nowMs) {
-        var due = snapshotAt(offset);
-        if (due == null
-                || !(sound.contains(offset) || ProducerSnapshot.read(disk, due).isPresent())) {
+    void ensureDurableSnapshot(LogSegments segments, long offset, long nowMs) {
+        var snapshotFile = snapshotAt(offset);
+        if (snapshotFile == null
+                || !(validSnapshots.contains(offset) || ProducerSnapshot.read(disk, snapshotFile).isPresent())) {
             rewrite(segments, offset, nowMs);
         }
         var latest = snapshots.floor(offset);
         if (latest != null) {
             var file = file(latest);
-            backlog.add(() -> AtomicFile.force(disk, file));
+            deferredOps.add(() -> AtomicFile.force(disk, file));
         }
     }
 
     private void rewrite(LogSegments segments, long offset, long nowMs) {
-        ProducerStates then;
+        ProducerStates statesAtOffset;
         try {
-            then = learn(segments, offset, nowMs);
-        } catch (DamagedLogException damaged) {
+            statesAtOffset = rebuildState(segments, offset, nowMs);
+        } catch (CorruptLogException e) {
             LOGGER.atWarn()
-                    .addKeyValue("folder", folder)
-                    .setCause(damaged)
+                    .addKeyValue("folder", directory)
+                    .setCause(e)
                     .log("cannot rebuild producer snapshot from corrupt records; their producer state is lost");
             return;
         }
-        write(offset, then.entries());
+        write(offset, statesAtOffset.entries());
     }
 
     /// Deletes the snapshots below `offset`, but always keeps the latest snapshot.
@@ -218,26 +218,26 @@ final class ProducerStore {
     }
 
     private boolean removeIf(Predicate<Long> unwanted) {
-        var removed = forgetIf(unwanted);
+        var removed = untrackIf(unwanted);
         removed.forEach(offset -> disk.delete(file(offset)));
         return !removed.isEmpty();
     }
 
     private void removeLater(Predicate<Long> unwanted) {
-        var removed = forgetIf(unwanted);
+        var removed = untrackIf(unwanted);
         if (!removed.isEmpty()) {
-            backlog.add(() -> removed.forEach(offset -> disk.delete(file(offset))));
+            deferredOps.add(() -> removed.forEach(offset -> disk.delete(file(offset))));
         }
     }
 
-    private List<Long> forgetIf(Predicate<Long> unwanted) {
+    private List<Long> untrackIf(Predicate<Long> unwanted) {
         var removed = snapshots.stream().filter(unwanted).toList();
         removed.forEach(snapshots::remove);
-        removed.forEach(sound::remove);
+        removed.forEach(validSnapshots::remove);
         return removed;
     }
 
     private Path file(long offset) {
-        return folder.resolve(SegmentNames.of(offset, SegmentNames.SNAPSHOT));
+        return directory.resolve(SegmentNames.of(offset, SegmentNames.SNAPSHOT));
     }
 }

@@ -44,9 +44,9 @@ public record ScrubPosition(long endedMs, @Nullable TopicPartition partition, lo
 
     /// Returns the time until the next round starts, or 0 during a round.
     ///
-    /// @param everyMs the interval from the end of one round to the start of the next
-    public long dueInMs(long nowMs, long everyMs) {
-        return partition != null ? 0 : Math.clamp(endedMs + everyMs - nowMs, 0, everyMs);
+    /// @param intervalMs the interval from the end of one round to the start of the next
+    public long dueInMs(long nowMs, long intervalMs) {
+        return partition != null ? 0 : Math.clamp(endedMs + intervalMs - nowMs, 0, intervalMs);
     }
 
     /// Returns the offset at which to resume scrubbing `name`, or -1 if this round has finished it.
@@ -61,14 +61,14 @@ public record ScrubPosition(long endedMs, @Nullable TopicPartition partition, lo
     }
 
     private static ScrubPosition parse(String line) {
-        var words = line.split(" ", -1);
+        var fields = line.split(" ", -1);
         try {
-            long endedMs = Long.parseLong(words[0]);
-            if (words.length == 1) {
+            long endedMs = Long.parseLong(fields[0]);
+            if (fields.length == 1) {
                 return ended(endedMs);
             }
-            var partition = new TopicPartition(words[1], Integer.parseInt(words[2]));
-            return new ScrubPosition(endedMs, partition, Long.parseLong(words[3]));
+            var partition = new TopicPartition(fields[1], Integer.parseInt(fields[2]));
+            return new ScrubPosition(endedMs, partition, Long.parseLong(fields[3]));
         } catch (NumberFormatException | ArrayIndexOutOfBoundsException _) {
             LOGGER.atWarn().addKeyValue("line", line).log("scrub checkpoint is corrupt; starting a new round");
             return NONE;

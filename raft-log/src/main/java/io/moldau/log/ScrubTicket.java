@@ -1,6 +1,6 @@
 package io.moldau.log;
 
-import io.moldau.log.segment.LogDamage;
+import io.moldau.log.segment.LogCorruption;
 import io.moldau.log.segment.Segment;
 import io.moldau.log.segment.SegmentCheck;
 import org.jspecify.annotations.Nullable;
@@ -11,20 +11,20 @@ import org.jspecify.annotations.Nullable;
 public final class ScrubTicket implements AutoCloseable {
     private final Segment segment;
     private final SegmentCheck check;
-    private final @Nullable AbortedCheck aborted;
+    private final @Nullable TransactionIndexCheck txnIndexCheck;
     private final int truncations;
     private final long endOffset;
 
-    /// @param aborted null for the active segment, whose transaction index may still change
+    /// @param txnIndexCheck null for the active segment, whose transaction index may still change
     ScrubTicket(
             Segment segment,
             SegmentCheck check,
-            @Nullable AbortedCheck aborted,
+            @Nullable TransactionIndexCheck txnIndexCheck,
             int truncations,
             long endOffset) {
         this.segment = segment;
         this.check = check;
-        this.aborted = aborted;
+        this.txnIndexCheck = txnIndexCheck;
         this.truncations = truncations;
         this.endOffset = endOffset;
     }
@@ -42,35 +42,35 @@ public final class ScrubTicket implements AutoCloseable {
     /// Reads about `maxBytes` more, and at least one batch. Returns true if more remains.
     public boolean read(int maxBytes) {
         boolean more = check.read(maxBytes);
-        if (aborted != null && check.isWhole()) {
-            aborted.compare();
+        if (txnIndexCheck != null && check.isVerified()) {
+            txnIndexCheck.compare();
         }
         return more;
     }
 
     /// Returns the corruption found in the file as it was when the scrub began, or null if there is
     /// none.
-    @Nullable LogDamage damage() {
-        return check.damage();
+    @Nullable LogCorruption corruption() {
+        return check.corruption();
     }
 
-    /// Like [#damage()], for a log without gaps: also reports a file that ends early at a batch
+    /// Like [#corruption()], for a log without gaps: also reports a file that ends early at a batch
     /// boundary.
-    @Nullable LogDamage damageOrLoss() {
-        return check.isWhole() && check.nextOffset() < endOffset
-                ? new LogDamage(
+    @Nullable LogCorruption corruptionOrLoss() {
+        return check.isVerified() && check.nextOffset() < endOffset
+                ? new LogCorruption(
                         segment.file().path(),
                         check.sizeBytes(),
                         check.nextOffset(),
                         endOffset,
                         "the records up to %s are missing".formatted(endOffset))
-                : check.damage();
+                : check.corruption();
     }
 
     /// Rebuilds the segment's transaction index if it is corrupt. Returns the corruption if that is
     /// not possible.
-    @Nullable LogDamage mendAborted() {
-        return aborted == null ? null : aborted.mend(segment);
+    @Nullable LogCorruption repairTransactionIndex() {
+        return txnIndexCheck == null ? null : txnIndexCheck.repair(segment);
     }
 
     Segment segment() {

@@ -1,6 +1,6 @@
 package io.moldau.log;
 
-import io.moldau.log.segment.BatchJudge;
+import io.moldau.log.segment.BatchCheck;
 import io.moldau.log.segment.Segment;
 import io.moldau.log.segment.SegmentNames;
 import java.nio.file.Path;
@@ -29,26 +29,26 @@ final class SegmentSwap {
 
     static void replace(
             LogContext context,
-            Path folder,
+            Path directory,
             LogSegments segments,
             int first,
             int count,
             Segment cleaned,
             long dueMs) {
         var replaced = segments.replace(first, count, cleaned);
-        segments.backlog()
+        segments.deferredOps()
                 .add(() -> {
                     cleaned.files().rename(SegmentNames.SWAP);
-                    context.disk().syncDirectory(folder);
-                    segments.putAside(replaced, dueMs);
+                    context.disk().syncDirectory(directory);
+                    segments.scheduleDeletion(replaced, dueMs);
                     cleaned.files().rename("");
                 });
     }
 
     /// Completes swaps that a crash interrupted. Must run before the segments are loaded.
-    static void recover(LogContext context, Path folder, int indexIntervalBytes) {
+    static void recover(LogContext context, Path directory, int indexIntervalBytes) {
         var disk = context.disk();
-        var names = disk.list(folder);
+        var names = disk.list(directory);
         var logs = new ArrayList<Long>();
         var swaps = new ArrayList<Long>();
         for (var name : names) {
@@ -61,44 +61,44 @@ final class SegmentSwap {
                 swaps.add(swap);
             }
         }
-        swaps.forEach(base -> recover(context, folder, indexIntervalBytes, base, logs));
-        boolean left = !swaps.isEmpty();
-        for (var name : disk.list(folder)) {
+        swaps.forEach(base -> recover(context, directory, indexIntervalBytes, base, logs));
+        boolean changed = !swaps.isEmpty();
+        for (var name : disk.list(directory)) {
             if (name.endsWith(SegmentNames.SWAP)) { // An index whose segment was never renamed.
-                disk.delete(folder.resolve(name));
-                left = true;
+                disk.delete(directory.resolve(name));
+                changed = true;
             }
         }
-        if (left) {
-            disk.syncDirectory(folder);
+        if (changed) {
+            disk.syncDirectory(directory);
         }
     }
 
     private static void recover(
-            LogContext context, Path folder, int indexIntervalBytes, long base, List<Long> logs) {
+            LogContext context, Path directory, int indexIntervalBytes, long base, List<Long> logs) {
         long nowMs = context.clock().wallMs();
         var disk = context.disk();
         var files = context.files();
-        var swap = Segment.openAside(disk, files, folder, base, SegmentNames.SWAP, nowMs);
-        var found = swap.recover(base, indexIntervalBytes, false, BatchJudge.NONE);
-        if (found.flaw() != null && logs.contains(base)) {
+        var swap = Segment.openWithSuffix(disk, files, directory, base, SegmentNames.SWAP, nowMs);
+        var found = swap.recover(base, indexIntervalBytes, false, BatchCheck.NONE);
+        if (found.error() != null && logs.contains(base)) {
             LOGGER.atError()
                     .addKeyValue("file", swap.file().path())
-                    .addKeyValue("position", found.goodBytes())
-                    .addKeyValue("reason", found.flaw())
+                    .addKeyValue("position", found.validBytes())
+                    .addKeyValue("reason", found.error())
                     .log("cleaned segment is corrupt; keeping the original segments");
             swap.files().remove();
             return;
         }
         for (long old : logs) {
             if (old >= base && old < Math.max(found.nextOffset(), base + 1)) {
-                Segment.open(disk, files, folder, old, nowMs).files().remove();
+                Segment.open(disk, files, directory, old, nowMs).files().remove();
             }
         }
-        for (var name : disk.list(folder)) { // The cleaned segment has no aborted records.
+        for (var name : disk.list(directory)) { // The cleaned segment has no aborted records.
             long old = SegmentNames.parse(name, SegmentNames.TRANSACTION_INDEX);
             if (old >= base && old < Math.max(found.nextOffset(), base + 1)) {
-                disk.delete(folder.resolve(name));
+                disk.delete(directory.resolve(name));
             }
         }
         swap.seal();
@@ -106,7 +106,7 @@ final class SegmentSwap {
         swap.files().rename("");
         swap.files().abandon(); // The loader reopens it under its final name.
         LOGGER.atInfo()
-                .addKeyValue("folder", folder)
+                .addKeyValue("folder", directory)
                 .addKeyValue("baseOffset", base)
                 .log("completed interrupted segment swap");
     }

@@ -23,7 +23,7 @@ public record StrayLog(Path path, String partition, Uuid topicId, long sizeBytes
         var strays = new ArrayList<StrayLog>();
         for (var name : disk.list(root)) {
             var path = root.resolve(name);
-            FolderName.parseStray(name)
+            PartitionDirectoryName.parseStray(name)
                     .filter(_ -> disk.isDirectory(path))
                     .ifPresent(partition -> strays.add(read(disk, path, partition)));
         }

@@ -25,37 +25,37 @@ final class SyncFailure {
     /// Marks the directory without using disk space, because the disk may also be full: renames
     /// `partition.metadata` to the marker file, where [PartitionMetadata#read] still finds the
     /// topic id. May be retried until it succeeds.
-    static void mark(Disk disk, Path folder) {
+    static void mark(Disk disk, Path directory) {
         try {
-            if (!disk.exists(folder.resolve(FILE))) {
-                disk.rename(folder.resolve(PartitionMetadata.FILE), folder.resolve(FILE));
+            if (!disk.exists(directory.resolve(FILE))) {
+                disk.rename(directory.resolve(PartitionMetadata.FILE), directory.resolve(FILE));
             }
         } catch (UncheckedIOException e) { // The next start will trust the page cache.
-            LOGGER.atWarn().addKeyValue("folder", folder).setCause(e).log("failed to mark partition directory after an fsync failure");
+            LOGGER.atWarn().addKeyValue("folder", directory).setCause(e).log("failed to mark partition directory after an fsync failure");
         }
     }
 
     /// Rewrites and fsyncs all data that may not be on disk.
     ///
-    /// @param flushed the recovery point; offsets below it were already durable
-    static void makeUpFor(
+    /// @param recoveryPoint the recovery point; offsets below it were already durable
+    static void rewriteUnflushed(
             Disk disk,
-            Path folder,
+            Path directory,
             Uuid topicId,
             LogSegments segments,
-            long flushed,
+            long recoveryPoint,
             EpochCache epochs) {
         LOGGER.atWarn()
-                .addKeyValue("folder", folder)
+                .addKeyValue("folder", directory)
                 .log("rewriting data after an earlier fsync failure");
         for (int i = 0; i < segments.count(); i++) {
-            if (i + 1 == segments.count() || segments.get(i + 1).baseOffset() > flushed) {
+            if (i + 1 == segments.count() || segments.get(i + 1).baseOffset() > recoveryPoint) {
                 segments.get(i).rewrite();
                 segments.get(i).file().force();
             }
         }
         epochs.rewrite();
-        PartitionMetadata.write(disk, folder, topicId, true);
-        disk.delete(folder.resolve(FILE));
+        PartitionMetadata.write(disk, directory, topicId, true);
+        disk.delete(directory.resolve(FILE));
     }
 }

@@ -13,23 +13,23 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class InvariantTest {
-    private final List<String> told = new ArrayList<>();
+    private final List<String> reported = new ArrayList<>();
     private final Locale locale = Locale.getDefault();
-    private Consumer<InvariantError> before;
+    private Consumer<InvariantError> previousHandler;
 
     @BeforeEach
-    void listen() {
-        before = Invariant.whenBroken(broken -> told.add(broken.getMessage()));
+    void installHandler() {
+        previousHandler = Invariant.setViolationHandler(violation -> reported.add(violation.getMessage()));
     }
 
     @AfterEach
     void restore() {
-        Invariant.whenBroken(before);
+        Invariant.setViolationHandler(previousHandler);
         Locale.setDefault(locale);
     }
 
     @Test
-    void saysWhatIsWrongWithItsNumbersInEveryLocale() {
+    void formatsTheMessageIndependentlyOfTheLocale() {
         // given
         Locale.setDefault(Locale.forLanguageTag("ar-EG"));
 
@@ -40,7 +40,7 @@ class InvariantTest {
     }
 
     @Test
-    void isToldOfEvenWhereTheErrorIsSwallowed() {
+    void callsTheHandlerEvenIfTheErrorIsSwallowed() {
         // when
         var swallowed =
                 CompletableFuture.runAsync(
@@ -48,15 +48,15 @@ class InvariantTest {
 
         // then
         assertThat(swallowed).isCompletedExceptionally();
-        assertThat(told).containsExactly("log of t-0 has no end");
+        assertThat(reported).containsExactly("log of t-0 has no end");
     }
 
     @Test
-    void saysNothingWhileAllHolds() {
+    void doesNotCallTheHandlerIfTheConditionHolds() {
         // when
         Invariant.check(true, "offset %s beyond %s, epoch %s", 1, 2, 3);
 
         // then
-        assertThat(told).isEmpty();
+        assertThat(reported).isEmpty();
     }
 }

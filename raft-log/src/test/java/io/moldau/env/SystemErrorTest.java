@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /// Provokes real system errors, with Korean messages if that translation is installed.
 class SystemErrorTest {
     @Test
-    void knowsWhatTheSystemRefusesInAnyLanguage() throws Exception {
+    void identifiesSystemErrorsInAnyLocale() throws Exception {
         // given
         var java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         var line =
@@ -30,10 +30,10 @@ class SystemErrorTest {
 
         // when
         var run = process.start();
-        var told = new String(run.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        var output = new String(run.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
         // then
-        assertThat(told.lines()).containsExactly("TOO_MANY_FILES", "NO_SPACE", "ADDRESS_IN_USE");
+        assertThat(output.lines()).containsExactly("TOO_MANY_FILES", "NO_SPACE", "ADDRESS_IN_USE");
     }
 
     /// The child process, which provokes three errors.
@@ -44,12 +44,12 @@ class SystemErrorTest {
                 false,
                 SystemError.class.getClassLoader());
         var open = new ArrayList<FileChannel>();
-        tell(() -> {
+        printError(() -> {
             while (true) {
                 open.add(FileChannel.open(Path.of("/dev/null")));
             }
         });
-        tell(() -> {
+        printError(() -> {
             for (var channel : open) {
                 channel.close();
             }
@@ -57,7 +57,7 @@ class SystemErrorTest {
                 full.write(0);
             }
         });
-        tell(() -> {
+        printError(() -> {
             try (var first = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
                 new ServerSocket(first.getLocalPort(), 1, first.getInetAddress()).close();
             }
@@ -68,11 +68,11 @@ class SystemErrorTest {
         void run() throws IOException;
     }
 
-    private static void tell(Attempt attempt) {
+    private static void printError(Attempt attempt) {
         try {
             attempt.run();
-        } catch (IOException refused) {
-            System.out.println(SystemError.of(refused).map(Enum::name).orElse(refused.toString()));
+        } catch (IOException error) {
+            System.out.println(SystemError.of(error).map(Enum::name).orElse(error.toString()));
         }
     }
 }

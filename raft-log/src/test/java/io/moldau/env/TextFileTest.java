@@ -14,14 +14,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TextFileTest {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
-    void readsEveryUnicodeEncodingWithAndWithoutAMark(String encoding) throws IOException {
-        for (var mark : new String[] {"", "\ufeff"}) {
+    void readsEveryUnicodeEncodingWithAndWithoutBom(String encoding) throws IOException {
+        for (var bom : new String[] {"", "\ufeff"}) {
             // given
-            var file = file(mark + "broker.rack=서울\r\nnode.id=7", Charset.forName(encoding));
+            var file = file(bom + "broker.rack=서울\r\nnode.id=7", Charset.forName(encoding));
 
             // when
             var settings = TextFile.properties(file);
@@ -57,7 +57,7 @@ class TextFileTest {
     }
 
     @Test
-    void aValueOfUnknownEncodingIsToldWithItsLine() throws IOException {
+    void reportsTheLineOfAValueWithUnknownEncoding() throws IOException {
         // given
         var file = file("node.id=7\r\nbroker.rack=Zürich\r\n", StandardCharsets.ISO_8859_1);
 
@@ -69,7 +69,7 @@ class TextFileTest {
     }
 
     @Test
-    void aSecretIsNotTold() throws IOException {
+    void errorDoesNotRevealASecret() throws IOException {
         // given
         var file = file("ssl.key.password=grün\n", StandardCharsets.ISO_8859_1);
 
@@ -80,7 +80,7 @@ class TextFileTest {
     }
 
     @Test
-    void aPasswordIsReadAsItStands() throws IOException {
+    void readsAPasswordWithSpecialCharacters() throws IOException {
         // given
         var file = file("a.password = pä#s:s=w\\\\ö !  \n", StandardCharsets.UTF_8);
 
@@ -89,7 +89,7 @@ class TextFileTest {
     }
 
     @Test
-    void aBackslashThatBeginsNoCodeIsToldWithItsLine() throws IOException {
+    void reportsTheLineOfAMalformedUnicodeEscape() throws IOException {
         // given
         var file = file("# C:\\users\nlog.dir=C:\\users\\kafka\n", StandardCharsets.UTF_8);
 
@@ -100,6 +100,6 @@ class TextFileTest {
     }
 
     private Path file(String text, Charset charset) throws IOException {
-        return Files.write(folder.resolve("server.properties"), text.getBytes(charset));
+        return Files.write(directory.resolve("server.properties"), text.getBytes(charset));
     }
 }

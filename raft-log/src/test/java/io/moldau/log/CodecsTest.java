@@ -4,7 +4,7 @@ import static io.moldau.log.batch.TestBatches.batchOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.env.Disk;
-import io.moldau.log.AppendResult.Refused;
+import io.moldau.log.AppendResult.Rejected;
 import io.moldau.log.batch.BatchLayout;
 import io.moldau.log.batch.Codecs;
 import java.io.IOException;
@@ -23,33 +23,33 @@ class CodecsTest {
     @TempDir private Path root;
 
     @Test
-    void refusesWhatItCannotDecompressOrCompressAndSaysWhatToDo() throws Exception {
+    void rejectsBatchesOfUnavailableCodecAndReportsRemedy() throws Exception {
         // given
-        var notAFolder = Files.writeString(root.resolve("file"), "");
+        var notADirectory = Files.writeString(root.resolve("file"), "");
 
         // when
-        var said = run(notAFolder);
+        var output = run(notADirectory);
 
         // then
-        assertThat(said)
+        assertThat(output)
                 .containsExactly(
                         "snappy from a client: UNSUPPORTED_COMPRESSION_TYPE",
                         "snappy for a topic: UNSUPPORTED_COMPRESSION_TYPE",
                         "Batches compressed with snappy are refused, since its native library cannot be unpacked into %s and loaded from there (nothing can be written there): name a folder that is writable and not mounted noexec, as in MOLDAU_JVM_OPTS=-Djava.io.tmpdir=/var/lib/moldau/tmp."
-                                .formatted(notAFolder));
+                                .formatted(notADirectory));
     }
 
     @Test
-    void hasNothingToSayWhereEveryCodecLoads() {
+    void reportsNoProblemsIfAllCodecsLoad() {
         assertThat(Codecs.problems()).isEmpty();
     }
 
-    private List<String> run(Path folderOfSnappy) throws IOException, InterruptedException {
+    private List<String> run(Path snappyTempDirectory) throws IOException, InterruptedException {
         var process =
                 new ProcessBuilder(
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                                 "--enable-native-access=ALL-UNNAMED",
-                                "-Dorg.xerial.snappy.tempdir=" + folderOfSnappy,
+                                "-Dorg.xerial.snappy.tempdir=" + snappyTempDirectory,
                                 "-cp",
                                 System.getProperty("java.class.path"),
                                 Program.class.getName(),
@@ -68,27 +68,27 @@ class CodecsTest {
             var root = Files.createDirectories(Path.of(args[0]));
             var compressing = LogConfig.defaults().with("compression.type", "snappy");
             try (var plain = LogFixture.on(root.resolve("plain"))) {
-                tell("snappy from a client", plain, marked(CompressionType.SNAPPY));
+                appendAndPrint("snappy from a client", plain, batchWithCodec(CompressionType.SNAPPY));
             }
             try (var fixture = new LogFixture(root, Disk.system(), compressing)) {
-                tell("snappy for a topic", fixture, batchOf(3));
+                appendAndPrint("snappy for a topic", fixture, batchOf(3));
             }
             Codecs.problems().forEach(System.out::println);
         }
 
-        private static ByteBuffer marked(CompressionType codec) {
+        private static ByteBuffer batchWithCodec(CompressionType codec) {
             var batch = batchOf(3);
             batch.put(ATTRIBUTES_AT + 1, codec.id);
-            BatchLayout.sealChecksum(batch, 0, batch.remaining());
+            BatchLayout.updateCrc(batch, 0, batch.remaining());
             return batch;
         }
 
-        private static void tell(String what, LogFixture fixture, ByteBuffer batch) {
+        private static void appendAndPrint(String label, LogFixture fixture, ByteBuffer batch) {
             var result =
                     fixture.log.append(
                             batch, AppendMode.CLIENT, LogFixture.EPOCH, fixture.clock.wallMs());
             System.out.println(
-                    what + ": " + (result instanceof Refused refused ? refused.error() : result));
+                    label + ": " + (result instanceof Rejected rejected ? rejected.error() : result));
         }
     }
 }

@@ -2,13 +2,13 @@ package io.moldau.log;
 
 import io.moldau.env.sim.DiskFault;
 import io.moldau.env.sim.SimDisk;
-import io.moldau.log.CleanedLog.Found;
+import io.moldau.log.CompactionTestUtils.ReadRecord;
 import io.moldau.log.LogFixture.ManualClock;
 import io.moldau.log.batch.TestBatches;
 import io.moldau.log.clean.CleanJob;
 import io.moldau.log.clean.CleaningStoppedException;
+import io.moldau.log.clean.IoThrottler;
 import io.moldau.log.clean.LogCleaner;
-import io.moldau.log.clean.Pace;
 import io.moldau.log.segment.Segment;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -36,8 +36,8 @@ final class CompactedHistory {
 
     final List<String> trace = new ArrayList<>();
     private final Random random;
-    private final Random aside;
-    private final Deque<Runnable> leftAside = new ArrayDeque<>();
+    private final Random backgroundRandom;
+    private final Deque<Runnable> backgroundTasks = new ArrayDeque<>();
     private final SimDisk disk;
     private final ManualClock clock = new ManualClock();
     private final LogConfig config;
@@ -49,17 +49,17 @@ final class CompactedHistory {
 
     private LogDirectory directory;
     private PartitionLog log;
-    private long promised;
+    private long durableEnd;
     private long stableEnd;
 
     /// No record at or after this offset was compacted.
     private long cleanEnd;
 
-    private boolean halfway;
+    private boolean truncationInProgress;
 
     CompactedHistory(long seed) {
         random = new Random(seed);
-        aside = new Random(~seed);
+        backgroundRandom = new Random(~seed);
         disk = new SimDisk(random.nextLong()).mount(ROOT);
         for (var fault : DiskFault.values()) {
             if (random.nextBoolean()) {
@@ -86,27 +86,27 @@ final class CompactedHistory {
         int steps = 10 + random.nextInt(40);
         for (int i = 0; i < steps; i++) {
             if (random.nextInt(8) == 0) {
-                note("schedule power failure");
-                disk.cutPowerAfter(random.nextInt(40));
+                addTrace("schedule power failure");
+                disk.failPowerAfter(random.nextInt(40));
             }
             try {
                 step();
-                while (!leftAside.isEmpty() && aside.nextInt(3) != 0) {
-                    leftAside.removeFirst().run();
+                while (!backgroundTasks.isEmpty() && backgroundRandom.nextInt(3) != 0) {
+                    backgroundTasks.removeFirst().run();
                 }
             } catch (UncheckedIOException e) {
-                note("failed: " + e.getMessage());
-                stop(disk.isPowerCut());
+                addTrace("failed: " + e.getMessage());
+                stop(disk.hasPowerFailed());
             }
-            if (disk.isPowerCut()) {
+            if (disk.hasPowerFailed()) {
                 stop(true);
             }
-            judge();
+            verify();
         }
     }
 
-    private void note(String what) {
-        trace.add(what);
+    private void addTrace(String event) {
+        trace.add(event);
     }
 
     private void step() {
@@ -133,18 +133,18 @@ final class CompactedHistory {
             written.put(offset + i, new Written(key, value));
         }
         boundaries.add(offset + count);
-        note("append at " + offset);
+        addTrace("append at " + offset);
         log.append(batch.build(), AppendMode.CLIENT, 0, clock.wallMs());
     }
 
     private void flush() {
-        note("flush");
+        addTrace("flush");
         log.flush();
-        promised = log.logEndOffset();
+        durableEnd = log.logEndOffset();
     }
 
     private void checkpoint() {
-        note("checkpoint");
+        addTrace("checkpoint");
         directory.checkpoint();
     }
 
@@ -152,105 +152,105 @@ final class CompactedHistory {
     private void truncate() {
         var possible = boundaries.stream().filter(b -> b >= stableEnd).toList();
         long offset = possible.get(random.nextInt(possible.size()));
-        note("truncate to " + offset);
-        promised = Math.min(promised, offset);
-        halfway = true;
+        addTrace("truncate to " + offset);
+        durableEnd = Math.min(durableEnd, offset);
+        truncationInProgress = true;
         log.truncateTo(offset);
-        cutTo(offset);
-        halfway = false;
+        truncateModelTo(offset);
+        truncationInProgress = false;
     }
 
     private void clean() {
         long end = log.logEndOffset();
         stableEnd = Math.max(stableEnd, end - random.nextInt(4));
         stableEnd = Math.min(stableEnd, end);
-        note("clean up to stable offset " + stableEnd);
+        addTrace("clean up to stable offset " + stableEnd);
         var job = log.cleaning().begin(clock.wallMs(), stableEnd);
         if (job == null) {
             return;
         }
         cleanEnd = Math.max(cleanEnd, Math.min(stableEnd, log.recoveryPoint()));
         try {
-            var cleaner = new LogCleaner(job, memory, 42, Pace.UNBOUND, swap(job));
+            var cleaner = new LogCleaner(job, memory, 42, IoThrottler.UNLIMITED, swap(job));
             var result = cleaner.clean();
-            note("cleaned up to " + result.cleanedUpTo());
+            addTrace("cleaned up to " + result.cleanedUpTo());
             if (random.nextBoolean()) {
-                disk.cutPowerAfter(random.nextInt(4));
+                disk.failPowerAfter(random.nextInt(4));
             }
             log.cleaning().finish(job, result.cleanedUpTo());
             directory.checkpointCleaned();
         } catch (CleaningStoppedException e) {
-            note("not cleaned: " + e.getMessage());
+            addTrace("not cleaned: " + e.getMessage());
         }
     }
 
     private LogCleaner.Swap swap(CleanJob job) {
         return (group, cleaned) -> {
-            note("swap " + names(group.size(), cleaned));
+            addTrace("swap " + describeSwap(group.size(), cleaned));
             if (random.nextInt(4) == 0) {
-                disk.cutPowerAfter(random.nextInt(12));
+                disk.failPowerAfter(random.nextInt(12));
             }
             return log.cleaning().replace(job, group, cleaned);
         };
     }
 
-    private static String names(int count, Segment cleaned) {
+    private static String describeSwap(int count, Segment cleaned) {
         return "%s from %s".formatted(count, cleaned.baseOffset());
     }
 
-    private void cutTo(long offset) {
+    private void truncateModelTo(long offset) {
         written.tailMap(offset).clear();
         boundaries.removeIf(boundary -> boundary > offset);
         stableEnd = Math.min(stableEnd, offset);
         cleanEnd = Math.min(cleanEnd, offset);
     }
 
-    private void stop(boolean ofTheMachine) {
-        note(ofTheMachine ? "machine crash" : "process kill");
-        boolean whole = !ofTheMachine && !halfway;
-        if (ofTheMachine) {
+    private void stop(boolean machineCrash) {
+        addTrace(machineCrash ? "machine crash" : "process kill");
+        boolean lossless = !machineCrash && !truncationInProgress;
+        if (machineCrash) {
             disk.crash();
         } else {
-            disk.cutPowerAfter(Integer.MAX_VALUE);
+            disk.failPowerAfter(Integer.MAX_VALUE);
             disk.kill();
         }
         open();
         long end = log.logEndOffset();
-        note("reopened with log end offset " + end);
+        addTrace("reopened with log end offset " + end);
         long before = boundaries.getLast();
-        expect(end <= before && end >= promised, "log end offset is " + end + ", flushed up to " + promised);
+        expect(end <= before && end >= durableEnd, "log end offset is " + end + ", flushed up to " + durableEnd);
         expect(boundaries.contains(end), "log ends inside a batch, at offset " + end);
-        expect(!whole || end == before, "log end offset is %s, expected %s".formatted(end, before));
-        cutTo(end);
-        halfway = false;
+        expect(!lossless || end == before, "log end offset is %s, expected %s".formatted(end, before));
+        truncateModelTo(end);
+        truncationInProgress = false;
     }
 
     private void open() {
-        leftAside.clear(); // Pending tasks are lost with the process.
+        backgroundTasks.clear(); // Pending tasks are lost with the process.
         directory = LogDirectory.open(ROOT, disk, clock, 16);
-        directory.workOn(leftAside::add);
+        directory.setBackgroundExecutor(backgroundTasks::add);
         log = directory.openLog(PARTITION, ID, config);
         directory.checkpoint(); // Like the periodic one. Without it, recovery accepts gaps.
     }
 
-    private void expect(boolean holds, String otherwise) {
-        if (!holds) {
-            throw new AssertionError(otherwise);
+    private void expect(boolean condition, String message) {
+        if (!condition) {
+            throw new AssertionError(message);
         }
     }
 
-    private void judge() {
-        var found = new HashMap<Long, Found>();
-        for (var record : CleanedLog.records(log)) {
+    private void verify() {
+        var found = new HashMap<Long, ReadRecord>();
+        for (var record : CompactionTestUtils.records(log)) {
             found.put(record.offset(), record);
-            var due = written.get(record.offset());
+            var expected = written.get(record.offset());
             expect(
-                    due != null
-                            && due.key().equals(record.key())
-                            && (due.value() == null
+                    expected != null
+                            && expected.key().equals(record.key())
+                            && (expected.value() == null
                                     ? record.value() == null
-                                    : due.value().equals(record.value())),
-                    "read %s, expected %s".formatted(record, due));
+                                    : expected.value().equals(record.value())),
+                    "read %s, expected %s".formatted(record, expected));
         }
         for (var last : lastOfEachKey().entrySet()) {
             boolean deleted = written.get(last.getValue()).value() == null;

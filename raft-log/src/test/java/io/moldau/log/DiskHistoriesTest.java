@@ -20,16 +20,16 @@ class DiskHistoriesTest {
     /// Flushed records are never lost, the record at an offset never changes, no record appears
     /// that was not written, and corruption is detected.
     @Test
-    void holdsWhatItPromisesWhateverTheDiskDoes() {
+    void keepsGuaranteesUnderDiskFaults() {
         long first = Long.getLong("moldau.disk.seed", -1);
         if (first >= 0) {
-            tell(first, PlantedLogBug.NONE);
+            runHistory(first, PlantedLogBug.NONE);
             return;
         }
         long origin = Long.getLong("moldau.disk.origin", 0);
         long begin = System.nanoTime();
         for (long seed = origin; seed < origin + HISTORIES; seed++) {
-            tell(seed, PlantedLogBug.NONE);
+            runHistory(seed, PlantedLogBug.NONE);
         }
         double seconds = (System.nanoTime() - begin) / 1e9;
         System.out.printf(
@@ -40,7 +40,7 @@ class DiskHistoriesTest {
     /// The last surviving record of each key is present, and no record appears that was not
     /// written. `-Dmoldau.disk.compacted=7` replays one history.
     @Test
-    void keepsTheLastRecordOfEveryKeyWhateverTheDiskDoes() {
+    void keepsLastRecordOfEveryKeyUnderDiskFaults() {
         long only = Long.getLong("moldau.disk.compacted", -1);
         long origin = only >= 0 ? only : Long.getLong("moldau.disk.origin", 0);
         long end = only >= 0 ? only + 1 : origin + Math.max(300, HISTORIES / 4);
@@ -57,7 +57,7 @@ class DiskHistoriesTest {
         }
     }
 
-    private static void tell(long seed, PlantedLogBug bug) {
+    private static void runHistory(long seed, PlantedLogBug bug) {
         var history = new DiskHistory(seed, bug);
         try {
             history.run();

@@ -21,22 +21,22 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/// One seeded random history of a log on a faulty disk, verified by [DiskJudge] after every step.
+/// One seeded random history of a log on a faulty disk, verified by [DiskHistoryChecker] after every step.
 final class DiskHistory {
     static final Path ROOT = Path.of("/sim/log");
     static final TopicPartition PARTITION = new TopicPartition("orders", 0);
-    static final Path FOLDER = ROOT.resolve("orders-0");
+    static final Path PARTITION_DIRECTORY = ROOT.resolve("orders-0");
     private static final Uuid ID = new Uuid(7, 11);
 
     final Random random;
-    private final Random aside;
-    private final Deque<Runnable> leftAside = new ArrayDeque<>();
+    private final Random backgroundRandom;
+    private final Deque<Runnable> backgroundTasks = new ArrayDeque<>();
     final SimDisk disk;
     final ManualClock clock = new ManualClock();
     final DiskModel model = new DiskModel();
     final PlantedLogBug bug;
     final List<String> trace = new ArrayList<>();
-    private final DiskJudge judge = new DiskJudge(this);
+    private final DiskHistoryChecker checker = new DiskHistoryChecker(this);
     private final LogConfig config;
 
     LogDirectory directory;
@@ -50,7 +50,7 @@ final class DiskHistory {
 
     DiskHistory(long seed, PlantedLogBug bug) {
         this.random = new Random(seed);
-        this.aside = new Random(~seed);
+        this.backgroundRandom = new Random(~seed);
         this.bug = bug;
         this.disk = new SimDisk(random.nextLong()).mount(ROOT);
         for (var fault : DiskFault.values()) {
@@ -77,32 +77,32 @@ final class DiskHistory {
         int steps = 8 + random.nextInt(40);
         for (int i = 0; i < steps; i++) {
             if (random.nextInt(14) == 0) {
-                note("schedule power failure");
-                disk.cutPowerAfter(random.nextInt(14));
+                addTrace("schedule power failure");
+                disk.failPowerAfter(random.nextInt(14));
             }
             step();
-            workAside();
-            if (disk.isPowerCut()) {
-                note("power failure");
-                reopenAfter(DiskJudge.Stop.CRASH);
+            runBackgroundTasks();
+            if (disk.hasPowerFailed()) {
+                addTrace("power failure");
+                reopenAfter(DiskHistoryChecker.Stop.CRASH);
             }
-            judge.check();
+            checker.check();
         }
         if (random.nextInt(3) == 0) {
-            disk.cutPowerAfter(Integer.MAX_VALUE);
-            leftAside.forEach(Runnable::run); // So that only live files are corrupted.
-            new DiskDamage(this, judge).inflict();
+            disk.failPowerAfter(Integer.MAX_VALUE);
+            backgroundTasks.forEach(Runnable::run); // So that only live files are corrupted.
+            new CorruptionInjector(this, checker).inject();
         }
     }
 
-    void note(String what) {
-        trace.add(what);
+    void addTrace(String event) {
+        trace.add(event);
     }
 
     /// Simulates the background thread by running a random number of the pending tasks.
-    private void workAside() {
-        while (!leftAside.isEmpty() && aside.nextInt(3) != 0) {
-            leftAside.removeFirst().run();
+    private void runBackgroundTasks() {
+        while (!backgroundTasks.isEmpty() && backgroundRandom.nextInt(3) != 0) {
+            backgroundTasks.removeFirst().run();
         }
     }
 
@@ -119,12 +119,12 @@ final class DiskHistory {
             case 22 -> newEpoch();
             case 23, 24 -> checkpoint();
             case 25, 26 -> truncate();
-            case 27 -> startAnew();
+            case 27 -> truncateFully();
             case 28 -> advanceStart();
             case 29 -> maintain();
-            case 30, 31 -> stop(DiskJudge.Stop.KILL);
-            case 32, 33, 34 -> stop(DiskJudge.Stop.CRASH);
-            case 35 -> stop(DiskJudge.Stop.CLEAN);
+            case 30, 31 -> stop(DiskHistoryChecker.Stop.KILL);
+            case 32, 33, 34 -> stop(DiskHistoryChecker.Stop.CRASH);
+            case 35 -> stop(DiskHistoryChecker.Stop.CLEAN);
             case 36 -> fillDisk();
             case 37 -> failSync();
             case 38 -> resend();
@@ -134,8 +134,8 @@ final class DiskHistory {
 
     // Operations of the shard thread.
 
-    private ByteBuffer batch(long offset, int ofEpoch, int producer, int sequence) {
-        var batch = TestBatches.batch().at(offset, ofEpoch);
+    private ByteBuffer batch(long offset, int leaderEpoch, int producer, int sequence) {
+        var batch = TestBatches.batch().at(offset, leaderEpoch);
         if (producer >= 0) {
             batch.producer(producer, 0, sequence);
         }
@@ -147,26 +147,26 @@ final class DiskHistory {
         return batch.build();
     }
 
-    private ByteBuffer nextBatch(long offset, int ofEpoch) {
+    private ByteBuffer nextBatch(long offset, int leaderEpoch) {
         if (random.nextInt(3) > 0) {
-            return batch(offset, ofEpoch, -1, -1);
+            return batch(offset, leaderEpoch, -1, -1);
         }
         int producer = 100 + random.nextInt(2);
         var last = model.sequences(0).get((long) producer);
-        return batch(offset, ofEpoch, producer, last == null ? 0 : last + 1);
+        return batch(offset, leaderEpoch, producer, last == null ? 0 : last + 1);
     }
 
     void appendAsLeader() {
         epoch = Math.max(epoch, log.latestEpoch());
         var batch = nextBatch(0, 0);
-        note("append at " + log.logEndOffset() + " in epoch " + epoch);
+        addTrace("append at " + log.logEndOffset() + " in epoch " + epoch);
         append(batch, AppendMode.CLIENT);
     }
 
     private void appendAsFollower() {
         epoch = Math.max(epoch, log.latestEpoch()) + (random.nextInt(6) == 0 ? 1 : 0);
         long offset = log.logEndOffset();
-        note("append as follower at " + offset + " in epoch " + epoch);
+        addTrace("append as follower at " + offset + " in epoch " + epoch);
         append(nextBatch(offset, epoch), AppendMode.REPLICA);
     }
 
@@ -174,24 +174,24 @@ final class DiskHistory {
         clock.advance(random.nextInt(30));
         try {
             var result = log.append(records, mode, epoch, clock.wallMs());
-            judge.expect(result instanceof Appended, "append rejected: %s", result);
+            checker.expect(result instanceof Appended, "append rejected: %s", result);
             model.add(parsed(records));
         } catch (UncheckedIOException e) {
-            note("append failed: " + e.getMessage());
-            if (disk.isPowerCut()) { // The batch may or may not have been written.
+            addTrace("append failed: " + e.getMessage());
+            if (disk.hasPowerFailed()) { // The batch may or may not have been written.
                 model.add(parsed(stamped(records, mode)));
             } else if (syncFailed || random.nextBoolean()) {
-                disk.clean();
-                reopenAfter(DiskJudge.Stop.KILL);
+                disk.resetFreeBytes();
+                reopenAfter(DiskHistoryChecker.Stop.KILL);
             } else {
-                disk.clean();
+                disk.resetFreeBytes();
             }
         }
     }
 
     private ByteBuffer stamped(ByteBuffer records, AppendMode mode) {
         if (mode == AppendMode.CLIENT) {
-            BatchLayout.stamp(records, 0, model.end, epoch);
+            BatchLayout.putOffsetAndEpoch(records, 0, model.end, epoch);
         }
         return records;
     }
@@ -221,28 +221,28 @@ final class DiskHistory {
             return;
         }
         var last = known.getLast();
-        note("retry batch at " + last.base());
+        addTrace("retry batch at " + last.base());
         var result =
                 log.append(
                         ByteBuffer.wrap(last.bytes().clone()),
                         AppendMode.CLIENT,
                         Math.max(epoch, log.latestEpoch()),
                         clock.wallMs());
-        judge.expect(
-                result instanceof Duplicate again && again.baseOffset() == last.base(),
+        checker.expect(
+                result instanceof Duplicate duplicate && duplicate.baseOffset() == last.base(),
                 "retry was not detected as a duplicate: %s",
                 result);
     }
 
     private void newEpoch() {
         epoch = Math.max(epoch, log.latestEpoch()) + 1;
-        note("epoch " + epoch);
+        addTrace("epoch " + epoch);
         log.startEpoch(epoch);
     }
 
     private void beginFlush() {
         if (ticket == null && !syncFailed) {
-            note("begin flush");
+            addTrace("begin flush");
             ticket = log.beginFlush();
         }
     }
@@ -251,109 +251,109 @@ final class DiskHistory {
         if (ticket == null) {
             return;
         }
-        note("finish flush to " + ticket.endOffset());
+        addTrace("finish flush to " + ticket.endOffset());
         var flushed = ticket;
         ticket = null;
         try {
             bug.sync(this, flushed);
-            long durable = log.completeFlush(bug.completes(this, flushed));
-            model.promised = Math.max(model.promised, Math.min(durable, model.end));
+            long durable = log.completeFlush(bug.ticketToComplete(this, flushed));
+            model.durableEnd = Math.max(model.durableEnd, Math.min(durable, model.end));
         } catch (UncheckedIOException e) {
-            note("flush failed: " + e.getMessage());
+            addTrace("flush failed: " + e.getMessage());
             syncFailed = true;
-            if (!disk.isPowerCut()) {
-                stop(random.nextBoolean() ? DiskJudge.Stop.KILL : DiskJudge.Stop.CRASH);
+            if (!disk.hasPowerFailed()) {
+                stop(random.nextBoolean() ? DiskHistoryChecker.Stop.KILL : DiskHistoryChecker.Stop.CRASH);
             }
         }
     }
 
     private void checkpoint() {
-        note("checkpoint");
+        addTrace("checkpoint");
         if (random.nextBoolean()) {
-            long mark = model.start + random.nextLong(model.end - model.start + 1);
-            highestWatermark = Math.max(highestWatermark, mark);
-            log.noteHighWatermark(mark);
+            long highWatermark = model.start + random.nextLong(model.end - model.start + 1);
+            highestWatermark = Math.max(highestWatermark, highWatermark);
+            log.updateHighWatermark(highWatermark);
         }
         try {
             directory.checkpoint();
-            model.startPromised = model.start;
+            model.durableStart = model.start;
         } catch (UncheckedIOException e) {
-            note("checkpoint failed: " + e.getMessage());
+            addTrace("checkpoint failed: " + e.getMessage());
         }
     }
 
     private void truncate() {
         long offset = model.boundary(random.nextInt(101));
-        note("truncate to " + offset);
-        model.promised = Math.min(model.promised, offset);
+        addTrace("truncate to " + offset);
+        model.durableEnd = Math.min(model.durableEnd, offset);
         truncations++;
         try {
             log.truncateTo(offset);
-            model.cutTo(offset);
+            model.truncateTo(offset);
         } catch (UncheckedIOException e) {
-            interrupted(e);
+            onIoFailure(e);
         }
     }
 
-    private void startAnew() {
+    private void truncateFully() {
         long offset = random.nextInt((int) model.end + 6);
-        note("truncate fully and start at " + offset);
-        judge.startMax = Math.max(judge.startMax, model.end);
-        model.promised = 0;
-        model.startPromised = 0;
+        addTrace("truncate fully and start at " + offset);
+        checker.startMax = Math.max(checker.startMax, model.end);
+        model.durableEnd = 0;
+        model.durableStart = 0;
         truncations++;
         try {
             log.truncateFullyAndStartAt(offset);
             model.restartAt(offset);
         } catch (UncheckedIOException e) {
-            judge.anewAt = offset;
-            interrupted(e);
+            checker.pendingRestartOffset = offset;
+            onIoFailure(e);
         }
     }
 
     private void advanceStart() {
         long offset = model.boundary(random.nextInt(101));
-        note("advance start to " + offset);
-        judge.startMax = Math.max(judge.startMax, offset);
+        addTrace("advance start to " + offset);
+        checker.startMax = Math.max(checker.startMax, offset);
         try {
             log.advanceLogStart(offset);
             model.start = Math.max(model.start, offset);
         } catch (UncheckedIOException e) {
-            interrupted(e);
+            onIoFailure(e);
         }
     }
 
     private void maintain() {
         clock.advance(random.nextInt(90_000));
-        judge.startMax = Math.max(judge.startMax, model.end);
+        checker.startMax = Math.max(checker.startMax, model.end);
         try {
             log.maintain(clock.wallMs(), model.boundary(random.nextInt(101)));
-            note("retention to " + log.logStartOffset());
-            judge.expect(log.logStartOffset() >= model.start, "log start offset decreased");
+            addTrace("retention to " + log.logStartOffset());
+            checker.expect(log.logStartOffset() >= model.start, "log start offset decreased");
             model.start = log.logStartOffset();
         } catch (UncheckedIOException e) {
-            interrupted(e);
+            onIoFailure(e);
         }
     }
 
     /// Reopens the log after an I/O failure, as the broker does.
-    private void interrupted(UncheckedIOException e) {
-        note("failed: " + e.getMessage());
-        judge.unsure = true;
-        if (!disk.isPowerCut()) {
-            disk.clean();
-            reopenAfter(DiskJudge.Stop.KILL);
+    private void onIoFailure(UncheckedIOException e) {
+        addTrace("failed: " + e.getMessage());
+        checker.outcomeUnknown = true;
+        if (!disk.hasPowerFailed()) {
+            disk.resetFreeBytes();
+            reopenAfter(DiskHistoryChecker.Stop.KILL);
         }
     }
 
     private void fillDisk() {
-        long room = random.nextInt(400);
-        note("limit free space to " + room + " bytes");
-        disk.setFreeBytes(room);
+        long freeBytes = random.nextInt(400);
+        addTrace("limit free space to " + freeBytes + " bytes");
+        disk.setFreeBytes(freeBytes);
     }
 
     private void failSync() {
-        note("inject fsync failure");
+        addTrace("inject fsync failure");
         disk.failSyncs(1 + random.nextInt(2));
         beginFlush();
         finishFlush();
@@ -362,98 +362,98 @@ final class DiskHistory {
 
     // Process and machine failures.
 
-    private void stop(DiskJudge.Stop how) {
-        var done = how;
-        if (how == DiskJudge.Stop.CLEAN) {
-            done = closed() ? DiskJudge.Stop.CLEAN : DiskJudge.Stop.KILL;
+    private void stop(DiskHistoryChecker.Stop stopKind) {
+        var done = stopKind;
+        if (stopKind == DiskHistoryChecker.Stop.CLEAN) {
+            done = tryCleanShutdown() ? DiskHistoryChecker.Stop.CLEAN : DiskHistoryChecker.Stop.KILL;
         }
-        if (!disk.isPowerCut()) {
+        if (!disk.hasPowerFailed()) {
             reopenAfter(done);
         }
     }
 
-    private boolean closed() {
-        note("close");
+    private boolean tryCleanShutdown() {
+        addTrace("close");
         try {
             directory.close();
         } catch (UncheckedIOException e) {
-            note("close failed: " + e.getMessage());
+            addTrace("close failed: " + e.getMessage());
             return false;
         }
         if (!disk.exists(ROOT.resolve(".kafka_cleanshutdown"))) {
             return false;
         }
-        model.promised = model.end;
-        model.startPromised = model.start;
+        model.durableEnd = model.end;
+        model.durableStart = model.start;
         return true;
     }
 
-    private void reopenAfter(DiskJudge.Stop how) {
-        note("stop: " + how);
-        var stop = how;
-        disk.clean();
+    private void reopenAfter(DiskHistoryChecker.Stop stopKind) {
+        addTrace("stop: " + stopKind);
+        var stop = stopKind;
+        disk.resetFreeBytes();
         disk.failSyncs(0);
-        if (how == DiskJudge.Stop.CLEAN && random.nextBoolean()) {
-            note("machine crash after the shutdown");
-            stop = DiskJudge.Stop.CRASH;
+        if (stopKind == DiskHistoryChecker.Stop.CLEAN && random.nextBoolean()) {
+            addTrace("machine crash after the shutdown");
+            stop = DiskHistoryChecker.Stop.CRASH;
         }
-        if (stop == DiskJudge.Stop.CRASH) {
+        if (stop == DiskHistoryChecker.Stop.CRASH) {
             disk.crash();
         } else {
-            disk.cutPowerAfter(Integer.MAX_VALUE);
+            disk.failPowerAfter(Integer.MAX_VALUE);
             disk.kill();
-            if (!judge.unsure && random.nextInt(4) == 0) {
-                tearSomeSmallFile();
+            if (!checker.outcomeUnknown && random.nextInt(4) == 0) {
+                tearRandomSmallFile();
             }
         }
         reopen(stop);
     }
 
-    private void reopen(DiskJudge.Stop stop) {
+    private void reopen(DiskHistoryChecker.Stop stop) {
         if (random.nextInt(20) == 0) {
-            disk.cutPowerAfter(random.nextInt(10));
+            disk.failPowerAfter(random.nextInt(10));
         }
         try {
             open();
-            judge.expect(!disk.isPowerCut(), "power failure");
+            checker.expect(!disk.hasPowerFailed(), "power failure");
         } catch (UncheckedIOException | AssertionError e) {
-            judge.expect(disk.isPowerCut(), "cannot open: %s", e);
-            note("power failure while opening");
-            judge.unsure |= stop != DiskJudge.Stop.CRASH;
+            checker.expect(disk.hasPowerFailed(), "cannot open: %s", e);
+            addTrace("power failure while opening");
+            checker.outcomeUnknown |= stop != DiskHistoryChecker.Stop.CRASH;
             disk.crash();
             open();
-            judge.afterStop(DiskJudge.Stop.CRASH);
+            checker.afterStop(DiskHistoryChecker.Stop.CRASH);
             return;
         }
-        disk.cutPowerAfter(Integer.MAX_VALUE);
-        judge.afterStop(stop);
+        disk.failPowerAfter(Integer.MAX_VALUE);
+        checker.afterStop(stop);
     }
 
     void open() {
         ticket = null;
         syncFailed = false;
-        leftAside.clear(); // Pending tasks are lost with the process.
+        backgroundTasks.clear(); // Pending tasks are lost with the process.
         directory = LogDirectory.open(ROOT, disk, clock, 16);
-        directory.workOn(leftAside::add);
+        directory.setBackgroundExecutor(backgroundTasks::add);
         log = directory.openLog(PARTITION, ID, config);
     }
 
     /// Truncates a random file other than a segment, as a file system fault might.
-    private void tearSomeSmallFile() {
+    private void tearRandomSmallFile() {
         var files = new ArrayList<Path>();
         disk.list(ROOT).stream().map(ROOT::resolve).forEach(files::add);
-        disk.list(FOLDER).stream().map(FOLDER::resolve).forEach(files::add);
+        disk.list(PARTITION_DIRECTORY).stream().map(PARTITION_DIRECTORY::resolve).forEach(files::add);
         // Also exclude segments that await deletion, because a machine crash may restore them.
         files.removeIf(file -> file.toString().contains(".log") || disk.isDirectory(file));
         // Without the topic id, the records would belong to no topic.
-        files.remove(FOLDER.resolve(PartitionMetadata.FILE));
-        files.remove(FOLDER.resolve(SyncFailure.FILE));
+        files.remove(PARTITION_DIRECTORY.resolve(PartitionMetadata.FILE));
+        files.remove(PARTITION_DIRECTORY.resolve(SyncFailure.FILE));
         var file = files.get(random.nextInt(files.size()));
         long size = random.nextInt((int) disk.size(file) + 1);
         if (file.toString().endsWith("index")) { // The loss of whole entries is undetectable.
             size = size % 4 == 0 ? 0 : size;
         }
-        note("torn: " + file.getFileName() + " to " + size);
+        addTrace("torn: " + file.getFileName() + " to " + size);
         try (FileChannel channel = disk.open(file)) {
             channel.truncate(size);
             channel.force(true);
@@ -461,7 +461,7 @@ final class DiskHistory {
             throw new UncheckedIOException(e);
         }
         if (file.toString().contains("log-start")) {
-            model.startPromised = 0;
+            model.durableStart = 0;
         }
     }
 }

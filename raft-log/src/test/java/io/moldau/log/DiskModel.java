@@ -29,10 +29,10 @@ final class DiskModel {
     long end;
 
     /// The flushed offset. Records below it must survive every permitted disk fault.
-    long promised;
+    long durableEnd;
 
     /// The checkpointed log start offset. A crash must not lower the log start offset below it.
-    long startPromised;
+    long durableStart;
 
     void add(Batch batch) {
         batches.add(batch);
@@ -43,7 +43,7 @@ final class DiskModel {
     void setEpoch(int index, int epoch) {
         var batch = batches.get(index);
         var bytes = batch.bytes().clone();
-        BatchLayout.stamp(ByteBuffer.wrap(bytes), 0, batch.base(), epoch);
+        BatchLayout.putOffsetAndEpoch(ByteBuffer.wrap(bytes), 0, batch.base(), epoch);
         batches.set(
                 index,
                 new Batch(
@@ -56,26 +56,26 @@ final class DiskModel {
                         batch.sequence()));
     }
 
-    void cutTo(long offset) {
+    void truncateTo(long offset) {
         batches.removeIf(batch -> batch.last() >= offset);
         end = offset;
-        promised = Math.min(promised, offset);
+        durableEnd = Math.min(durableEnd, offset);
     }
 
     void restartAt(long offset) {
         batches.clear();
         start = offset;
         end = offset;
-        promised = 0;
-        startPromised = 0;
+        durableEnd = 0;
+        durableStart = 0;
     }
 
     /// Like [#restartAt], but also covers a log that was truncated to `offset` and starts there.
     void emptyAt(long offset) {
-        cutTo(offset);
+        truncateTo(offset);
         start = offset;
-        promised = 0;
-        startPromised = 0;
+        durableEnd = 0;
+        durableStart = 0;
     }
 
     /// Returns true if `offset` is a valid log end offset: a batch boundary or the log start

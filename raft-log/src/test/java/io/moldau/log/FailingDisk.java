@@ -21,7 +21,7 @@ final class FailingDisk implements Disk {
         changesLeft = changes;
     }
 
-    void mend() {
+    void stopFailing() {
         changesLeft = Long.MAX_VALUE;
     }
 

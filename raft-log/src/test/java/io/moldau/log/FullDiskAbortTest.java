@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.moldau.env.Clock;
 import io.moldau.env.sim.SimDisk;
 import io.moldau.log.AppendResult.Appended;
-import io.moldau.log.batch.EndMarker;
 import io.moldau.log.batch.TestBatches;
+import io.moldau.log.batch.TxnEndMarker;
 import io.moldau.log.segment.AbortedTransaction;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -20,7 +20,7 @@ class FullDiskAbortTest {
     private static final Path ROOT = Path.of("/sim/log");
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final long ANNA = 100;
-    private static final int ROOM_FOR_THE_END = 100;
+    private static final int SPACE_FOR_MARKER_BYTES = 100;
 
     private final SimDisk disk = new SimDisk(7).mount(ROOT);
 
@@ -30,7 +30,7 @@ class FullDiskAbortTest {
     }
 
     @Test
-    void itsReadersKnowItAndSoDoThoseAfterACrash() throws Exception {
+    void abortIsVisibleBeforeAndAfterCrash() throws Exception {
         // given
         var log = open();
         long nowMs = System.currentTimeMillis();
@@ -38,21 +38,21 @@ class FullDiskAbortTest {
         log.append(batch.records(2).build(), AppendMode.TRANSACTION, 0, nowMs);
 
         // when
-        disk.setFreeBytes(ROOM_FOR_THE_END);
-        var result = log.appendMarker(new EndMarker(ANNA, (short) 0, 1, false), 0, nowMs);
+        disk.setFreeBytes(SPACE_FOR_MARKER_BYTES);
+        var result = log.appendMarker(new TxnEndMarker(ANNA, (short) 0, 1, false), 0, nowMs);
 
         // then
         assertThat(result).isInstanceOf(Appended.class);
-        assertKnown(log);
+        assertAbortVisible(log);
         assertThatThrownBy(log::flush).isInstanceOf(UncheckedIOException.class);
 
-        disk.clean();
+        disk.resetFreeBytes();
         log.flush();
         disk.crash();
-        assertKnown(open());
+        assertAbortVisible(open());
     }
 
-    private static void assertKnown(PartitionLog log) {
+    private static void assertAbortVisible(PartitionLog log) {
         var read = log.read(0, 3, 1 << 20, true);
         assertThat(log.transactions().abortedIn(read, 3))
                 .containsExactly(new AbortedTransaction(ANNA, 0, 2, 3));

@@ -23,10 +23,10 @@ class LogAllocationTest {
     /// Detects one byte per two records, but tolerates index growth and unrelated JVM allocations.
     private static final double BYTES_PER_RECORD_MAX = 0.5;
 
-    @TempDir private Path folder;
+    @TempDir private Path root;
 
     @Test
-    void anAppendAllocatesNothingForARecord() {
+    void appendDoesNotAllocatePerRecord() {
         double few = perAppend("few", batch(FEW), AppendMode.CLIENT);
         double many = perAppend("many", batch(MANY), AppendMode.CLIENT);
 
@@ -34,7 +34,7 @@ class LogAllocationTest {
     }
 
     @Test
-    void anAppendOfAFollowerAllocatesNothingForARecord() {
+    void followerAppendDoesNotAllocatePerRecord() {
         double few = perAppend("few", batch(FEW), AppendMode.REPLICA);
         double many = perAppend("many", batch(MANY), AppendMode.REPLICA);
 
@@ -42,7 +42,7 @@ class LogAllocationTest {
     }
 
     @Test
-    void aReadAllocatesNothingForARecord() {
+    void readDoesNotAllocatePerRecord() {
         double few = perRead("few", batch(FEW));
         double many = perRead("many", batch(MANY));
 
@@ -50,7 +50,7 @@ class LogAllocationTest {
     }
 
     private double perAppend(String name, ByteBuffer batch, AppendMode mode) {
-        try (var fixture = LogFixture.on(folder.resolve(name))) {
+        try (var fixture = LogFixture.on(root.resolve(name))) {
             appendAll(fixture, batch, mode);
             long before = THREADS.getCurrentThreadAllocatedBytes();
             appendAll(fixture, batch, mode);
@@ -67,7 +67,7 @@ class LogAllocationTest {
     }
 
     private double perRead(String name, ByteBuffer batch) {
-        try (var fixture = LogFixture.on(folder.resolve(name))) {
+        try (var fixture = LogFixture.on(root.resolve(name))) {
             appendAll(fixture, batch, AppendMode.CLIENT);
             readAll(fixture);
             long before = THREADS.getCurrentThreadAllocatedBytes();
@@ -89,7 +89,7 @@ class LogAllocationTest {
         for (int i = 0; i < count; i++) {
             records[i] = new SimpleRecord(1_700_000_000_000L, new byte[8]);
         }
-        var made = MemoryRecords.withRecords(Compression.NONE, records).buffer();
-        return ByteBuffer.allocateDirect(made.remaining()).put(made).flip();
+        var heapBatch = MemoryRecords.withRecords(Compression.NONE, records).buffer();
+        return ByteBuffer.allocateDirect(heapBatch.remaining()).put(heapBatch).flip();
     }
 }

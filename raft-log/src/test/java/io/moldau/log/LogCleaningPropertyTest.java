@@ -35,10 +35,10 @@ class LogCleaningPropertyTest {
                     .with("delete.retention.ms", Integer.toString(RETENTION_MS));
 
     /// A record to append: a value or a tombstone for the key.
-    record Draft(int key, boolean tombstone) {}
+    record RecordSpec(int key, boolean tombstone) {}
 
     sealed interface Step {
-        record Append(List<Draft> records, CompressionType codec, int producer) implements Step {}
+        record Append(List<RecordSpec> records, CompressionType codec, int producer) implements Step {}
 
         record Clean() implements Step {}
 
@@ -53,17 +53,17 @@ class LogCleaningPropertyTest {
 
     @Provide
     Arbitrary<List<Step>> steps() {
-        var drafts =
+        var specs =
                 Combinators.combine(
                                 Arbitraries.integers().between(0, 6),
                                 Arbitraries.of(false, false, false, true))
-                        .as(Draft::new)
+                        .as(RecordSpec::new)
                         .list()
                         .ofMinSize(1)
                         .ofMaxSize(8);
         Arbitrary<Step> append =
                 Combinators.combine(
-                                drafts,
+                                specs,
                                 Arbitraries.of(CompressionType.values()),
                                 Arbitraries.integers().between(-2, 2))
                         .as(Step.Append::new);
@@ -103,13 +103,13 @@ class LogCleaningPropertyTest {
                 batch.keys.headMap(limit).forEach((offset, key) -> last.put(key, offset));
             }
             for (var batch : batches) {
-                boolean gone = batch.horizonMs >= 0 && batch.horizonMs <= nowMs;
+                boolean horizonPassed = batch.horizonMs >= 0 && batch.horizonMs <= nowMs;
                 batch.keys
                         .headMap(limit)
                         .entrySet()
                         .removeIf(record ->
                                 last.get(record.getValue()) > record.getKey()
-                                        || (gone && batch.values.get(record.getKey()) == null));
+                                        || (horizonPassed && batch.values.get(record.getKey()) == null));
                 boolean tombstone =
                         batch.keys.headMap(limit).keySet().stream()
                                 .anyMatch(offset -> batch.values.get(offset) == null);
@@ -132,19 +132,19 @@ class LogCleaningPropertyTest {
     /// The log matches the reference model for any codecs, producers, segment boundaries, restarts
     /// and crashes, and the last batch of each producer is still detected as a duplicate.
     @Property(tries = 100)
-    void leavesWhatTheDullComputationLeaves(
+    void matchesReferenceModel(
             @ForAll("steps") List<Step> steps, @ForAll long diskSeed) {
         var disk = new SimDisk(diskSeed);
         var fixture = new LogFixture(Path.of("/sim/log"), disk, CONFIG);
         var model = new Model();
 
         for (var step : steps) {
-            take(step, fixture, disk, model, CleanedLog.AMPLE);
-            assertThat(CleanedLog.texts(fixture.log)).isEqualTo(model.texts());
+            applyStep(step, fixture, disk, model, CompactionTestUtils.AMPLE_MEMORY);
+            assertThat(CompactionTestUtils.texts(fixture.log)).isEqualTo(model.texts());
             assertThat(fixture.log.logEndOffset()).isEqualTo(model.end);
         }
-        for (var again : model.lastSent.values()) {
-            assertThat(fixture.append(again.duplicate())).isInstanceOf(Duplicate.class);
+        for (var lastBatch : model.lastSent.values()) {
+            assertThat(fixture.append(lastBatch.duplicate())).isInstanceOf(Duplicate.class);
         }
         fixture.close();
     }
@@ -152,20 +152,20 @@ class LogCleaningPropertyTest {
     /// With memory for three keys, compaction takes many rounds. Every remaining record is the one
     /// written at its offset, and the last record of each key is present.
     @Property(tries = 100)
-    void neverLosesALastValueHoweverLittleMemoryThereIs(
+    void keepsLastValuesWithSmallOffsetMap(
             @ForAll("steps") List<Step> steps, @ForAll long diskSeed) {
         var disk = new SimDisk(diskSeed);
         var fixture = new LogFixture(Path.of("/sim/log"), disk, CONFIG);
         var written = new Model();
-        var scarce = new LogCleaner.Memory(4 * 24, 4096, 0.9);
+        var smallMemory = new LogCleaner.Memory(4 * 24, 4096, 0.9);
 
         for (var step : steps) {
             if (step instanceof Step.Clean) {
-                CleanedLog.clean(fixture, scarce);
+                CompactionTestUtils.clean(fixture, smallMemory);
             } else {
-                take(step, fixture, disk, written, scarce);
+                applyStep(step, fixture, disk, written, smallMemory);
             }
-            var found = CleanedLog.texts(fixture.log);
+            var found = CompactionTestUtils.texts(fixture.log);
             assertThat(written.texts()).containsSubsequence(found);
             var last = new HashMap<String, String>();
             for (var batch : written.batches) {
@@ -178,12 +178,12 @@ class LogCleaningPropertyTest {
         fixture.close();
     }
 
-    private static void take(
+    private static void applyStep(
             Step step, LogFixture fixture, SimDisk disk, Model model, LogCleaner.Memory memory) {
         switch (step) {
             case Step.Append append -> append(fixture, model, append);
             case Step.Clean() -> {
-                var result = CleanedLog.clean(fixture, memory);
+                var result = CompactionTestUtils.clean(fixture, memory);
                 if (result != null) {
                     model.clean(result.cleanedUpTo(), fixture.clock.wallMs());
                 }
@@ -213,9 +213,9 @@ class LogCleaningPropertyTest {
                     model.sequences.merge(step.producer(), step.records().size(), Integer::sum);
             batch.producer(100 + step.producer(), 0, sequence - step.records().size());
         }
-        for (var draft : step.records()) {
-            var key = "k" + draft.key();
-            var value = draft.tombstone() ? null : "v" + model.end;
+        for (var spec : step.records()) {
+            var key = "k" + spec.key();
+            var value = spec.tombstone() ? null : "v" + model.end;
             batch.record(1_000 + model.end, key, value);
             written.keys.put(model.end, key);
             written.values.put(model.end, value);

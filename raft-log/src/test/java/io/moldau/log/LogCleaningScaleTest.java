@@ -58,7 +58,7 @@ class LogCleaningScaleTest {
         var threads = ManagementFactory.getThreadMXBean();
         long begin = System.nanoTime();
         long cpuBegin = threads.getCurrentThreadCpuTime();
-        var result = CleanedLog.clean(fixture, memory);
+        var result = CompactionTestUtils.clean(fixture, memory);
         double seconds = (System.nanoTime() - begin) / 1e9;
         double cpuSeconds = (threads.getCurrentThreadCpuTime() - cpuBegin) / 1e9;
         if (result != null) {

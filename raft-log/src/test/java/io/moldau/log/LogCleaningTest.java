@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.env.sim.SimDisk;
 import io.moldau.log.batch.TestBatches;
-import io.moldau.log.segment.DamagedLogException;
+import io.moldau.log.segment.CorruptLogException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -44,64 +44,64 @@ class LogCleaningTest {
     }
 
     /// Appends a batch in its own segment. All later batches also get their own segment.
-    private void putAlone(String... keys) {
-        next();
+    private void putInNewSegment(String... keys) {
+        rollOnEveryAppend();
         put(keys);
     }
 
-    private void replica(ByteBuffer batch) {
+    private void appendAsFollower(ByteBuffer batch) {
         fixture.log.append(batch, AppendMode.REPLICA, LogFixture.EPOCH, fixture.clock.wallMs());
     }
 
     private List<String> texts() {
-        return CleanedLog.texts(fixture.log);
+        return CompactionTestUtils.texts(fixture.log);
     }
 
     @Test
-    void aReaderWithinAGapGoesOnBehindIt() {
+    void readInsideGapReturnsNextRecord() {
         for (int i = 0; i < 20; i++) {
             put("a", "b");
         }
         put("c");
-        CleanedLog.clean(fixture);
+        CompactionTestUtils.clean(fixture);
 
-        var first = CleanedLog.records(fixture.log, 0).getFirst();
+        var first = CompactionTestUtils.records(fixture.log, 0).getFirst();
         for (long offset = 0; offset <= first.offset(); offset++) {
-            assertThat(CleanedLog.records(fixture.log, offset).getFirst()).isEqualTo(first);
+            assertThat(CompactionTestUtils.records(fixture.log, offset).getFirst()).isEqualTo(first);
         }
         assertThat(first.offset()).isGreaterThan(20);
     }
 
     @Test
-    void aTimeIsLookedUpAmongWhatIsLeft() {
+    void timestampLookupUsesRemainingRecords() {
         for (int i = 0; i < 20; i++) {
             put("a", "b");
         }
         put("c");
-        CleanedLog.clean(fixture);
+        CompactionTestUtils.clean(fixture);
 
-        var left = CleanedLog.records(fixture.log);
-        for (var record : left) {
+        var remaining = CompactionTestUtils.records(fixture.log);
+        for (var record : remaining) {
             assertThat(fixture.log.offsetForTimestamp(record.timestampMs()))
                     .hasValueSatisfying(found ->
                             assertThat(found.offset()).isLessThanOrEqualTo(record.offset()));
         }
         assertThat(fixture.log.offsetForTimestamp(0))
                 .hasValueSatisfying(
-                        found -> assertThat(found.offset()).isEqualTo(left.getFirst().offset()));
+                        found -> assertThat(found.offset()).isEqualTo(remaining.getFirst().offset()));
         assertThat(fixture.log.maxTimestamp())
                 .hasValueSatisfying(found ->
-                        assertThat(found.timestampMs()).isEqualTo(left.getLast().timestampMs()));
+                        assertThat(found.timestampMs()).isEqualTo(remaining.getLast().timestampMs()));
     }
 
     /// Replicates whole batches, starting at various follower offsets.
     @Test
-    void aFollowerHasTheSameRecordsInTheEnd() {
+    void followerReplicatesCompactedLog() {
         for (int i = 0; i < 20; i++) {
             put("a", "b");
             put("k" + i);
         }
-        CleanedLog.clean(fixture);
+        CompactionTestUtils.clean(fixture);
 
         for (long start : new long[] {0, 1, 7, 30, 59}) {
             var follower = new LogFixture(Path.of("/sim/f" + start), disk, CONFIG);
@@ -115,8 +115,8 @@ class LogCleaningTest {
                 next = batches.nextOffset();
                 assertThat(follower.log.logEndOffset()).isEqualTo(next);
             }
-            assertThat(CleanedLog.records(follower.log))
-                    .containsAll(CleanedLog.records(fixture.log, start));
+            assertThat(CompactionTestUtils.records(follower.log))
+                    .containsAll(CompactionTestUtils.records(fixture.log, start));
             follower.reopenAfterKill();
             assertThat(follower.log.logEndOffset()).isEqualTo(fixture.log.logEndOffset());
             follower.close();
@@ -124,7 +124,7 @@ class LogCleaningTest {
     }
 
     @Test
-    void epochsKeepTheirPlacesThoughTheirRecordsGo() {
+    void compactionPreservesEpochOffsets() {
         put("a");
         fixture.log.startEpoch(4);
         fixture.log.append(
@@ -134,7 +134,7 @@ class LogCleaningTest {
             fixture.log.append(
                     TestBatches.batch().record(1, "a", "x").build(), AppendMode.CLIENT, 5, 1);
         }
-        CleanedLog.clean(fixture);
+        CompactionTestUtils.clean(fixture);
 
         assertThat(fixture.log.endOffsetFor(3)).isEqualTo(new EpochEnd(3, 1));
         assertThat(fixture.log.endOffsetFor(4)).isEqualTo(new EpochEnd(4, 2));
@@ -142,29 +142,29 @@ class LogCleaningTest {
     }
 
     @Test
-    void isRecoveredWithItsGapsThoughItIsNoLongerCompacted() {
+    void recoveryAcceptsGapsAfterCompactionIsDisabled() {
         for (int i = 0; i < 20; i++) {
             put("a", "b");
         }
-        CleanedLog.clean(fixture);
-        var left = texts();
+        CompactionTestUtils.clean(fixture);
+        var remaining = texts();
         fixture.directory().close();
         disk.delete(ROOT.resolve(".kafka_cleanshutdown"));
         disk.delete(ROOT.resolve("recovery-point-offset-checkpoint"));
 
         var later = new LogFixture(ROOT, disk, CONFIG.with("cleanup.policy", "delete"));
 
-        assertThat(CleanedLog.texts(later.log)).isEqualTo(left);
+        assertThat(CompactionTestUtils.texts(later.log)).isEqualTo(remaining);
         later.close();
         fixture.open();
     }
 
     @Test
-    void recordsBehindTheStableEndStay() {
+    void doesNotCompactPastLastStableOffset() {
         put("a");
         put("a");
-        putAlone("a");
-        putAlone("b");
+        putInNewSegment("a");
+        putInNewSegment("b");
         fixture.log.flush();
 
         assertThat(fixture.log.cleaning().plan(0, 1).segments()).isZero();
@@ -173,49 +173,49 @@ class LogCleaningTest {
     }
 
     @Test
-    void whatACrashCouldTakeBackIsNoReasonToRemoveARecord() {
+    void doesNotCompactUnflushedRecords() {
         put("a");
-        putAlone("a");
-        putAlone("b");
+        putInNewSegment("a");
+        putInNewSegment("b");
 
         assertThat(fixture.log.cleaning().plan(0, 3).segments()).isZero();
     }
 
     @Test
-    void damageIsFoundAndNotCopied() throws IOException {
+    void detectsCorruptBatch() throws IOException {
         for (int i = 0; i < 10; i++) {
             put("a" + i, "b");
         }
         fixture.log.flush();
-        try (var file = disk.open(fixture.folder().resolve("00000000000000000000.log"))) {
+        try (var file = disk.open(fixture.partitionDirectory().resolve("00000000000000000000.log"))) {
             file.write(ByteBuffer.wrap(new byte[] {99}), 70);
         }
 
-        assertThatThrownBy(() -> CleanedLog.clean(fixture))
-                .isInstanceOf(DamagedLogException.class)
+        assertThatThrownBy(() -> CompactionTestUtils.clean(fixture))
+                .isInstanceOf(CorruptLogException.class)
                 .hasMessageContaining("is damaged at position 0, offset 0: wrong CRC");
-        assertThat(disk.list(fixture.folder())).noneMatch(name -> name.endsWith(".cleaned"));
+        assertThat(disk.list(fixture.partitionDirectory())).noneMatch(name -> name.endsWith(".cleaned"));
     }
 
     /// The CRC does not cover the base offset. With a corrupt one, compaction could mistake newer
     /// records of the key for older ones.
     @Test
-    void anOffsetThatHasRottenIsFoundAndNotCopied() {
+    void detectsCorruptBaseOffset() {
         for (int i = 0; i < 10; i++) {
             put("a" + i, "b");
         }
         fixture.log.flush();
-        var segment = fixture.folder().resolve("00000000000000000000.log");
+        var segment = fixture.partitionDirectory().resolve("00000000000000000000.log");
         int second = TestBatches.batch().record(1, "a0", "v").record(1, "b", "v").build().limit();
 
         for (int bit = 0; bit < Long.SIZE; bit++) {
             disk.flip(segment, second + 7 - bit / 8, 1 << bit % 8);
-            assertThatThrownBy(() -> CleanedLog.clean(fixture))
+            assertThatThrownBy(() -> CompactionTestUtils.clean(fixture))
                     .as("bit %s", bit)
-                    .isInstanceOf(DamagedLogException.class);
+                    .isInstanceOf(CorruptLogException.class);
             disk.flip(segment, second + 7 - bit / 8, 1 << bit % 8);
         }
-        assertThat(disk.list(fixture.folder())).noneMatch(name -> name.endsWith(".cleaned"));
+        assertThat(disk.list(fixture.partitionDirectory())).noneMatch(name -> name.endsWith(".cleaned"));
     }
 
     private ByteBuffer transactional(long producer, String key, String value) {
@@ -239,22 +239,22 @@ class LogCleaningTest {
                 .buffer();
     }
 
-    private void next() {
+    private void rollOnEveryAppend() {
         fixture.log.reconfigure(CONFIG.with("segment.bytes", "80"));
     }
 
     @Test
-    void abortedRecordsGoAndDoNotOutdateOthers() {
+    void removesAbortedRecordsAndKeepsEarlierValues() {
         put("x");
-        replica(transactional(7, "x", "aborted"));
-        replica(transactional(8, "y", "committed"));
-        replica(marker(7, false));
-        replica(marker(8, true));
-        replica(transactional(7, "z", "committed"));
-        replica(marker(7, true));
-        next();
+        appendAsFollower(transactional(7, "x", "aborted"));
+        appendAsFollower(transactional(8, "y", "committed"));
+        appendAsFollower(marker(7, false));
+        appendAsFollower(marker(8, true));
+        appendAsFollower(transactional(7, "z", "committed"));
+        appendAsFollower(marker(7, true));
+        rollOnEveryAppend();
         put("last");
-        CleanedLog.clean(fixture);
+        CompactionTestUtils.clean(fixture);
 
         assertThat(texts())
                 .anyMatch(text -> text.equals("0:x=v"))
@@ -264,25 +264,25 @@ class LogCleaningTest {
     }
 
     @Test
-    void aMarkerGoesAHorizonAfterItsRecordsAre() {
-        replica(transactional(7, "x", "one"));
-        replica(marker(7, true));
-        replica(transactional(7, "x", "two"));
-        replica(marker(7, true));
-        next();
+    void removesEmptyMarkerAfterDeleteHorizon() {
+        appendAsFollower(transactional(7, "x", "one"));
+        appendAsFollower(marker(7, true));
+        appendAsFollower(transactional(7, "x", "two"));
+        appendAsFollower(marker(7, true));
+        rollOnEveryAppend();
         put("w");
-        CleanedLog.clean(fixture); // Removes the first record, but keeps its marker.
-        assertThat(CleanedLog.records(fixture.log)).anyMatch(record -> record.offset() == 1);
+        CompactionTestUtils.clean(fixture); // Removes the first record, but keeps its marker.
+        assertThat(CompactionTestUtils.records(fixture.log)).anyMatch(record -> record.offset() == 1);
 
         put("w");
-        CleanedLog.clean(fixture); // The marker has no records now.
-        assertThat(CleanedLog.records(fixture.log)).anyMatch(record -> record.offset() == 1);
+        CompactionTestUtils.clean(fixture); // The marker has no records now.
+        assertThat(CompactionTestUtils.records(fixture.log)).anyMatch(record -> record.offset() == 1);
 
         fixture.clock.advance(1_001);
         put("w");
-        CleanedLog.clean(fixture);
+        CompactionTestUtils.clean(fixture);
 
-        assertThat(CleanedLog.records(fixture.log))
+        assertThat(CompactionTestUtils.records(fixture.log))
                 .noneMatch(record -> record.offset() == 1)
                 .anyMatch(record -> record.offset() == 2)
                 .anyMatch(record -> record.offset() == 3);

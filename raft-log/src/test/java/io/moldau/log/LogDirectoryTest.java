@@ -59,7 +59,7 @@ class LogDirectoryTest {
     }
 
     @Test
-    void refusesADirectoryThatIsInUse() {
+    void rejectsDirectoryInUse() {
         try (var _ = directory(10)) {
             assertThatThrownBy(() -> directory(10))
                     .isInstanceOf(DirectoryInUseException.class)
@@ -68,7 +68,7 @@ class LogDirectoryTest {
     }
 
     @Test
-    void saysInOneSentenceWhyADirectoryCannotBeUsed() throws Exception {
+    void reportsWhyDirectoryIsUnusable() throws Exception {
         // given
         var file = Files.createFile(root.resolve("file"));
 
@@ -144,7 +144,7 @@ class LogDirectoryTest {
 
     /// Otherwise the reader that closes the deleted file would block on the disk.
     @Test
-    void aDeletedLogStaysReadableAndIsRemovedWhenTheLastReaderIsDone() throws Exception {
+    void deletedLogStaysReadableUntilLastReaderFinishes() throws Exception {
         // given
         try (var directory = directory(10)) {
             var log = directory.openLog(partition(0), ID, CONFIG.with("file.delete.delay.ms", "0"));
@@ -165,7 +165,7 @@ class LogDirectoryTest {
     }
 
     @Test
-    void startsEmptyWhenATopicIsMadeAgain() {
+    void recreatedTopicStartsEmpty() {
         try (var directory = directory(10)) {
             // given
             var log = directory.openLog(partition(0), ID, CONFIG);
@@ -181,7 +181,7 @@ class LogDirectoryTest {
     }
 
     @Test
-    void putsTheFolderOfAnotherTopicAside() throws Exception {
+    void marksDirectoryOfAnotherTopicAsStray() throws Exception {
         // given
         try (var directory = directory(10)) {
             append(directory.openLog(partition(0), ID, CONFIG), 5);
@@ -198,7 +198,7 @@ class LogDirectoryTest {
     }
 
     @Test
-    void tellsWhichPartitionsItFinds() {
+    void listsPartitionsOnDisk() {
         // given
         try (var directory = directory(10)) {
             directory.openLog(new TopicPartition("with-dash", 12), ID, CONFIG);
@@ -234,7 +234,7 @@ class LogDirectoryTest {
     }
 
     @Test
-    void staysUncleanWhileALogWaitsForItsRecovery() {
+    void staysUncleanUntilAllLogsAreRecovered() {
         // given
         try (var directory = directory(10)) {
             append(directory.openLog(partition(0), ID, CONFIG), 5);
@@ -251,7 +251,7 @@ class LogDirectoryTest {
     }
 
     @Test
-    void recoversALogThatWasLetGoOf() {
+    void recoversAbandonedLog() {
         try (var directory = directory(10)) {
             // given
             var log = directory.openLog(partition(0), ID, CONFIG);
@@ -268,7 +268,7 @@ class LogDirectoryTest {
     }
 
     @Test
-    void writesItsCheckpointsAsKafkaDoes() throws Exception {
+    void writesCheckpointsInKafkaFormat() throws Exception {
         // given
         try (var directory = directory(10)) {
             var log = directory.openLog(partition(0), ID, CONFIG);
@@ -285,7 +285,7 @@ class LogDirectoryTest {
     }
 
     @Test
-    void anOffsetBelowZeroInACheckpointIsNone() throws Exception {
+    void ignoresNegativeCheckpointOffset() throws Exception {
         // given
         directory(10).close();
         Files.writeString(root.resolve("log-start-offset-checkpoint"), "0\n1\nmany 0 -3");
@@ -300,7 +300,7 @@ class LogDirectoryTest {
     }
 
     @Test
-    void aLogStartThatTheDiskKeepsSurvivesACrashOfTheMachine() {
+    void durableLogStartSurvivesMachineCrash() {
         // given
         var disk = new SimDisk(1);
         var directory = LogDirectory.open(root, disk, Clock.system(), 10);
@@ -326,29 +326,29 @@ class LogDirectoryTest {
     /// name.
     @ParameterizedTest
     @ValueSource(longs = {7, 8})
-    void aLogThatIsMadeAgainKnowsNothingOfTheFormerOneEvenAfterACrash(long newTopic) {
+    void recreatedLogInheritsNoCheckpointsAfterCrash(long newTopic) {
         // given
         var disk = new SimDisk(1);
         var directory = LogDirectory.open(root, disk, Clock.system(), 10);
         var former = directory.openLog(partition(0), new Uuid(0, 7), CONFIG);
         append(former, 5);
         former.flush();
-        former.noteHighWatermark(5);
+        former.updateHighWatermark(5);
         former.advanceLogStart(4);
         directory.checkpoint();
         directory.deleteLog(former);
 
         // when
-        var made = directory.openLog(partition(0), new Uuid(0, newTopic), CONFIG);
-        append(made, 3);
-        made.flush();
+        var recreated = directory.openLog(partition(0), new Uuid(0, newTopic), CONFIG);
+        append(recreated, 3);
+        recreated.flush();
         disk.crash();
         var reopened =
                 LogDirectory.open(root, disk, Clock.system(), 10)
                         .openLog(partition(0), new Uuid(0, newTopic), CONFIG);
 
         // then
-        assertThat(made.logStartOffset()).isZero();
+        assertThat(recreated.logStartOffset()).isZero();
         assertThat(reopened.logStartOffset()).isZero();
         assertThat(reopened.logEndOffset()).isEqualTo(3);
         assertThat(reopened.highWatermark()).isZero();
@@ -356,7 +356,7 @@ class LogDirectoryTest {
 
     /// The log start offset was checkpointed, but the segment never reached the disk.
     @Test
-    void aLogThatLostAllItsSegmentsHasNothingToFlushAndSaysSo() {
+    void logThatLostAllSegmentsNeedsNoFlush() {
         // given
         var disk = new SimDisk(1);
         var directory = LogDirectory.open(root, disk, Clock.system(), 10);
@@ -380,7 +380,7 @@ class LogDirectoryTest {
 
     /// The disk lost flushed records, and the records that replaced them were never flushed.
     @Test
-    void trustsNothingBecauseOfWhatWasFlushedBeforeTheDiskLostIt() throws Exception {
+    void lowersRecoveryPointAfterFlushedRecordsAreLost() throws Exception {
         // given
         var disk = new SimDisk(1);
         var directory = LogDirectory.open(root, disk, Clock.system(), 10);
@@ -409,7 +409,7 @@ class LogDirectoryTest {
 
     /// A killed process created the files, and the next process flushed them.
     @Property(tries = 50)
-    void whatWasFlushedSurvivesWhoeverMadeTheFiles(@ForAll long diskSeed) {
+    void flushMakesFilesOfKilledProcessDurable(@ForAll long diskSeed) {
         // given
         var disk = new SimDisk(diskSeed);
         var path = Path.of("/sim/log");

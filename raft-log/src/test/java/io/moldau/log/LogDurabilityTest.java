@@ -19,10 +19,10 @@ class LogDurabilityTest {
     private static final Path ROOT = Path.of("/data");
 
     private boolean syncFails;
-    private final Disk disk = refusingToSync(new SimDisk(1));
+    private final Disk disk = withSyncFailures(new SimDisk(1));
 
     /// Fails directory syncs, which are part of a log's first flush.
-    private Disk refusingToSync(Disk healthy) {
+    private Disk withSyncFailures(Disk healthy) {
         return (Disk)
                 Proxy.newProxyInstance(
                         Disk.class.getClassLoader(),
@@ -40,7 +40,7 @@ class LogDurabilityTest {
     }
 
     /// Returns a log with two records whose flush failed. The disk is healthy again.
-    private LogFixture whoseSyncFailed() {
+    private LogFixture logWithFailedSync() {
         var fixture = new LogFixture(ROOT, disk, LogConfig.defaults());
         fixture.append(1, 2);
         syncFails = true;
@@ -50,9 +50,9 @@ class LogDurabilityTest {
     }
 
     @Test
-    void whoseSyncFailedTakesNothingMore() {
+    void rejectsAppendsAfterFailedSync() {
         // given
-        var fixture = whoseSyncFailed();
+        var fixture = logWithFailedSync();
 
         // when, then
         assertThatThrownBy(() -> fixture.append(1, 1))
@@ -62,9 +62,9 @@ class LogDurabilityTest {
     }
 
     @Test
-    void whoseSyncFailedStaysClosedThoughTheDiskIsWellAgain() {
+    void staysClosedAfterFailedSyncEvenIfDiskRecovers() {
         // given
-        var fixture = whoseSyncFailed();
+        var fixture = logWithFailedSync();
         fixture.directory().abandonLog(fixture.log);
 
         // when, then
@@ -79,9 +79,9 @@ class LogDurabilityTest {
     }
 
     @Test
-    void opensAgainInTheNextProcess() {
+    void reopensAfterRestart() {
         // given
-        var fixture = whoseSyncFailed();
+        var fixture = logWithFailedSync();
         fixture.directory().abandonLog(fixture.log);
 
         // when
@@ -93,7 +93,7 @@ class LogDurabilityTest {
     }
 
     @Test
-    void asksForAFlushAndACheckpointBeforeAKillWouldLeaveMuchToRead(@TempDir Path root) {
+    void requestsFlushAndCheckpointToBoundRecoveryTime(@TempDir Path root) {
         // given
         var fixture = LogFixture.on(root);
         var batch = TestBatches.batch().record("x".repeat(1_000_000)).build();

@@ -49,13 +49,13 @@ final class LogFixture implements AutoCloseable {
         return directory;
     }
 
-    Path folder() {
+    Path partitionDirectory() {
         return root.resolve("orders-0");
     }
 
     /// Returns the sorted names of the files in the partition directory that end with `suffix`.
     List<String> files(String suffix) throws IOException {
-        try (var files = Files.list(folder())) {
+        try (var files = Files.list(partitionDirectory())) {
             return files.map(file -> file.getFileName().toString())
                     .filter(name -> name.endsWith(suffix))
                     .sorted()

@@ -18,11 +18,11 @@ import org.apache.kafka.common.compress.Compression;
 class LogLookupPropertyTest {
     private static final int TIMESTAMPS = 200;
 
-    private record Stamped(long timestampMs, long offset) {}
+    private record TimedRecord(long timestampMs, long offset) {}
 
     /// Appends records with mostly increasing timestamps, as in real workloads.
-    private static List<Stamped> fill(LogFixture fixture, Random random, int batches) {
-        var records = new ArrayList<Stamped>();
+    private static List<TimedRecord> fill(LogFixture fixture, Random random, int batches) {
+        var records = new ArrayList<TimedRecord>();
         for (int i = 0; i < batches; i++) {
             var batch = TestBatches.batch();
             if (random.nextInt(4) == 0) {
@@ -31,7 +31,7 @@ class LogLookupPropertyTest {
             int count = 1 + random.nextInt(5);
             for (int j = 0; j < count; j++) {
                 long timestamp = Math.max(0, i * TIMESTAMPS / batches + random.nextInt(20) - 10);
-                records.add(new Stamped(timestamp, records.size()));
+                records.add(new TimedRecord(timestamp, records.size()));
                 batch.record(timestamp, "k", "v" + random.nextInt());
             }
             fixture.append(batch.build());
@@ -46,24 +46,24 @@ class LogLookupPropertyTest {
                 .with("index.interval.bytes", Integer.toString(random.nextInt(1_000)));
     }
 
-    private static Optional<Stamped> firstNotBefore(List<Stamped> records, long timestampMs) {
+    private static Optional<TimedRecord> firstNotBefore(List<TimedRecord> records, long timestampMs) {
         return records.stream().filter(record -> record.timestampMs() >= timestampMs).findFirst();
     }
 
-    private static void assertFinds(LogFixture fixture, List<Stamped> records, long start) {
-        var living = records.subList((int) start, records.size());
+    private static void assertFinds(LogFixture fixture, List<TimedRecord> records, long start) {
+        var retained = records.subList((int) start, records.size());
         for (long timestamp = -1; timestamp < TIMESTAMPS + 15; timestamp++) {
             assertThat(
                             fixture.log
                                     .offsetForTimestamp(timestamp)
-                                    .map(found -> new Stamped(found.timestampMs(), found.offset())))
+                                    .map(found -> new TimedRecord(found.timestampMs(), found.offset())))
                     .as("timestamp %s", timestamp)
-                    .isEqualTo(firstNotBefore(living, timestamp));
+                    .isEqualTo(firstNotBefore(retained, timestamp));
         }
     }
 
     @Property(tries = 60)
-    void findsTheRecordThatALinearSearchWouldFind(
+    void timestampLookupMatchesLinearSearch(
             @ForAll long seed, @ForAll @IntRange(min = 1, max = 60) int batches) {
         // given
         var random = new Random(seed);
@@ -82,7 +82,7 @@ class LogLookupPropertyTest {
     }
 
     @Property(tries = 60)
-    void findsTheFirstOfTheYoungestRecords(
+    void findsFirstRecordWithMaxTimestamp(
             @ForAll long seed, @ForAll @IntRange(min = 1, max = 60) int batches) {
         // given
         var random = new Random(seed);
@@ -90,26 +90,26 @@ class LogLookupPropertyTest {
         var records = fill(fixture, random, batches);
 
         // then
-        assertFindsYoungest(fixture, records, 0);
+        assertFindsMaxTimestamp(fixture, records, 0);
         fixture.reopenCleanly();
-        assertFindsYoungest(fixture, records, 0);
+        assertFindsMaxTimestamp(fixture, records, 0);
         long start = random.nextInt(records.size()); // May be inside a batch.
         fixture.log.advanceLogStart(start);
-        assertFindsYoungest(fixture, records, start);
+        assertFindsMaxTimestamp(fixture, records, start);
     }
 
-    private static void assertFindsYoungest(LogFixture fixture, List<Stamped> records, long start) {
-        var youngest =
+    private static void assertFindsMaxTimestamp(LogFixture fixture, List<TimedRecord> records, long start) {
+        var latest =
                 records.subList((int) start, records.size()).stream()
                         .max(
-                                Comparator.comparingLong(Stamped::timestampMs)
-                                        .thenComparing(Stamped::offset, Comparator.reverseOrder()))
+                                Comparator.comparingLong(TimedRecord::timestampMs)
+                                        .thenComparing(TimedRecord::offset, Comparator.reverseOrder()))
                         .orElseThrow();
         assertThat(fixture.log.maxTimestamp())
                 .as("from %s", start)
                 .contains(
                         new TimestampOffset(
-                                youngest.timestampMs(), youngest.offset(), LogFixture.EPOCH));
+                                latest.timestampMs(), latest.offset(), LogFixture.EPOCH));
     }
 
     @Property(tries = 60)

@@ -27,10 +27,10 @@ class LogRecoveryTest {
     }
 
     private Path segment(long baseOffset) {
-        return fixture.folder().resolve(String.format(Locale.ROOT, "%020d.log", baseOffset));
+        return fixture.partitionDirectory().resolve(String.format(Locale.ROOT, "%020d.log", baseOffset));
     }
 
-    private static void cut(Path file, long size) throws IOException {
+    private static void truncate(Path file, long size) throws IOException {
         try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.truncate(size);
         }
@@ -47,7 +47,7 @@ class LogRecoveryTest {
     }
 
     @Test
-    void cutsATailThatIsTornAnywhereInTheLastBatch() throws Exception {
+    void truncatesTailTornAnywhereInLastBatch() throws Exception {
         // given
         fixture.append(2, 3);
         long good = Files.size(segment(0));
@@ -58,7 +58,7 @@ class LogRecoveryTest {
             // when
             fixture.directory().abandon();
             Files.write(segment(0), whole);
-            cut(segment(0), size);
+            truncate(segment(0), size);
             fixture.open();
 
             // then
@@ -70,7 +70,7 @@ class LogRecoveryTest {
     }
 
     @Test
-    void keepsAWholeTail() {
+    void keepsIntactTail() {
         // given
         fixture.append(3, 3);
 
@@ -82,7 +82,7 @@ class LogRecoveryTest {
     }
 
     @Test
-    void cutsATailOfZeros() throws Exception {
+    void truncatesTailOfZeros() throws Exception {
         // given
         fixture.append(2, 3);
         long good = Files.size(segment(0));
@@ -98,7 +98,7 @@ class LogRecoveryTest {
     }
 
     @Test
-    void cutsAtTheFirstBatchThatWasNotFlushedAndIsDamaged() throws Exception {
+    void truncatesAtFirstCorruptUnflushedBatch() throws Exception {
         // given
         int oneBatch = batchOf(3).remaining();
         fixture.append(2, 3);
@@ -118,7 +118,7 @@ class LogRecoveryTest {
 
     /// The CRC does not cover the base offset.
     @Test
-    void cutsWhereAFlippedBitMovedABatchToAnotherOffset() throws Exception {
+    void truncatesAtCorruptBaseOffset() throws Exception {
         // given
         int oneBatch = batchOf(3).remaining();
         fixture.append(4, 3);
@@ -134,14 +134,14 @@ class LogRecoveryTest {
     }
 
     @Test
-    void dropsTheSegmentsBehindATornOne() throws Exception {
+    void deletesSegmentsAfterTornSegment() throws Exception {
         // given
         int oneBatch = batchOf(3).remaining();
         var small = LogConfig.defaults().with("segment.bytes", Integer.toString(2 * oneBatch));
         fixture.log.reconfigure(small);
         fixture.append(5, 3);
         fixture.directory().abandon();
-        cut(segment(6), oneBatch + 10);
+        truncate(segment(6), oneBatch + 10);
 
         // when
         fixture.open();
@@ -163,7 +163,7 @@ class LogRecoveryTest {
         fixture.log.reconfigure(small);
         fixture.append(5, 3);
         fixture.directory().abandon();
-        cut(segment(6), oneBatch);
+        truncate(segment(6), oneBatch);
 
         // when
         fixture.open();
@@ -174,7 +174,7 @@ class LogRecoveryTest {
     }
 
     @Test
-    void doesNotReadWhatWasFlushedBefore() throws Exception {
+    void skipsFlushedSegments() throws Exception {
         // given
         int oneBatch = batchOf(3).remaining();
         var small = LogConfig.defaults().with("segment.bytes", Integer.toString(2 * oneBatch));
@@ -193,7 +193,7 @@ class LogRecoveryTest {
     }
 
     @Test
-    void trustsTheCheckpointAfterACleanStop() throws Exception {
+    void trustsCheckpointAfterCleanShutdown() throws Exception {
         // given
         fixture.append(5, 3);
         fixture.directory().close();
@@ -208,7 +208,7 @@ class LogRecoveryTest {
     }
 
     @Test
-    void recoversAfterACleanStopWhenTheCheckpointIsLost() throws Exception {
+    void recoversAfterCleanShutdownIfCheckpointIsLost() throws Exception {
         // given
         fixture.append(5, 3);
         fixture.directory().close();
@@ -223,13 +223,13 @@ class LogRecoveryTest {
     }
 
     @Test
-    void writesLostIndexesAnew() throws Exception {
+    void rebuildsMissingIndexes() throws Exception {
         // given
         fixture.log.reconfigure(LogConfig.defaults().with("index.interval.bytes", "100"));
         fixture.append(200, 3);
         fixture.directory().close();
-        Files.delete(fixture.folder().resolve("00000000000000000000.index"));
-        Files.delete(fixture.folder().resolve("00000000000000000000.timeindex"));
+        Files.delete(fixture.partitionDirectory().resolve("00000000000000000000.index"));
+        Files.delete(fixture.partitionDirectory().resolve("00000000000000000000.timeindex"));
 
         // when
         fixture.open();
@@ -237,12 +237,12 @@ class LogRecoveryTest {
         // then
         assertThat(fixture.values(300)).hasSize(300);
         assertThat(fixture.log.maxTimestamp()).isPresent();
-        assertThat(fixture.folder().resolve("00000000000000000000.index")).isNotEmptyFile();
+        assertThat(fixture.partitionDirectory().resolve("00000000000000000000.index")).isNotEmptyFile();
     }
 
     /// A crash may tear any part of an index, not only its end (disk history 20043431).
     @Test
-    void findsRecordsByTimeThoughTheFirstTimeIsTorn() throws Exception {
+    void findsOffsetByTimestampIfFirstTimeIndexEntryIsTorn() throws Exception {
         // given
         fixture.close();
         var config = LogConfig.defaults().with("index.interval.bytes", "100");
@@ -271,7 +271,7 @@ class LogRecoveryTest {
     /// A crash reverted the time index to an older version, but not the offset index (disk history
     /// 40001857).
     @Test
-    void findsTheYoungestRecordThoughTheIndexesAreOfDifferentDays() throws Exception {
+    void findsMaxTimestampIfTimeIndexIsStale() throws Exception {
         // given
         fixture.close();
         int batchBytes = TestBatches.batch().timestamps(0).records(1).build().remaining();
@@ -305,12 +305,12 @@ class LogRecoveryTest {
     /// Closing the log during a flush replaced a corrupt epoch checkpoint with an empty one (disk
     /// history 70081069).
     @Test
-    void doesNotWriteEpochsThatItCouldNotRead() throws Exception {
+    void doesNotReplaceCorruptEpochCheckpointWithEmptyOne() throws Exception {
         // given
         fixture.append(2, 3);
         fixture.reopenCleanly();
         fixture.directory().close();
-        cut(fixture.folder().resolve(EpochCache.FILE), 0);
+        truncate(fixture.partitionDirectory().resolve(EpochCache.FILE), 0);
         fixture.open();
         var _ = fixture.log.beginFlush();
 
@@ -322,16 +322,16 @@ class LogRecoveryTest {
     }
 
     private File file(String suffix) {
-        return fixture.folder().resolve("00000000000000000000" + suffix).toFile();
+        return fixture.partitionDirectory().resolve("00000000000000000000" + suffix).toFile();
     }
 
     @Test
-    void readsRightWithIndexesOfGarbage() throws Exception {
+    void readsCorrectlyWithCorruptOffsetIndex() throws Exception {
         // given
         fixture.log.reconfigure(LogConfig.defaults().with("index.interval.bytes", "100"));
         fixture.append(200, 3);
         fixture.directory().close();
-        var index = fixture.folder().resolve("00000000000000000000.index");
+        var index = fixture.partitionDirectory().resolve("00000000000000000000.index");
         for (int i = 0; i < 40; i++) {
             flip(index, i * 16L + 6);
         }
@@ -346,7 +346,7 @@ class LogRecoveryTest {
     }
 
     @Test
-    void goesOnAtTheLogStartWhenAllBehindItIsLost() {
+    void restartsAtLogStartIfAllRecordsAreLost() {
         // given
         fixture.append(5, 3);
         fixture.log.advanceLogStart(12);

@@ -45,7 +45,7 @@ class LogRetentionTest {
     }
 
     @Test
-    void dropsSegmentsWhoseYoungestRecordIsTooOld() {
+    void deletesSegmentsWithExpiredMaxTimestamp() {
         // given
         fixture.append(4, 10);
         fixture.clock.advance(900);
@@ -63,14 +63,14 @@ class LogRetentionTest {
 
     /// An earlier crash may have torn the producer snapshot (disk history 7018650).
     @Test
-    void remembersTheProducersOfRecordsThatGoThoughTheirSnapshotIsIllegible() throws Exception {
+    void keepsProducerStateOfDeletedRecordsIfSnapshotIsCorrupt() throws Exception {
         // given
         fixture.append(fromProducer());
         fixture.append(3, 10);
         fixture.clock.advance(900);
         fixture.append(1, 10);
         for (var name : fixture.files(".snapshot")) {
-            var file = fixture.folder().resolve(name);
+            var file = fixture.partitionDirectory().resolve(name);
             Files.write(file, Arrays.copyOf(Files.readAllBytes(file), 11));
         }
         fixture.reopenAfterKill();
@@ -88,7 +88,7 @@ class LogRetentionTest {
     /// An earlier crash may have lost the snapshot at a segment boundary and left only an older one
     /// (disk history 20005188).
     @Test
-    void remembersTheProducersOfRecordsThatGoThoughTheLatestSnapshotIsOlder() throws Exception {
+    void keepsProducerStateOfDeletedRecordsIfSnapshotIsMissing() throws Exception {
         // given
         fixture.append(2, 10);
         fixture.append(fromProducer());
@@ -97,7 +97,7 @@ class LogRetentionTest {
         fixture.append(1, 10);
         for (var name : fixture.files(".snapshot")) {
             if (!name.equals("00000000000000000020.snapshot")) {
-                Files.delete(fixture.folder().resolve(name));
+                Files.delete(fixture.partitionDirectory().resolve(name));
             }
         }
         fixture.reopenAfterKill();
@@ -115,17 +115,17 @@ class LogRetentionTest {
     /// A crash lost the latest snapshot, but restored an older one that retention had deleted with
     /// its segment (disk history 110048299).
     @Test
-    void doesNotKnowAProducerAsItWasBeforeRecordsThatAreGone() throws Exception {
+    void ignoresSnapshotBeforeFirstSegment() throws Exception {
         // given
         fixture.append(fromProducer());
         fixture.append(1, 10);
         fixture.append(fromProducer(10));
         fixture.append(2, 10);
         for (var name : fixture.files("")) {
-            boolean goes = name.startsWith("00000000000000000000.") || name.contains("20.");
-            if ((goes && !name.equals("00000000000000000020.snapshot"))
+            boolean lost = name.startsWith("00000000000000000000.") || name.contains("20.");
+            if ((lost && !name.equals("00000000000000000020.snapshot"))
                     || name.equals("00000000000000000040.snapshot")) {
-                Files.delete(fixture.folder().resolve(name));
+                Files.delete(fixture.partitionDirectory().resolve(name));
             }
         }
         fixture.reopenAfterKill();
@@ -151,7 +151,7 @@ class LogRetentionTest {
     }
 
     @Test
-    void keepsWhatIsYoungEnough() {
+    void keepsSegmentsWithinRetentionTime() {
         // given
         fixture.append(4, 10);
 
@@ -163,7 +163,7 @@ class LogRetentionTest {
     }
 
     @Test
-    void dropsTheLastSegmentTooAndStillKnowsWhereTheLogEnds() {
+    void deletesActiveSegmentAndKeepsLogEndOffset() {
         // given
         fixture.append(5, 10);
 
@@ -179,7 +179,7 @@ class LogRetentionTest {
     }
 
     @Test
-    void dropsTheOldestWhileWhatStaysIsLargeEnough() {
+    void deletesOldestSegmentsDownToRetentionBytes() {
         // given
         reconfigure("retention.ms", "-1");
         reconfigure("retention.bytes", Integer.toString(4 * BATCH_BYTES));
@@ -194,7 +194,7 @@ class LogRetentionTest {
     }
 
     @Test
-    void keepsWhatIsNotYetCommitted() {
+    void keepsSegmentsAboveHighWatermark() {
         // given
         fixture.append(6, 10);
         fixture.clock.advance(2000);
@@ -207,7 +207,7 @@ class LogRetentionTest {
     }
 
     @Test
-    void neverDropsFromATopicThatIsOnlyCompacted() {
+    void neverDeletesFromCompactOnlyTopic() {
         // given
         reconfigure("cleanup.policy", "compact");
         fixture.append(6, 10);
@@ -220,7 +220,7 @@ class LogRetentionTest {
     }
 
     @Test
-    void removesFilesWhenTheirDelayIsOver() throws Exception {
+    void deletesFilesAfterDeleteDelay() throws Exception {
         // given
         fixture.append(5, 10);
         fixture.clock.advance(2000);
@@ -240,7 +240,7 @@ class LogRetentionTest {
     }
 
     @Test
-    void letsAReaderFinishWithADroppedSegment() {
+    void readInProgressSurvivesSegmentDeletion() {
         // given
         fixture.append(5, 10);
         var read = fixture.log.read(0, Long.MAX_VALUE, 1 << 20, true);
@@ -256,7 +256,7 @@ class LogRetentionTest {
     }
 
     @Test
-    void closesASegmentThatNobodyWritesToWhenItIsOldEnough() throws Exception {
+    void rollsIdleSegmentAfterSegmentMs() throws Exception {
         // given
         reconfigure("retention.ms", "-1");
         reconfigure("segment.ms", "5000");
@@ -277,7 +277,7 @@ class LogRetentionTest {
     }
 
     @Test
-    void closesTheSegmentOfACompactedTopicTooWhenNobodyWrites() throws Exception {
+    void rollsIdleSegmentOfCompactedTopic() throws Exception {
         // given
         reconfigure("cleanup.policy", "compact");
         reconfigure("segment.ms", "5000");
@@ -292,7 +292,7 @@ class LogRetentionTest {
     }
 
     @Test
-    void doesNotLetYoungerRecordsKeepTheOldOnesForEver() {
+    void continuousAppendsDoNotBlockRetention() {
         // given
         reconfigure("segment.bytes", "1000000");
 
@@ -308,7 +308,7 @@ class LogRetentionTest {
     }
 
     @Test
-    void leavesASegmentAloneIntoWhichRecordsOfLongAgoAreBeingCopied() throws Exception {
+    void doesNotRollWhileOldTimestampsAreAppended() throws Exception {
         // given
         reconfigure("retention.ms", "-1");
         reconfigure("segment.bytes", "1000000");
@@ -325,7 +325,7 @@ class LogRetentionTest {
     }
 
     @Test
-    void keepsARecordOfTheFutureUntilItsOwnTimeAndRetentionHavePassed() {
+    void retainsFutureRecordRelativeToItsTimestamp() {
         // given
         long future = fixture.clock.wallMs() + 3_000_000;
         fixture.append(TestBatches.batch().timestamps(future).records(1).build());
@@ -341,10 +341,10 @@ class LogRetentionTest {
     }
 
     @Test
-    void countsTheTimeSinceRecordsWithoutATimeStampWereWritten() throws Exception {
+    void usesModificationTimeForRecordsWithoutTimestamp() throws Exception {
         // given
         fixture.append(TestBatches.batch().record(-1, "k", "v").build());
-        var file = fixture.folder().resolve("00000000000000000000.log");
+        var file = fixture.partitionDirectory().resolve("00000000000000000000.log");
         Files.setLastModifiedTime(file, FileTime.fromMillis(fixture.clock.wallMs()));
 
         // when
@@ -358,7 +358,7 @@ class LogRetentionTest {
     }
 
     @Test
-    void takesUpALongerRetentionBeforeTheNextLook() {
+    void appliesRetentionChangeAtNextCheck() {
         // given
         fixture.append(5, 10);
         fixture.clock.advance(2_000);
@@ -371,7 +371,7 @@ class LogRetentionTest {
     }
 
     @Test
-    void looksAgainAtWhatTheHighWatermarkHeldBack() {
+    void retriesDeletionAfterHighWatermarkAdvances() {
         // given
         fixture.append(4, 10);
         fixture.clock.advance(2_000);

@@ -4,8 +4,8 @@ import static io.moldau.log.batch.TestBatches.batchOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.moldau.log.segment.DamagedLogException;
-import io.moldau.log.segment.LogDamage;
+import io.moldau.log.segment.CorruptLogException;
+import io.moldau.log.segment.LogCorruption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +34,7 @@ class LogScrubTest {
     }
 
     private Path segment(long baseOffset) {
-        return fixture.folder().resolve(String.format(Locale.ROOT, "%020d.log", baseOffset));
+        return fixture.partitionDirectory().resolve(String.format(Locale.ROOT, "%020d.log", baseOffset));
     }
 
     private static void flip(Path file, int position) throws IOException {
@@ -43,25 +43,25 @@ class LogScrubTest {
         Files.write(file, bytes);
     }
 
-    private List<LogDamage> scrub() {
-        var found = new ArrayList<LogDamage>();
+    private List<LogCorruption> scrub() {
+        var found = new ArrayList<LogCorruption>();
         long next = 0;
         while (true) {
             var ticket = fixture.log.beginScrub(next);
             if (ticket == null) {
                 break;
             }
-            readThrough(ticket);
-            var damage = fixture.log.completeScrub(ticket);
-            if (damage != null) {
-                found.add(damage);
+            readAll(ticket);
+            var corruption = fixture.log.completeScrub(ticket);
+            if (corruption != null) {
+                found.add(corruption);
             }
             next = ticket.endOffset();
         }
         return found;
     }
 
-    private static void readThrough(ScrubTicket ticket) {
+    private static void readAll(ScrubTicket ticket) {
         boolean more = true;
         while (more) {
             more = ticket.read(BATCH_BYTES);
@@ -70,7 +70,7 @@ class LogScrubTest {
     }
 
     @Test
-    void findsNothingInAGoodLog() {
+    void findsNothingInValidLog() {
         assertThat(scrub()).isEmpty();
     }
 
@@ -98,7 +98,7 @@ class LogScrubTest {
     }
 
     @Test
-    void saysWhichRecordsADamagedBatchHeld() throws Exception {
+    void reportsOffsetsOfCorruptBatch() throws Exception {
         // given
         flip(segment(6), BATCH_BYTES + 70);
 
@@ -107,7 +107,7 @@ class LogScrubTest {
 
         // then
         assertThat(found)
-                .containsExactly(new LogDamage(segment(6), BATCH_BYTES, 9, 12, "wrong CRC"));
+                .containsExactly(new LogCorruption(segment(6), BATCH_BYTES, 9, 12, "wrong CRC"));
     }
 
     @Test
@@ -119,7 +119,7 @@ class LogScrubTest {
         var found = scrub();
 
         // then
-        assertThat(found).extracting(LogDamage::file).containsExactly(segment(0));
+        assertThat(found).extracting(LogCorruption::file).containsExactly(segment(0));
     }
 
     /// The remaining batches are valid, but some are missing.
@@ -138,7 +138,7 @@ class LogScrubTest {
 
         assertThat(found)
                 .containsExactly(
-                        new LogDamage(
+                        new LogCorruption(
                                 segment(6),
                                 BATCH_BYTES,
                                 9,
@@ -147,7 +147,7 @@ class LogScrubTest {
     }
 
     @Test
-    void leavesAloneWhatIsNotYetDurable() {
+    void skipsUnflushedSegments() {
         // given
         fixture.append(2, 3); // Rolls the segment at offset 12.
 
@@ -169,17 +169,17 @@ class LogScrubTest {
 
         // when
         var ticket = fixture.log.beginTailScrub(12);
-        readThrough(ticket);
+        readAll(ticket);
 
         // then
         assertThat(ticket.endOffset()).isEqualTo(durable);
         assertThat(fixture.log.completeScrub(ticket))
-                .isEqualTo(new LogDamage(segment(12), 0, 12, 15, "wrong CRC"));
+                .isEqualTo(new LogCorruption(segment(12), 0, 12, 15, "wrong CRC"));
         assertThat(fixture.log.beginTailScrub(ticket.endOffset())).isNull();
     }
 
     @Test
-    void reportsNothingOfASegmentThatWasTruncatedMeanwhile() throws Exception {
+    void ignoresSegmentTruncatedDuringScrub() throws Exception {
         // given
         flip(segment(6), BATCH_BYTES + 70);
         var ticket = fixture.log.beginScrub(6);
@@ -194,7 +194,7 @@ class LogScrubTest {
     }
 
     @Test
-    void tellsWhoAsksForATimeWhereTheLogIsDamaged() throws Exception {
+    void timestampLookupReportsCorruption() throws Exception {
         // given
         flip(segment(0), 70);
 
@@ -202,15 +202,15 @@ class LogScrubTest {
         assertThatThrownBy(() -> fixture.log.offsetForTimestamp(fixture.clock.wallMs()))
                 // then
                 .isInstanceOfSatisfying(
-                        DamagedLogException.class,
+                        CorruptLogException.class,
                         e ->
-                                assertThat(e.damage())
+                                assertThat(e.corruption())
                                         .isEqualTo(
-                                                new LogDamage(segment(0), 0, 0, 3, "wrong CRC")));
+                                                new LogCorruption(segment(0), 0, 0, 3, "wrong CRC")));
     }
 
     @Test
-    void tellsWhatRecoveryCutThoughItHadBeenFlushed() throws Exception {
+    void reportsFlushedRecordsTruncatedByRecovery() throws Exception {
         // given
         fixture.directory().checkpoint();
         fixture.directory().abandon();
@@ -220,13 +220,13 @@ class LogScrubTest {
         fixture.open();
 
         // then
-        assertThat(fixture.log.damageAtOpening())
-                .isEqualTo(new LogDamage(segment(12), 0, 12, -1, "wrong CRC"));
+        assertThat(fixture.log.corruptionAtLoad())
+                .isEqualTo(new LogCorruption(segment(12), 0, 12, -1, "wrong CRC"));
     }
 
     /// The process may be killed before it reports the loss to the cluster (seed 5008757).
     @Test
-    void tellsOfACutAgainAndAgainUntilTheClusterKnows() throws Exception {
+    void reportsDataLossAtEveryLoadUntilAcknowledged() throws Exception {
         // given
         fixture.directory().checkpoint();
         fixture.directory().abandon();
@@ -239,25 +239,25 @@ class LogScrubTest {
             fixture.reopenAfterKill();
 
             // then
-            assertThat(fixture.log.damageAtOpening()).isNotNull();
-            assertThat(fixture.log.damageAtOpening().fromOffset()).isEqualTo(12);
+            assertThat(fixture.log.corruptionAtLoad()).isNotNull();
+            assertThat(fixture.log.corruptionAtLoad().fromOffset()).isEqualTo(12);
         }
-        fixture.log.onLossKnown();
+        fixture.log.onDataLossReported();
         fixture.directory().checkpoint();
         fixture.reopenAfterKill();
-        assertThat(fixture.log.damageAtOpening()).isNull();
+        assertThat(fixture.log.corruptionAtLoad()).isNull();
     }
 
     /// The lost records were flushed, which does not imply that they were committed (seed
     /// 71032325).
     @Test
-    void whatACutTookIsNotTakenForCommittedOnceOtherRecordsStandThere() throws Exception {
+    void recordsReplacingLostOnesAreNotCommitted() throws Exception {
         // given
         fixture.directory().checkpoint();
         fixture.directory().abandon();
         flip(segment(12), 70);
         fixture.open();
-        fixture.log.onLossKnown();
+        fixture.log.onDataLossReported();
 
         // when
         fixture.append(1, 3);
@@ -271,11 +271,11 @@ class LogScrubTest {
     /// The epochs are then rebuilt from the batches, one of which has a corrupt length (seed
     /// 70042004).
     @Test
-    void opensWhereTheEpochsAreLostAndARecordHasRotted() throws Exception {
+    void opensWithLostEpochCheckpointAndCorruptBatch() throws Exception {
         // given
         fixture.directory().checkpoint();
         fixture.directory().abandon();
-        Files.writeString(fixture.folder().resolve(EpochCache.FILE), "torn");
+        Files.writeString(fixture.partitionDirectory().resolve(EpochCache.FILE), "torn");
         flip(segment(6), BATCH_BYTES + 8); // The batch length field.
 
         // when
@@ -283,7 +283,7 @@ class LogScrubTest {
 
         // then
         assertThat(fixture.log.logEndOffset()).isEqualTo(9);
-        assertThat(fixture.log.damageAtOpening().fromOffset()).isEqualTo(9);
+        assertThat(fixture.log.corruptionAtLoad().fromOffset()).isEqualTo(9);
         assertThat(fixture.log.epochOf(8)).hasValue(LogFixture.EPOCH);
     }
 }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.env.sim.SimDisk;
 import io.moldau.log.AppendResult.Appended;
-import io.moldau.log.batch.EndMarker;
 import io.moldau.log.batch.TestBatches;
+import io.moldau.log.batch.TxnEndMarker;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,7 +47,7 @@ class LogTransactionsPropertyTest {
 
         record Restart() implements Step {}
 
-        record Forget(int percent) implements Step {}
+        record AdvanceLogStart(int percent) implements Step {}
     }
 
     @Provide
@@ -61,7 +61,7 @@ class LogTransactionsPropertyTest {
                 producers.flatMap(
                         p -> flags.flatMap(c -> flags.map(raise -> new Step.End(p, c, raise))));
         Arbitrary<Step> truncate = Arbitraries.integers().between(1, 8).map(Step.Truncate::new);
-        Arbitrary<Step> forget = Arbitraries.integers().between(0, 100).map(Step.Forget::new);
+        Arbitrary<Step> advanceLogStart = Arbitraries.integers().between(0, 100).map(Step.AdvanceLogStart::new);
         Arbitrary<Step> step =
                 Arbitraries.frequencyOf(
                         Tuple.of(12, send),
@@ -72,7 +72,7 @@ class LogTransactionsPropertyTest {
                         Tuple.of(2, Arbitraries.of(new Step.Crash())),
                         Tuple.of(1, Arbitraries.of(new Step.Kill())),
                         Tuple.of(1, Arbitraries.of(new Step.Restart())),
-                        Tuple.of(1, forget));
+                        Tuple.of(1, advanceLogStart));
         return step.list().ofMinSize(5).ofMaxSize(80);
     }
 
@@ -101,22 +101,22 @@ class LogTransactionsPropertyTest {
         long start;
 
         /// After a crash, the state of batches before the first segment may be lost.
-        long rememberedFrom;
+        long stateFromOffset;
 
         long end() {
             return batches.isEmpty() ? 0 : batches.getLast().endOffset();
         }
 
         /// Returns a copy without the state that a crash may have lost.
-        Model forgetful(long firstSegment) {
+        Model withStateFrom(long firstSegment) {
             var other = new Model();
             other.batches.addAll(batches);
             other.start = start;
-            other.rememberedFrom = firstSegment;
+            other.stateFromOffset = firstSegment;
             return other;
         }
 
-        void cutTo(long offset) {
+        void truncateTo(long offset) {
             batches.removeIf(batch -> batch.offset() >= offset);
             start = Math.min(start, offset);
         }
@@ -142,7 +142,7 @@ class LogTransactionsPropertyTest {
         long openSince(int producer) {
             long since = -1;
             for (var batch : batches) {
-                if (batch.producer() == producer && batch.offset() >= rememberedFrom) {
+                if (batch.producer() == producer && batch.offset() >= stateFromOffset) {
                     since = batch.isMarker() ? -1 : since >= 0 ? since : batch.offset();
                 }
             }
@@ -167,7 +167,7 @@ class LogTransactionsPropertyTest {
                 if (batch.isMarker() || batch.offset() >= stable) {
                     continue;
                 }
-                if (batch.producer() < 0 || endsWell(i)) {
+                if (batch.producer() < 0 || isCommitted(i)) {
                     for (int n = 0; n < batch.values().size(); n++) {
                         if (batch.offset() + n >= from) {
                             values.add((batch.offset() + n) + "=" + batch.values().get(n));
@@ -178,7 +178,7 @@ class LogTransactionsPropertyTest {
             return values;
         }
 
-        private boolean endsWell(int index) {
+        private boolean isCommitted(int index) {
             int producer = batches.get(index).producer();
             return batches.subList(index, batches.size()).stream()
                     .filter(batch -> batch.producer() == producer && batch.isMarker())
@@ -191,7 +191,7 @@ class LogTransactionsPropertyTest {
     /// A `read_committed` consumer sees the same records as the model, from any start offset and
     /// with any fetch size.
     @Property(tries = 200)
-    void showsReadersOfCommittedRecordsWhatTheMarkersSay(
+    void readCommittedMatchesModel(
             @ForAll("steps") List<Step> steps, @ForAll long diskSeed) {
         var disk = new SimDisk(diskSeed);
         var fixture = new LogFixture(Path.of("/sim/log"), disk, CONFIG);
@@ -213,13 +213,13 @@ class LogTransactionsPropertyTest {
                                     : model.end();
                     long to = Math.max(offset, model.start);
                     fixture.log.truncateTo(to);
-                    model.cutTo(fixture.log.logEndOffset());
+                    model.truncateTo(fixture.log.logEndOffset());
                 }
                 case Step.Flush() -> fixture.log.flush();
                 case Step.Crash() -> {
                     disk.crash();
                     fixture.open();
-                    model.cutTo(fixture.log.logEndOffset());
+                    model.truncateTo(fixture.log.logEndOffset());
                     model.start = fixture.log.logStartOffset();
                 }
                 case Step.Kill() -> {
@@ -228,7 +228,7 @@ class LogTransactionsPropertyTest {
                     model.start = fixture.log.logStartOffset();
                 }
                 case Step.Restart() -> fixture.reopenCleanly();
-                case Step.Forget(var percent) -> {
+                case Step.AdvanceLogStart(var percent) -> {
                     if (!model.batches.isEmpty()) {
                         int index = model.batches.size() * percent / 101;
                         fixture.log.advanceLogStart(model.batches.get(index).offset());
@@ -244,16 +244,16 @@ class LogTransactionsPropertyTest {
 
     private static void compare(LogFixture fixture, Model model, boolean crashed) {
         assertThat(fixture.log.logEndOffset()).isEqualTo(model.end());
-        var segments = fixture.log.facts(0, 0).segments();
+        var segments = fixture.log.summary(0, 0).segments();
         long first = crashed && !segments.isEmpty() ? segments.getFirst().baseOffset() : 0;
-        var forgetful = model.forgetful(first);
-        assertThat(stableOffset(fixture)).isIn(model.stableOffset(), forgetful.stableOffset());
+        var afterStateLoss = model.withStateFrom(first);
+        assertThat(stableOffset(fixture)).isIn(model.stableOffset(), afterStateLoss.stableOffset());
         for (long from = model.start; from <= model.end(); from += 7) {
             assertThat(committed(fixture, from, 400))
-                    .isIn(model.committed(from), forgetful.committed(from));
+                    .isIn(model.committed(from), afterStateLoss.committed(from));
         }
         assertThat(committed(fixture, model.start, 1 << 20))
-                .isIn(model.committed(model.start), forgetful.committed(model.start));
+                .isIn(model.committed(model.start), afterStateLoss.committed(model.start));
     }
 
     private static long stableOffset(LogFixture fixture) {
@@ -286,7 +286,7 @@ class LogTransactionsPropertyTest {
 
     private static void end(LogFixture fixture, Model model, Step.End end) {
         int epoch = model.next(end.producer())[0] + (end.raisesEpoch() ? 1 : 0);
-        var marker = new EndMarker(end.producer(), (short) epoch, 0, end.commits());
+        var marker = new TxnEndMarker(end.producer(), (short) epoch, 0, end.commits());
         var result = fixture.log.appendMarker(marker, LogFixture.EPOCH, fixture.clock.wallMs());
         long offset = ((Appended) result).baseOffset();
         model.batches.add(new Batch(end.producer(), epoch, -1, offset, List.of(), end.commits()));
@@ -298,13 +298,13 @@ class LogTransactionsPropertyTest {
         for (long next = from; next < stableOffset(fixture); ) {
             long stable = stableOffset(fixture);
             var read = fixture.log.read(next, stable, maxBytes, true);
-            var answer =
+            var response =
                     new PartitionData()
                             .setHighWatermark(fixture.log.logEndOffset())
                             .setLastStableOffset(stable)
                             .setAbortedTransactions(aborted(fixture, read, stable));
             var bytes = LogFixture.bytes(read);
-            next = consumer.take(answer.setRecords(MemoryRecords.readableRecords(bytes)), next);
+            next = consumer.consume(response.setRecords(MemoryRecords.readableRecords(bytes)), next);
         }
         return consumer.values();
     }
@@ -321,7 +321,7 @@ class LogTransactionsPropertyTest {
 
     /// A follower that replicates the leader's records has the same transaction state.
     @Property(tries = 100)
-    void aFollowerShowsTheSame(@ForAll("steps") List<Step> steps, @ForAll long diskSeed) {
+    void followerMatchesLeader(@ForAll("steps") List<Step> steps, @ForAll long diskSeed) {
         var leader = new LogFixture(Path.of("/sim/log"), new SimDisk(diskSeed), CONFIG);
         var follower = new LogFixture(Path.of("/sim/log"), new SimDisk(diskSeed + 1), CONFIG);
         var model = new Model();
@@ -334,7 +334,7 @@ class LogTransactionsPropertyTest {
                 case Step.End end -> end(leader, model, end);
                 case Step.Kill() -> follower.reopenAfterKill();
                 case Step.Restart() -> replicate(leader, follower);
-                case Step.Truncate _, Step.Flush _, Step.Crash _, Step.Forget _ -> {
+                case Step.Truncate _, Step.Flush _, Step.Crash _, Step.AdvanceLogStart _ -> {
                     // Covered by the other property.
                 }
             }

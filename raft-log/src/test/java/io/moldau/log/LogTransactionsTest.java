@@ -3,9 +3,9 @@ package io.moldau.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.log.AppendResult.Appended;
-import io.moldau.log.AppendResult.Refused;
-import io.moldau.log.batch.EndMarker;
+import io.moldau.log.AppendResult.Rejected;
 import io.moldau.log.batch.TestBatches;
+import io.moldau.log.batch.TxnEndMarker;
 import io.moldau.log.segment.AbortedTransaction;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -55,13 +55,13 @@ class LogTransactionsTest {
 
     private AppendResult end(long producer, int epoch, int coordinatorEpoch, boolean commits) {
         return fixture.log.appendMarker(
-                new EndMarker(producer, (short) epoch, coordinatorEpoch, commits),
+                new TxnEndMarker(producer, (short) epoch, coordinatorEpoch, commits),
                 LogFixture.EPOCH,
                 fixture.clock.wallMs());
     }
 
     private static Errors errorOf(AppendResult result) {
-        return ((Refused) result).error();
+        return ((Rejected) result).error();
     }
 
     private long stableOffset() {
@@ -76,7 +76,7 @@ class LogTransactionsTest {
     }
 
     @Test
-    void isStableUpToTheFirstRecordOfAnOpenTransaction() {
+    void lastStableOffsetStopsAtOpenTransaction() {
         // given
         fixture.append(1, 3);
 
@@ -102,7 +102,7 @@ class LogTransactionsTest {
     }
 
     @Test
-    void theNextRecordBehindAMarkerIsTheOneAfterIt() {
+    void nextRecordSkipsMarker() {
         // given
         send(ANNA, 0, 0, 2);
         end(ANNA, 0, true);
@@ -122,7 +122,7 @@ class LogTransactionsTest {
     }
 
     @Test
-    void isStableUpToTheEndWhenAllHaveEnded() {
+    void lastStableOffsetReachesLogEndWhenAllTransactionsEnd() {
         // given
         send(ANNA, 0, 0, 2);
         send(BERT, 0, 0, 2);
@@ -137,7 +137,7 @@ class LogTransactionsTest {
     }
 
     @Test
-    void waitsUntilTheMarkerIsCommittedItself() {
+    void lastStableOffsetWaitsForMarkerBelowHighWatermark() {
         // given
         send(ANNA, 0, 0, 3);
         end(ANNA, 0, true);
@@ -148,7 +148,7 @@ class LogTransactionsTest {
     }
 
     @Test
-    void tellsAReaderOfTheTransactionsThatWereAborted() throws Exception {
+    void returnsAbortedTransactionsForRead() throws Exception {
         // given
         send(ANNA, 0, 0, 2);
         send(BERT, 0, 0, 3);
@@ -164,7 +164,7 @@ class LogTransactionsTest {
     }
 
     @Test
-    void writesTheFileAsKafkaDoes() throws Exception {
+    void writesTransactionIndexInKafkaFormat() throws Exception {
         // given
         send(ANNA, 0, 0, 2);
         assertThat(fixture.files(".txnindex")).isEmpty();
@@ -173,14 +173,14 @@ class LogTransactionsTest {
         end(ANNA, 0, false);
 
         // then
-        var file = Files.readAllBytes(fixture.folder().resolve("00000000000000000000.txnindex"));
+        var file = Files.readAllBytes(fixture.partitionDirectory().resolve("00000000000000000000.txnindex"));
         var expected = ByteBuffer.allocate(34).putShort((short) 0);
         expected.putLong(ANNA).putLong(0).putLong(2).putLong(3);
         assertThat(file).isEqualTo(expected.array());
     }
 
     @Test
-    void hasNoFileWhereNothingWasAborted() throws Exception {
+    void createsNoTransactionIndexWithoutAborts() throws Exception {
         // given
         send(ANNA, 0, 0, 2);
         end(ANNA, 0, true);
@@ -194,7 +194,7 @@ class LogTransactionsTest {
     }
 
     @Test
-    void stillWaitsForATransactionThatWasOpenAtARestart() {
+    void openTransactionSurvivesRestart() {
         // given
         send(ANNA, 0, 0, 2);
 
@@ -208,13 +208,13 @@ class LogTransactionsTest {
     }
 
     @Test
-    void readsTheIndexFromTheRecordsWhenAKillTookItAway() throws Exception {
+    void rebuildsMissingTransactionIndexAfterKill() throws Exception {
         // given
         send(ANNA, 0, 0, 2);
         end(ANNA, 0, false);
 
         // when
-        Files.delete(fixture.folder().resolve("00000000000000000000.txnindex"));
+        Files.delete(fixture.partitionDirectory().resolve("00000000000000000000.txnindex"));
         fixture.reopenAfterKill();
 
         // then
@@ -222,7 +222,7 @@ class LogTransactionsTest {
     }
 
     @Test
-    void forgetsAMarkerThatIsTruncated() throws Exception {
+    void truncatingMarkerReopensTransaction() throws Exception {
         // given
         send(ANNA, 0, 0, 2);
         end(ANNA, 0, false);
@@ -256,7 +256,7 @@ class LogTransactionsTest {
     }
 
     @Test
-    void takesTheIndexAwayWithItsSegment() throws Exception {
+    void deletesTransactionIndexWithItsSegment() throws Exception {
         // given
         fixture.log.reconfigure(
                 fixture.log.config().with("segment.bytes", "300").with("retention.ms", "1000"));
@@ -275,7 +275,7 @@ class LogTransactionsTest {
     }
 
     @Test
-    void endsATransactionOfWhichTheLogHasForgottenTheBeginning() {
+    void endsTransactionThatStartsBelowLogStart() {
         // given
         send(ANNA, 0, 0, 2);
         fixture.append(1, 3);
@@ -290,7 +290,7 @@ class LogTransactionsTest {
     }
 
     @Test
-    void findsTheEndOfATransactionThatLiesBelowTheLogStart() {
+    void replaysMarkerBelowLogStart() {
         // given: a snapshot in which the transaction is open, followed by its marker
         fixture.log.reconfigure(fixture.log.config().with("segment.bytes", "300"));
         send(ANNA, 0, 0, 2);
@@ -308,7 +308,7 @@ class LogTransactionsTest {
     }
 
     @Test
-    void refusesAMarkerOfAnOlderProducerOrCoordinator() {
+    void rejectsMarkerWithStaleProducerOrCoordinatorEpoch() {
         // given
         send(ANNA, 3, 0, 1);
         end(ANNA, 3, 7, true);
@@ -320,7 +320,7 @@ class LogTransactionsTest {
     }
 
     @Test
-    void beginsTheNextTransactionAtZeroWhenTheMarkerRaisedTheEpoch() {
+    void sequenceRestartsAtZeroIfMarkerBumpsEpoch() {
         // given
         send(ANNA, 0, 0, 2);
 
@@ -334,7 +334,7 @@ class LogTransactionsTest {
     }
 
     @Test
-    void goesOnInTheSequenceWhenTheMarkerKeptTheEpoch() {
+    void sequenceContinuesIfMarkerKeepsEpoch() {
         // given
         send(ANNA, 0, 0, 2);
         end(ANNA, 0, true);
@@ -344,7 +344,7 @@ class LogTransactionsTest {
     }
 
     @Test
-    void keepsAProducersPlainBatchesOutOfItsTransaction() {
+    void rejectsNonTransactionalBatchDuringTransaction() {
         // given
         send(ANNA, 0, 0, 2);
 
@@ -354,7 +354,7 @@ class LogTransactionsTest {
     }
 
     @Test
-    void takesNoTransactionFromAClientThatHasNone() {
+    void rejectsUnverifiedTransactionalBatch() {
         // given
         var batch = TestBatches.batch().producer(ANNA, 0, 0).transactional().records(1);
 
@@ -363,7 +363,7 @@ class LogTransactionsTest {
     }
 
     @Test
-    void doesNotForgetAProducerWhoseTransactionIsOpen() {
+    void doesNotExpireProducerWithOpenTransaction() {
         // given
         send(ANNA, 0, 0, 1);
 
@@ -378,7 +378,7 @@ class LogTransactionsTest {
 
     /// The log failed to open. Simulation seed 60011654.
     @Test
-    void opensAfterAKillThoughRecordsBeforeATransactionHaveRotted() throws Exception {
+    void opensAfterKillWithCorruptRecordsBeforeTransaction() throws Exception {
         // given
         fixture.close();
         fixture = LogFixture.on(root, LogConfig.defaults().with("segment.bytes", "100"));
@@ -391,7 +391,7 @@ class LogTransactionsTest {
 
         // when
         for (var snapshot : fixture.files(".snapshot")) {
-            Files.delete(fixture.folder().resolve(snapshot));
+            Files.delete(fixture.partitionDirectory().resolve(snapshot));
         }
         try (var file = new RandomAccessFile(firstSegment().toFile(), "rw")) {
             file.seek(16); // The magic byte.
@@ -401,11 +401,11 @@ class LogTransactionsTest {
 
         // then
         assertThat(fixture.log.logEndOffset()).isEqualTo(3);
-        assertThat(fixture.log.damageAtOpening()).isNull();
-        assertThat(fixture.log.illegibleAtOpening().fromOffset()).isZero();
+        assertThat(fixture.log.corruptionAtLoad()).isNull();
+        assertThat(fixture.log.unreadableAtLoad().fromOffset()).isZero();
     }
 
     private Path firstSegment() throws IOException {
-        return fixture.folder().resolve(fixture.files(".log").getFirst());
+        return fixture.partitionDirectory().resolve(fixture.files(".log").getFirst());
     }
 }

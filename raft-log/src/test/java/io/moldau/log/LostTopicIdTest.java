@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /// recreated with the same name must not inherit them.
 class LostTopicIdTest {
     private static final Path ROOT = Path.of("/sim/log");
-    private static final Path FOLDER = ROOT.resolve("orders-0");
+    private static final Path PARTITION_DIRECTORY = ROOT.resolve("orders-0");
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final Uuid FIRST = new Uuid(0, 7);
     private static final Uuid NEXT = new Uuid(0, 8);
@@ -39,13 +39,13 @@ class LostTopicIdTest {
     }
 
     private void loseId() throws IOException {
-        try (var channel = disk.open(FOLDER.resolve(PartitionMetadata.FILE))) {
+        try (var channel = disk.open(PARTITION_DIRECTORY.resolve(PartitionMetadata.FILE))) {
             channel.truncate(0);
         }
     }
 
     @Test
-    void recordsOfAnUnknownTopicAreNotThoseOfTheNext() throws Exception {
+    void newTopicDoesNotInheritRecordsWithoutTopicId() throws Exception {
         // given
         append(directory(disk).openLog(ORDERS, FIRST, CONFIG), 5);
         disk.kill();
@@ -61,7 +61,7 @@ class LostTopicIdTest {
     }
 
     @Test
-    void aFolderWithoutRecordsIsMadeAnew() throws Exception {
+    void recreatesDirectoryWithoutRecords() throws Exception {
         // given
         directory(disk).openLog(ORDERS, FIRST, CONFIG).truncateFullyAndStartAt(50);
         disk.kill();
@@ -79,7 +79,7 @@ class LostTopicIdTest {
     /// The id was durable when the flush returned, so an unreadable id is corrupt rather than never
     /// written.
     @Test
-    void flushedRecordsStayThoughTheIdIsDamaged() throws Exception {
+    void keepsFlushedRecordsIfTopicIdIsCorrupt() throws Exception {
         // given
         var directory = directory(disk);
         var log = directory.openLog(ORDERS, FIRST, CONFIG);
@@ -94,12 +94,12 @@ class LostTopicIdTest {
 
         // then
         assertThat(again.logEndOffset()).isEqualTo(5);
-        assertThat(PartitionMetadata.read(disk, FOLDER)).isEqualTo(FIRST);
+        assertThat(PartitionMetadata.read(disk, PARTITION_DIRECTORY)).isEqualTo(FIRST);
     }
 
     /// Holds regardless of which unsynced writes survive.
     @Property(tries = 200)
-    void aTopicThatIsMadeAgainBeginsEmptyAndKeepsWhatItFlushes(@ForAll long seed) {
+    void recreatedTopicStartsEmptyAndKeepsFlushedRecords(@ForAll long seed) {
         // given
         var disk = disk(seed).with(DiskFault.REORDERED_WRITES).with(DiskFault.TORN_SECTORS);
         append(directory(disk).openLog(ORDERS, FIRST, CONFIG), 5);
@@ -119,7 +119,7 @@ class LostTopicIdTest {
 
     /// An empty log was closed cleanly, and then a machine crash lost its topic id.
     @Property(tries = 100)
-    void whatIsFlushedAfterAnEmptyLogWasClosedStays(@ForAll long seed) {
+    void keepsRecordsFlushedAfterEmptyLogWasClosed(@ForAll long seed) {
         // given
         var disk = disk(seed);
         var directory = directory(disk);

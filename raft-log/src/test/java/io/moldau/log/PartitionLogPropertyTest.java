@@ -39,7 +39,7 @@ class PartitionLogPropertyTest {
 
         record Truncate(int percent) implements Step {}
 
-        record Forget(int percent) implements Step {}
+        record AdvanceLogStart(int percent) implements Step {}
     }
 
     @Provide
@@ -59,7 +59,7 @@ class PartitionLogPropertyTest {
                         Tuple.of(1, Arbitraries.of(new Step.Kill())),
                         Tuple.of(1, Arbitraries.of(new Step.Restart())),
                         Tuple.of(1, percents.map(Step.Truncate::new).map(Step.class::cast)),
-                        Tuple.of(1, percents.map(Step.Forget::new).map(Step.class::cast)));
+                        Tuple.of(1, percents.map(Step.AdvanceLogStart::new).map(Step.class::cast)));
         return step.list().ofMinSize(5).ofMaxSize(60);
     }
 
@@ -71,7 +71,7 @@ class PartitionLogPropertyTest {
         long start;
         long checkpointedStart;
 
-        void cutTo(long end) {
+        void truncateTo(long end) {
             while (values.size() > end) {
                 values.removeLast();
             }
@@ -92,7 +92,7 @@ class PartitionLogPropertyTest {
     /// A crash never loses a flushed record, leaves a gap or produces a record that was not
     /// written. Otherwise the log behaves like a list of strings.
     @Property(tries = 200)
-    void holdsWhatAListWouldHold(@ForAll("steps") List<Step> steps, @ForAll long diskSeed) {
+    void matchesReferenceModel(@ForAll("steps") List<Step> steps, @ForAll long diskSeed) {
         var disk = new SimDisk(diskSeed);
         var fixture = new LogFixture(Path.of("/sim/log"), disk, CONFIG);
         var model = new Model();
@@ -127,9 +127,9 @@ class PartitionLogPropertyTest {
                 case Step.Truncate(var percent) -> {
                     int offset = model.boundary(percent);
                     fixture.log.truncateTo(offset);
-                    model.cutTo(offset);
+                    model.truncateTo(offset);
                 }
-                case Step.Forget(var percent) -> {
+                case Step.AdvanceLogStart(var percent) -> {
                     int offset = model.boundary(percent);
                     fixture.log.advanceLogStart(offset);
                     model.start = Math.max(model.start, offset);
@@ -164,7 +164,7 @@ class PartitionLogPropertyTest {
     private static void afterCrash(LogFixture fixture, Model model) {
         long end = fixture.log.logEndOffset();
         assertThat(end).isBetween(model.flushed, (long) model.values.size());
-        model.cutTo(end);
+        model.truncateTo(end);
         model.start = fixture.log.logStartOffset();
         // If the records at the log start offset were lost, new records reuse their offsets.
         model.checkpointedStart = Math.min(model.checkpointedStart, end);
@@ -173,7 +173,7 @@ class PartitionLogPropertyTest {
 
     /// Retries after any crash do not duplicate an idempotent producer's batches.
     @Property(tries = 100)
-    void neverHoldsAProducersBatchTwice(@ForAll("steps") List<Step> steps, @ForAll long diskSeed) {
+    void neverDuplicatesProducerBatch(@ForAll("steps") List<Step> steps, @ForAll long diskSeed) {
         var disk = new SimDisk(diskSeed);
         var fixture = new LogFixture(Path.of("/sim/log"), disk, CONFIG);
         int sequence = 0;
@@ -189,12 +189,12 @@ class PartitionLogPropertyTest {
                     fixture.open();
                 }
                 case Step.Restart() -> fixture.reopenCleanly();
-                case Step.Truncate(_), Step.Forget(_) -> {
+                case Step.Truncate(_), Step.AdvanceLogStart(_) -> {
                     // Not covered by this property.
                 }
             }
-            for (int again = Math.max(0, sequence - 5); again < sequence; again++) {
-                assertThat(fixture.append(one(again))).isInstanceOf(Duplicate.class);
+            for (int retry = Math.max(0, sequence - 5); retry < sequence; retry++) {
+                assertThat(fixture.append(producerBatch(retry))).isInstanceOf(Duplicate.class);
             }
         }
         assertThat(fixture.log.logEndOffset()).isEqualTo(sequence);
@@ -202,11 +202,11 @@ class PartitionLogPropertyTest {
     }
 
     private static int send(LogFixture fixture, int sequence) {
-        assertThat(fixture.append(one(sequence))).isInstanceOf(Appended.class);
+        assertThat(fixture.append(producerBatch(sequence))).isInstanceOf(Appended.class);
         return sequence + 1;
     }
 
-    private static ByteBuffer one(int sequence) {
+    private static ByteBuffer producerBatch(int sequence) {
         return TestBatches.batch().producer(5, 0, sequence).records(1).build();
     }
 }

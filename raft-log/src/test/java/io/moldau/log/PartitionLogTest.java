@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.log.AppendResult.Appended;
 import io.moldau.log.AppendResult.Duplicate;
-import io.moldau.log.AppendResult.Refused;
+import io.moldau.log.AppendResult.Rejected;
 import io.moldau.log.batch.TestBatches;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +47,7 @@ class PartitionLogTest {
     }
 
     @Test
-    void givesOffsetsOneAfterTheOther() {
+    void assignsConsecutiveOffsets() {
         // when
         var first = fixture.append(batchOf("a", "b"));
         var second = fixture.append(batchOf("c"));
@@ -61,15 +61,15 @@ class PartitionLogTest {
     }
 
     @Test
-    void leavesAnIdlePartitionWithItsMetadataOnly() throws Exception {
-        try (var files = Files.list(fixture.folder())) {
+    void idlePartitionHasOnlyMetadataFile() throws Exception {
+        try (var files = Files.list(fixture.partitionDirectory())) {
             assertThat(files.map(file -> file.getFileName().toString()))
                     .containsExactly("partition.metadata");
         }
     }
 
     @Test
-    void keepsTheProducersBytesButForOffsetAndEpoch() {
+    void preservesBatchBytesExceptOffsetAndEpoch() {
         // given
         var sent = TestBatches.batch().compressed(Compression.zstd().build()).records(20).build();
         var copy = sent.duplicate();
@@ -88,7 +88,7 @@ class PartitionLogTest {
     }
 
     @Test
-    void appendsFromDirectMemoryAsFromTheHeap() {
+    void appendsFromDirectBuffer() {
         // when
         fixture.append(TestBatches.batch().record("a").buildDirect());
 
@@ -136,7 +136,7 @@ class PartitionLogTest {
     }
 
     @Test
-    void returnsTheFirstBatchWholeHoweverSmallTheBudget() {
+    void returnsWholeFirstBatchLargerThanMaxBytes() {
         // given
         fixture.append(batchOf(10));
         fixture.append(batchOf(10));
@@ -151,7 +151,7 @@ class PartitionLogTest {
     }
 
     @Test
-    void cutsTheLastBatchAtTheBudget() {
+    void returnsPartialLastBatchAtMaxBytes() {
         // given
         fixture.append(batchOf(10));
         fixture.append(batchOf(10));
@@ -165,7 +165,7 @@ class PartitionLogTest {
     }
 
     @Test
-    void refusesOffsetsOutsideTheLog() {
+    void rejectsOffsetsOutOfRange() {
         // given
         fixture.append(batchOf(4));
         log().advanceLogStart(2);
@@ -187,15 +187,15 @@ class PartitionLogTest {
         fixture.append(7, 10);
 
         // then
-        assertThat(fixture.folder().resolve("00000000000000000000.log")).hasSize(oneBatch * 3L);
-        assertThat(fixture.folder().resolve("00000000000000000030.log")).hasSize(oneBatch * 3L);
-        assertThat(fixture.folder().resolve("00000000000000000060.log")).hasSize(oneBatch);
-        assertThat(fixture.folder().resolve("00000000000000000060.snapshot")).exists();
+        assertThat(fixture.partitionDirectory().resolve("00000000000000000000.log")).hasSize(oneBatch * 3L);
+        assertThat(fixture.partitionDirectory().resolve("00000000000000000030.log")).hasSize(oneBatch * 3L);
+        assertThat(fixture.partitionDirectory().resolve("00000000000000000060.log")).hasSize(oneBatch);
+        assertThat(fixture.partitionDirectory().resolve("00000000000000000060.snapshot")).exists();
         assertThat(fixture.values(0)).hasSize(70);
     }
 
     @Test
-    void rollsWhenTheSegmentIsOldByTheRecordsTime() {
+    void rollsByRecordTimestamp() {
         // given
         reconfigure("segment.ms", "1000");
         fixture.append(1, 1);
@@ -205,7 +205,7 @@ class PartitionLogTest {
         fixture.append(1, 1);
 
         // then
-        assertThat(fixture.folder().resolve("00000000000000000001.log")).exists();
+        assertThat(fixture.partitionDirectory().resolve("00000000000000000001.log")).exists();
     }
 
     @Test
@@ -224,14 +224,14 @@ class PartitionLogTest {
 
         // then
         assertThat(log().logEndOffset()).isEqualTo(far + 1);
-        assertThat(fixture.folder().resolve("00000000000000000001.log")).exists();
+        assertThat(fixture.partitionDirectory().resolve("00000000000000000001.log")).exists();
         assertThat(fixture.values(1)).containsExactly(far + "=x");
     }
 
     /// No batch can have a later epoch than the leader that sends it. Accepting one would block
     /// appends from future leaders.
     @Test
-    void refusesRecordsOfALaterEpochThanTheirLeaders() {
+    void rejectsBatchWithEpochLaterThanLeaderEpoch() {
         // given
         var batch = TestBatches.batch().at(0, EPOCH + 1).records(1).build();
 
@@ -241,15 +241,15 @@ class PartitionLogTest {
         // then
         assertThat(result)
                 .isInstanceOfSatisfying(
-                        AppendResult.Refused.class,
-                        refused -> assertThat(refused.error()).isEqualTo(Errors.CORRUPT_MESSAGE));
+                        AppendResult.Rejected.class,
+                        rejected -> assertThat(rejected.error()).isEqualTo(Errors.CORRUPT_MESSAGE));
         assertThat(log().logEndOffset()).isZero();
     }
 
     /// A leader that wrote no records becomes the follower of one that has records of an earlier
     /// epoch.
     @Test
-    void forgetsAnEpochWithoutRecordsWhenOlderRecordsArrive() {
+    void removesEmptyEpochWhenOlderEpochIsReplicated() {
         // given
         log().append(TestBatches.batch().at(0, 3).records(2).build(), AppendMode.REPLICA, 6, 0);
         log().startEpoch(5);
@@ -264,7 +264,7 @@ class PartitionLogTest {
     }
 
     @Test
-    void stampsTheBrokersTimeWhereTheTopicAsksForIt() {
+    void setsLogAppendTimeIfConfigured() {
         // given
         reconfigure("message.timestamp.type", "LogAppendTime");
 
@@ -279,7 +279,7 @@ class PartitionLogTest {
     }
 
     @Test
-    void compressesAnewWhereTheTopicAsksForIt() {
+    void recompressesToTopicCompressionType() {
         // given
         var codecs = List.of("gzip", "snappy", "lz4", "zstd", "uncompressed");
 
@@ -306,23 +306,23 @@ class PartitionLogTest {
     }
 
     @Test
-    void keepsTheProducersSequenceWhenItCompressesAnew() {
+    void recompressionPreservesProducerSequence() {
         // given
         reconfigure("compression.type", "lz4");
         fixture.append(TestBatches.batch().producer(9, 0, 0).records(3).build());
 
         // when
-        var again = fixture.append(TestBatches.batch().producer(9, 0, 0).records(3).build());
+        var retry = fixture.append(TestBatches.batch().producer(9, 0, 0).records(3).build());
         fixture.reopenAfterKill();
         var afterKill = fixture.append(TestBatches.batch().producer(9, 0, 0).records(3).build());
 
         // then
-        assertThat(again).isEqualTo(new Duplicate(0, 2, -1));
-        assertThat(afterKill).isEqualTo(again);
+        assertThat(retry).isEqualTo(new Duplicate(0, 2, -1));
+        assertThat(afterKill).isEqualTo(retry);
     }
 
     @Test
-    void refusesABatchThatIsLargerThanTheTopicAllows() {
+    void rejectsBatchLargerThanMaxMessageBytes() {
         // given
         reconfigure("max.message.bytes", "100");
 
@@ -330,12 +330,12 @@ class PartitionLogTest {
         var result = fixture.append(batchOf(100));
 
         // then
-        assertThat(((Refused) result).error()).isEqualTo(Errors.MESSAGE_TOO_LARGE);
+        assertThat(((Rejected) result).error()).isEqualTo(Errors.MESSAGE_TOO_LARGE);
         assertThat(log().logEndOffset()).isZero();
     }
 
     @Test
-    void forgetsRecordsBelowTheLogStart() {
+    void deletesRecordsBelowLogStart() {
         // given
         int oneBatch = batchOf(10).remaining();
         reconfigure("segment.bytes", Integer.toString(oneBatch));
@@ -349,7 +349,7 @@ class PartitionLogTest {
         // then
         assertThat(log().logStartOffset()).isEqualTo(15);
         assertThat(log().logEndOffset()).isEqualTo(30);
-        assertThat(fixture.folder().resolve("00000000000000000000.log")).doesNotExist();
+        assertThat(fixture.partitionDirectory().resolve("00000000000000000000.log")).doesNotExist();
         assertThat(fixture.values(15)).hasSize(15);
     }
 
@@ -368,7 +368,7 @@ class PartitionLogTest {
     }
 
     @Test
-    void startsAnewAfterAFullTruncation() {
+    void restartsAtOffsetAfterFullTruncation() {
         // given
         fixture.append(5, 10);
 
@@ -383,7 +383,7 @@ class PartitionLogTest {
     }
 
     @Test
-    void knowsWhereLeaderEpochsEnd() {
+    void returnsEndOffsetsOfLeaderEpochs() {
         // given
         log().append(batchOf(2), AppendMode.CLIENT, 0, 0);
         log().append(batchOf(3), AppendMode.CLIENT, 4, 0);
@@ -406,14 +406,14 @@ class PartitionLogTest {
     /// Classic bug 9, KAFKA-16541: the machine crashed while the checkpoint was being written.
     @ParameterizedTest
     @ValueSource(strings = {"", "0\n", "0\n2\n0 0\n", "0\n2\n0 0\n4", "0\n2\n0 0\n4 \u0000"})
-    void readsEpochsFromTheRecordsWhenTheirFileIsTorn(String left) throws Exception {
+    void rebuildsEpochsIfCheckpointIsTorn(String content) throws Exception {
         // given
         log().append(batchOf(2), AppendMode.CLIENT, 0, 0);
         log().append(batchOf(3), AppendMode.CLIENT, 4, 0);
 
         // when
         fixture.directory().abandon();
-        Files.writeString(fixture.folder().resolve("leader-epoch-checkpoint"), left);
+        Files.writeString(fixture.partitionDirectory().resolve("leader-epoch-checkpoint"), content);
         fixture.open();
 
         // then
@@ -422,14 +422,14 @@ class PartitionLogTest {
     }
 
     @Test
-    void readsEpochsFromTheRecordsWhenTheirFileIsLost() throws Exception {
+    void rebuildsEpochsIfCheckpointIsMissing() throws Exception {
         // given
         log().append(batchOf(2), AppendMode.CLIENT, 0, 0);
         log().append(batchOf(3), AppendMode.CLIENT, 4, 0);
 
         // when
         fixture.directory().close();
-        Files.delete(fixture.folder().resolve("leader-epoch-checkpoint"));
+        Files.delete(fixture.partitionDirectory().resolve("leader-epoch-checkpoint"));
         fixture.open();
 
         // then

@@ -1,6 +1,6 @@
 package io.moldau.log;
 
-import io.moldau.env.sim.DiskOrder;
+import io.moldau.env.sim.DiskOperation;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.function.BiPredicate;
@@ -9,34 +9,34 @@ import java.util.function.BiPredicate;
 /// misuses the log. They verify that the checker detects such bugs.
 enum PlantedLogBug {
     NONE,
-    NAMES_OF_SEGMENTS_ARE_NOT_SYNCED(deaf(DiskOrder.SYNC_DIRECTORY, "orders-0")),
-    NAME_OF_THE_FOLDER_IS_NOT_SYNCED(deaf(DiskOrder.SYNC_DIRECTORY, "log")),
-    ACKNOWLEDGES_A_FLUSH_BEFORE_IT_IS_FORCED(deaf(DiskOrder.FORCE, ".log")),
-    INDEXES_OF_CLOSED_SEGMENTS_ARE_NOT_FORCED(deaf(DiskOrder.FORCE, "index")),
-    A_TORN_TAIL_IS_NOT_CUT(deaf(DiskOrder.TRUNCATE, ".log")),
+    NAMES_OF_SEGMENTS_ARE_NOT_SYNCED(ignoring(DiskOperation.SYNC_DIRECTORY, "orders-0")),
+    NAME_OF_THE_FOLDER_IS_NOT_SYNCED(ignoring(DiskOperation.SYNC_DIRECTORY, "log")),
+    ACKNOWLEDGES_A_FLUSH_BEFORE_IT_IS_FORCED(ignoring(DiskOperation.FORCE, ".log")),
+    INDEXES_OF_CLOSED_SEGMENTS_ARE_NOT_FORCED(ignoring(DiskOperation.FORCE, "index")),
+    A_TORN_TAIL_IS_NOT_CUT(ignoring(DiskOperation.TRUNCATE, ".log")),
     A_CUT_IS_NOT_FORCED {
         @Override
         void plant(DiskHistory history) {
-            var cut = new boolean[1];
-            history.disk.deafTo((order, path) -> {
+            var truncated = new boolean[1];
+            history.disk.ignoring((operation, path) -> {
                 if (!path.toString().endsWith(".log")) {
                     return false;
                 }
-                boolean forcesCut = order == DiskOrder.FORCE && cut[0];
-                cut[0] = order == DiskOrder.TRUNCATE;
-                return forcesCut;
+                boolean forcesTruncation = operation == DiskOperation.FORCE && truncated[0];
+                truncated[0] = operation == DiskOperation.TRUNCATE;
+                return forcesTruncation;
             });
         }
     },
-    LATER_SEGMENTS_STAY_AFTER_A_TRUNCATION((order, path) ->
-            order == DiskOrder.RENAME
+    LATER_SEGMENTS_STAY_AFTER_A_TRUNCATION((operation, path) ->
+            operation == DiskOperation.RENAME
                     && path.toString().endsWith(".deleted")
                     && path.toString().contains(".log")),
-    THE_INDEX_STAYS_AFTER_A_TRUNCATION(deaf(DiskOrder.TRUNCATE, "index")),
-    EPOCHS_STAY_AS_THEY_WERE(deaf(DiskOrder.RENAME, "leader-epoch-checkpoint")),
-    A_SNAPSHOT_OF_THE_FUTURE_IS_KEPT(deaf(DiskOrder.DELETE, ".snapshot")),
-    THE_MARK_OF_A_CLEAN_STOP_STAYS(deaf(DiskOrder.DELETE, ".kafka_cleanshutdown")),
-    THE_LOG_START_IS_NOT_WRITTEN(deaf(DiskOrder.RENAME, "log-start-offset-checkpoint")),
+    THE_INDEX_STAYS_AFTER_A_TRUNCATION(ignoring(DiskOperation.TRUNCATE, "index")),
+    EPOCHS_STAY_AS_THEY_WERE(ignoring(DiskOperation.RENAME, "leader-epoch-checkpoint")),
+    A_SNAPSHOT_OF_THE_FUTURE_IS_KEPT(ignoring(DiskOperation.DELETE, ".snapshot")),
+    THE_MARK_OF_A_CLEAN_STOP_STAYS(ignoring(DiskOperation.DELETE, ".kafka_cleanshutdown")),
+    THE_LOG_START_IS_NOT_WRITTEN(ignoring(DiskOperation.RENAME, "log-start-offset-checkpoint")),
     THE_RECOVERY_POINT_GOES_FIRST {
         @Override
         void sync(DiskHistory history, FlushTicket ticket) {
@@ -51,7 +51,7 @@ enum PlantedLogBug {
             try {
                 ticket.sync();
             } catch (UncheckedIOException e) {
-                history.note("retried after: " + e.getMessage());
+                history.addTrace("retried after: " + e.getMessage());
                 history.disk.failSyncs(0);
                 ticket.sync();
             }
@@ -59,42 +59,42 @@ enum PlantedLogBug {
     },
     A_SYNC_RACES_A_TRUNCATION {
         @Override
-        FlushTicket completes(DiskHistory history, FlushTicket ticket) {
+        FlushTicket ticketToComplete(DiskHistory history, FlushTicket ticket) {
             var old = (FlushState.Ticket) ticket;
             return new FlushState.Ticket(
-                    old.log(),
+                    old.state(),
                     old.files(),
                     old.endOffset(),
-                    old.log().truncations(),
-                    old.newNames(),
+                    old.state().truncations(),
+                    old.needsDirectorySync(),
                     old.epochsFile());
         }
     };
 
     @SuppressWarnings("ImmutableEnumChecker") // The lambda is stateless.
-    private final BiPredicate<DiskOrder, Path> unheard;
+    private final BiPredicate<DiskOperation, Path> ignoredOperations;
 
     PlantedLogBug() {
         this((_, _) -> false);
     }
 
-    PlantedLogBug(BiPredicate<DiskOrder, Path> unheard) {
-        this.unheard = unheard;
+    PlantedLogBug(BiPredicate<DiskOperation, Path> ignoredOperations) {
+        this.ignoredOperations = ignoredOperations;
     }
 
-    private static BiPredicate<DiskOrder, Path> deaf(DiskOrder deafTo, String ending) {
-        return (order, path) -> order == deafTo && path.toString().endsWith(ending);
+    private static BiPredicate<DiskOperation, Path> ignoring(DiskOperation ignored, String suffix) {
+        return (operation, path) -> operation == ignored && path.toString().endsWith(suffix);
     }
 
     void plant(DiskHistory history) {
-        history.disk.deafTo(unheard);
+        history.disk.ignoring(ignoredOperations);
     }
 
     void sync(DiskHistory history, FlushTicket ticket) {
         ticket.sync();
     }
 
-    FlushTicket completes(DiskHistory history, FlushTicket ticket) {
+    FlushTicket ticketToComplete(DiskHistory history, FlushTicket ticket) {
         return ticket;
     }
 }

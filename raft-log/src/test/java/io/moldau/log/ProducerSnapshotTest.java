@@ -29,7 +29,7 @@ class ProducerSnapshotTest {
     }
 
     @Test
-    void comesBackAsItWas() {
+    void roundTrips() {
         // given
         var entries = List.of(entry(1, 0), entry(2, 1), entry(3, 5), entry(4, 9));
 
@@ -44,25 +44,25 @@ class ProducerSnapshotTest {
     }
 
     @Test
-    void readsWhatKafkaWrote() {
+    void readsKafkaSnapshot() {
         // given
-        var kafkas = ByteBuffer.allocate(10 + 46);
-        kafkas.putShort((short) 1).putInt(0).putInt(1);
-        kafkas.putLong(42).putShort((short) 3).putInt(9).putLong(109).putInt(9).putLong(1_000);
-        kafkas.putInt(-1).putLong(-1).flip();
+        var kafkaSnapshot = ByteBuffer.allocate(10 + 46);
+        kafkaSnapshot.putShort((short) 1).putInt(0).putInt(1);
+        kafkaSnapshot.putLong(42).putShort((short) 3).putInt(9).putLong(109).putInt(9).putLong(1_000);
+        kafkaSnapshot.putInt(-1).putLong(-1).flip();
         var crc = new CRC32C();
-        crc.update(kafkas.slice(6, 50));
-        kafkas.putInt(2, (int) crc.getValue());
+        crc.update(kafkaSnapshot.slice(6, 50));
+        kafkaSnapshot.putInt(2, (int) crc.getValue());
 
         // when
-        var decoded = ProducerSnapshot.decode(kafkas).orElseThrow();
+        var decoded = ProducerSnapshot.decode(kafkaSnapshot).orElseThrow();
 
         // then
         assertSame(decoded.getFirst(), entry(42, 1));
     }
 
     @Test
-    void refusesEveryTruncation() {
+    void rejectsEveryTruncatedSnapshot() {
         // given
         var whole = ProducerSnapshot.encode(List.of(entry(1, 5)));
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.log.AppendResult.Appended;
 import io.moldau.log.AppendResult.Duplicate;
-import io.moldau.log.AppendResult.Refused;
+import io.moldau.log.AppendResult.Rejected;
 import io.moldau.log.batch.TestBatches;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,26 +36,26 @@ class ProducerStatesTest {
     }
 
     private static Errors errorOf(AppendResult result) {
-        return ((Refused) result).error();
+        return ((Rejected) result).error();
     }
 
     /// Classic bug 12.
     @Test
-    void answersARepeatedBatchWithItsFirstOffsets() {
+    void returnsOriginalOffsetsForDuplicateBatch() {
         // given
         send(0, 0, 3);
         send(0, 3, 2);
 
         // when
-        var again = send(0, 0, 3);
+        var retry = send(0, 0, 3);
 
         // then
-        assertThat(again).isEqualTo(new Duplicate(0, 2, -1));
+        assertThat(retry).isEqualTo(new Duplicate(0, 2, -1));
         assertThat(fixture.log.logEndOffset()).isEqualTo(5);
     }
 
     @Test
-    void remembersTheLastTenBatchesAndNoMore() {
+    void retainsOnlyLastTenBatches() {
         // given
         for (int i = 0; i < 11; i++) {
             send(0, i, 1);
@@ -69,7 +69,7 @@ class ProducerStatesTest {
     }
 
     @Test
-    void refusesAGapInTheSequence() {
+    void rejectsSequenceGap() {
         // given
         send(0, 0, 3);
 
@@ -80,13 +80,13 @@ class ProducerStatesTest {
     }
 
     @Test
-    void takesAnyFirstSequenceOfAnUnknownProducer() {
+    void acceptsAnySequenceFromUnknownProducer() {
         assertThat(send(0, 500, 3)).isInstanceOf(Appended.class);
         assertThat(send(0, 503, 1)).isInstanceOf(Appended.class);
     }
 
     @Test
-    void letsANewEpochBeginAtZeroOnly() {
+    void newEpochMustStartAtSequenceZero() {
         // given
         send(0, 0, 3);
 
@@ -105,39 +105,39 @@ class ProducerStatesTest {
     }
 
     @Test
-    void goesOnFromZeroBehindTheLargestSequence() {
+    void sequenceWrapsAroundToZero() {
         // given
         send(0, Integer.MAX_VALUE - 3, 2);
 
         // when
         var wrapping = send(0, Integer.MAX_VALUE - 1, 4); // ends with sequence 1
         var next = send(0, 2, 1);
-        var again = send(0, Integer.MAX_VALUE - 1, 4);
+        var retry = send(0, Integer.MAX_VALUE - 1, 4);
 
         // then
         assertThat(wrapping).isInstanceOf(Appended.class);
         assertThat(next).isInstanceOf(Appended.class);
-        assertThat(again).isEqualTo(new Duplicate(2, 5, -1));
+        assertThat(retry).isEqualTo(new Duplicate(2, 5, -1));
     }
 
     @Test
-    void answersADuplicateWithTheTimeItWasStampedWith() {
+    void returnsOriginalLogAppendTimeForDuplicate() {
         // given
         var config = LogConfig.defaults().with("message.timestamp.type", "LogAppendTime");
         fixture.log.reconfigure(config);
-        long stampedMs = fixture.clock.wallMs();
+        long appendTimeMs = fixture.clock.wallMs();
         send(0, 0, 1);
 
         // when
         fixture.clock.advance(5_000);
-        var again = send(0, 0, 1);
+        var retry = send(0, 0, 1);
 
         // then
-        assertThat(again).isEqualTo(new Duplicate(0, 0, stampedMs));
+        assertThat(retry).isEqualTo(new Duplicate(0, 0, appendTimeMs));
     }
 
     @Test
-    void stillKnowsTenBatchesAfterACleanRestart() {
+    void retainsTenBatchesAfterCleanRestart() {
         // given
         for (int i = 0; i < 12; i++) {
             send(2, i * 10, 10);
@@ -155,7 +155,7 @@ class ProducerStatesTest {
 
     /// Classic bug 12, with the state rebuilt from a snapshot and the batches after it.
     @Test
-    void stillKnowsTenBatchesAfterAKillAndARoll() {
+    void retainsTenBatchesAfterRollAndKill() {
         // given
         int oneBatch = TestBatches.batchOf(10).remaining();
         fixture.log.reconfigure(
@@ -174,11 +174,11 @@ class ProducerStatesTest {
     }
 
     @Test
-    void readsTheRecordsWhenTheSnapshotIsDamaged() throws Exception {
+    void replaysLogIfSnapshotIsCorrupt() throws Exception {
         // given
         send(0, 0, 5);
         fixture.directory().close();
-        var snapshot = fixture.folder().resolve("00000000000000000005.snapshot");
+        var snapshot = fixture.partitionDirectory().resolve("00000000000000000005.snapshot");
         var bytes = Files.readAllBytes(snapshot);
         bytes[20] ^= 1;
         Files.write(snapshot, bytes);
@@ -191,7 +191,7 @@ class ProducerStatesTest {
     }
 
     @Test
-    void forgetsWhatWasTruncated() {
+    void discardsStateOfTruncatedBatches() {
         // given
         send(0, 0, 1);
         send(0, 1, 1);
@@ -204,7 +204,7 @@ class ProducerStatesTest {
     }
 
     @Test
-    void forgetsProducersThatAreSilentForLong() {
+    void expiresIdleProducers() {
         // given
         send(0, 0, 1);
 
@@ -217,7 +217,7 @@ class ProducerStatesTest {
     }
 
     @Test
-    void showsItsProducers() {
+    void listsActiveProducers() {
         // given
         send(4, 0, 3);
 

@@ -29,7 +29,7 @@ class ReplicaReadTest {
     }
 
     @Test
-    void readsTheWholeLogInWholeBatchesWhateverTheLimit() {
+    void readsAllRecordsInWholeBatchesForAnyLimit() {
         // given
         fixture.append(60, 7);
 
@@ -56,10 +56,10 @@ class ReplicaReadTest {
     }
 
     @Test
-    void keepsTheHighWatermarkOverARestart() {
+    void highWatermarkSurvivesRestart() {
         // given
         fixture.append(batchOf(5));
-        fixture.log.noteHighWatermark(3);
+        fixture.log.updateHighWatermark(3);
 
         // when
         fixture.reopenCleanly();
@@ -70,10 +70,10 @@ class ReplicaReadTest {
     }
 
     @Test
-    void keepsNoHighWatermarkBeyondTheLog() {
+    void capsHighWatermarkAtLogEndOffset() {
         fixture.append(batchOf(5));
 
-        fixture.log.noteHighWatermark(Long.MAX_VALUE);
+        fixture.log.updateHighWatermark(Long.MAX_VALUE);
 
         assertThat(fixture.log.highWatermark()).isEqualTo(5);
     }

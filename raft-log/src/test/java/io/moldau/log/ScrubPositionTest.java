@@ -19,19 +19,19 @@ class ScrubPositionTest {
 
     @TempDir Path root;
 
-    private ScrubPosition found() {
+    private ScrubPosition readPosition() {
         return ScrubPosition.read(Disk.system(), root);
     }
 
     @Test
-    void goesOnWhereAnEarlierProcessStopped() {
+    void resumesAfterRestart() {
         // given
         try (var directory = LogDirectory.open(root, Clock.system(), 10)) {
-            directory.noteScrub(directory.scrubPosition().at(ORDERS, 418));
+            directory.saveScrubPosition(directory.scrubPosition().at(ORDERS, 418));
         }
 
         // when
-        var position = found();
+        var position = readPosition();
 
         // then
         assertThat(position.startOf(new TopicPartition("orders", 2))).isEqualTo(-1);
@@ -48,7 +48,7 @@ class ScrubPositionTest {
         ScrubPosition.ended(NOW).write(Disk.system(), root);
 
         // when
-        var position = found();
+        var position = readPosition();
 
         // then
         assertThat(position.dueInMs(NOW + 5 * DAY, 7 * DAY)).isEqualTo(2 * DAY);
@@ -64,12 +64,12 @@ class ScrubPositionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "0\n1\n", "0\n1\n17 orders", "0\n1\n17 orders 3\n", "0\n1\nx\n"})
-    void beginsAnewWhereNothingLegibleIsFound(String content) throws Exception {
+    void startsNewRoundIfCheckpointIsCorrupt(String content) throws Exception {
         // given
         Files.writeString(root.resolve(ScrubPosition.FILE), content);
 
         // when
-        var position = found();
+        var position = readPosition();
 
         // then
         assertThat(position.startOf(ORDERS)).isZero();

@@ -32,11 +32,11 @@ class SegmentSwapTest {
     }
 
     @BeforeEach
-    void knowWhatStays() {
+    void computeExpectedRecords() {
         var fixture = new LogFixture(Path.of("/sim/log"), new SimDisk(1), CONFIG);
         fill(fixture);
-        CleanedLog.clean(fixture);
-        cleaned = CleanedLog.texts(fixture.log);
+        CompactionTestUtils.clean(fixture);
+        cleaned = CompactionTestUtils.texts(fixture.log);
         assertThat(cleaned.size()).isLessThan(40);
         fixture.close();
     }
@@ -45,70 +45,70 @@ class SegmentSwapTest {
     /// All records that compaction keeps are present at their offsets, and the next compaction
     /// leaves exactly those.
     @Test
-    void keepsEveryLastValueWhereverTheMachineDies() {
-        int died = 0;
+    void keepsLastValuesAfterCrashAtAnyStep() {
+        int crashes = 0;
         for (int step = 0; step < STEPS_MAX; step++) {
             for (long seed = 0; seed < 8; seed++) {
-                died += diesAt(step, seed) ? 1 : 0;
+                crashes += crashesAt(step, seed) ? 1 : 0;
             }
         }
-        assertThat(died).isGreaterThan(80);
+        assertThat(crashes).isGreaterThan(80);
     }
 
-    private boolean diesAt(int step, long seed) {
+    private boolean crashesAt(int step, long seed) {
         var sim = new SimDisk(seed);
         var disk = new FailingDisk(sim);
         var fixture = new LogFixture(Path.of("/sim/log"), disk, CONFIG);
         fill(fixture);
-        var before = CleanedLog.texts(fixture.log);
+        var before = CompactionTestUtils.texts(fixture.log);
 
         disk.failAfter(step);
-        var death = catchThrowable(() -> CleanedLog.clean(fixture));
-        disk.mend();
+        var failure = catchThrowable(() -> CompactionTestUtils.clean(fixture));
+        disk.stopFailing();
         sim.crash();
         fixture.open();
 
-        var found = CleanedLog.texts(fixture.log);
+        var found = CompactionTestUtils.texts(fixture.log);
         assertThat(found).as("step %s, seed %s", step, seed).containsAll(cleaned);
         assertThat(before).containsSubsequence(found);
         assertThat(fixture.log.logEndOffset()).isEqualTo(50);
-        CleanedLog.clean(fixture);
-        assertThat(CleanedLog.texts(fixture.log)).isEqualTo(cleaned);
-        assertThat(sim.list(fixture.folder()))
+        CompactionTestUtils.clean(fixture);
+        assertThat(CompactionTestUtils.texts(fixture.log)).isEqualTo(cleaned);
+        assertThat(sim.list(fixture.partitionDirectory()))
                 .noneMatch(name -> name.endsWith(".swap") || name.endsWith(".cleaned"));
-        return death != null;
+        return failure != null;
     }
 
     @Test
-    void doesNothingToALogThatWasTruncatedMeanwhile() {
+    void skipsSwapIfLogWasTruncated() {
         // given
         var fixture = new LogFixture(Path.of("/sim/log"), new SimDisk(1), CONFIG);
         fill(fixture);
         var job = fixture.log.cleaning().begin(fixture.clock.wallMs(), 50);
         fixture.log.truncateTo(20);
-        var before = CleanedLog.texts(fixture.log);
+        var before = CompactionTestUtils.texts(fixture.log);
 
         // when
-        var refusal =
+        var thrown =
                 catchThrowable(
-                        () -> CleanedLog.cleaner(fixture.log, job, CleanedLog.AMPLE).clean());
+                        () -> CompactionTestUtils.cleaner(fixture.log, job, CompactionTestUtils.AMPLE_MEMORY).clean());
 
         // then
-        assertThat(refusal).hasMessage("the log has changed");
-        assertThat(CleanedLog.texts(fixture.log)).isEqualTo(before);
+        assertThat(thrown).hasMessage("the log has changed");
+        assertThat(CompactionTestUtils.texts(fixture.log)).isEqualTo(before);
         assertThat(fixture.log.cleaning().cleanedUpTo()).isZero();
         fixture.close();
     }
 
     @Test
-    void readersOfTheOldFilesGoOnReading() {
+    void readInProgressSurvivesSwap() {
         // given
         var fixture = new LogFixture(Path.of("/sim/log"), new SimDisk(1), CONFIG);
         fill(fixture);
         var read = fixture.log.read(0, Long.MAX_VALUE, 1 << 20, true);
 
         // when
-        CleanedLog.clean(fixture);
+        CompactionTestUtils.clean(fixture);
         fixture.clock.advance(120_000);
         fixture.directory().checkpoint();
 

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.env.Disk;
 import io.moldau.log.batch.TestBatches;
-import io.moldau.log.segment.DamagedLogException;
-import io.moldau.log.segment.LogDamage;
+import io.moldau.log.segment.CorruptLogException;
+import io.moldau.log.segment.LogCorruption;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -52,7 +52,7 @@ class TornEpochTest {
     }
 
     @Test
-    void endsTheLogWhereTheEpochFalls() throws Exception {
+    void truncatesWhereEpochDecreases() throws Exception {
         // given
         var fixture = fixture();
         fixture.append(4, 3);
@@ -69,7 +69,7 @@ class TornEpochTest {
     }
 
     @Test
-    void comparesTheFirstBatchOfASegmentWithTheLastOfTheOneBefore() throws Exception {
+    void comparesEpochsAcrossSegments() throws Exception {
         // given
         var fixture = fixture();
         fixture.append(4, 3);
@@ -85,7 +85,7 @@ class TornEpochTest {
     }
 
     @Test
-    void comparesTheFirstBatchThatWasNotFlushedWithTheLastOneThatWas() throws Exception {
+    void comparesEpochsAcrossRecoveryPoint() throws Exception {
         // given
         var fixture = fixture();
         fixture.append(3, 3);
@@ -100,13 +100,13 @@ class TornEpochTest {
 
         // then
         assertThat(fixture.log.logEndOffset()).isEqualTo(9);
-        assertThat(fixture.log.damageAtOpening()).isNull();
+        assertThat(fixture.log.corruptionAtLoad()).isNull();
     }
 
     /// A new log has no epoch checkpoint. It was treated as corrupt, and the epochs were rebuilt
     /// from the records after the first append. Simulation seed 800158190.
     @Test
-    void aNewLogKnowsItsEpochsAndReadsNone() throws Exception {
+    void newLogDoesNotRebuildEpochs() throws Exception {
         // given
         var fixture = fixture();
         fixture.append(1, 3);
@@ -122,7 +122,7 @@ class TornEpochTest {
 
     /// The first batch can only be validated against the epoch checkpoint.
     @Test
-    void believesTheCheckpointThatAnEpochHadBegun() throws Exception {
+    void validatesFirstBatchAgainstCheckpoint() throws Exception {
         // given
         var fixture = fixture();
         fixture.append(2, 3);
@@ -138,7 +138,7 @@ class TornEpochTest {
 
     /// A machine crash may lose the latest checkpoint entries but keep the records.
     @Test
-    void keepsRecordsOfAnEpochThatTheCheckpointHasNotHeardOf() throws Exception {
+    void keepsRecordsOfEpochMissingFromCheckpoint() throws Exception {
         // given
         var fixture = fixture();
         fixture.append(2, 3);
@@ -159,7 +159,7 @@ class TornEpochTest {
 
     /// Returns a log with four flushed batches of one epoch, no epoch checkpoint, and a corrupt
     /// epoch in one batch.
-    private LogFixture withRottenEpoch(long segment, int batch, int epoch) throws IOException {
+    private LogFixture withCorruptEpoch(long segment, int batch, int epoch) throws IOException {
         var fixture = fixture();
         fixture.append(4, 3);
         fixture.log.flush();
@@ -171,49 +171,49 @@ class TornEpochTest {
     }
 
     @Test
-    void forgetsAnEpochThatTheClusterHasNeverGiven() throws Exception {
+    void removesEpochLaterThanCurrentEpoch() throws Exception {
         // given
-        var fixture = withRottenEpoch(6, 1, LogFixture.EPOCH + 128);
+        var fixture = withCorruptEpoch(6, 1, LogFixture.EPOCH + 128);
 
         // when
-        var damage = fixture.log.mendEpochs(LogFixture.EPOCH);
+        var corruption = fixture.log.repairEpochCache(LogFixture.EPOCH);
 
         // then
-        assertThat(damage).isNotNull();
-        assertThat(damage.fromOffset()).isEqualTo(9);
+        assertThat(corruption).isNotNull();
+        assertThat(corruption.fromOffset()).isEqualTo(9);
         assertThat(fixture.log.latestEpoch()).isEqualTo(LogFixture.EPOCH);
-        assertThat(fixture.log.mendEpochs(LogFixture.EPOCH)).isNull();
+        assertThat(fixture.log.repairEpochCache(LogFixture.EPOCH)).isNull();
         fixture.append(1, 3); // As a sole replica would.
         assertThat(fixture.log.logEndOffset()).isEqualTo(15);
     }
 
     @ParameterizedTest
     @CsvSource({"7, 6", "1, 0"})
-    void doubtsAllFromWhereTheHigherEpochBeganWhenEpochsFall(int epoch, long from)
+    void reportsCorruptionFromStartOfHigherEpoch(int epoch, long from)
             throws Exception {
         // given
-        var fixture = withRottenEpoch(6, 0, epoch);
+        var fixture = withCorruptEpoch(6, 0, epoch);
 
         // when
-        var damage = fixture.log.mendEpochs(7);
+        var corruption = fixture.log.repairEpochCache(7);
 
         // then
-        assertThat(damage).isNotNull();
-        assertThat(damage.fromOffset()).isEqualTo(from);
+        assertThat(corruption).isNotNull();
+        assertThat(corruption.fromOffset()).isEqualTo(from);
         assertThat(fixture.log.latestEpoch()).isEqualTo(LogFixture.EPOCH);
     }
 
     @Test
-    void findsNothingToMendWhereOnlyTheCheckpointIsLost() throws Exception {
-        var fixture = withRottenEpoch(6, 0, LogFixture.EPOCH);
+    void findsNoCorruptionIfOnlyCheckpointIsLost() throws Exception {
+        var fixture = withCorruptEpoch(6, 0, LogFixture.EPOCH);
 
-        assertThat(fixture.log.mendEpochs(LogFixture.EPOCH)).isNull();
+        assertThat(fixture.log.repairEpochCache(LogFixture.EPOCH)).isNull();
     }
 
     /// The corrupt epoch is unflushed and not lower than its predecessor, so only the leader's next
     /// batch reveals it.
     @Test
-    void aFollowerThatIsSentAnEarlierEpochThanItsLastRecordShowsDoubtsThatRecord()
+    void followerReportsCorruptionIfLeaderSendsEarlierEpoch()
             throws Exception {
         // given
         var fixture = fixture();
@@ -226,14 +226,14 @@ class TornEpochTest {
         // then
         assertThatThrownBy(() -> fixture.log.append(next, AppendMode.REPLICA, LogFixture.EPOCH, 1))
                 .isInstanceOfSatisfying(
-                        DamagedLogException.class,
-                        damaged -> assertThat(damaged.damage().fromOffset()).isEqualTo(3));
+                        CorruptLogException.class,
+                        e -> assertThat(e.corruption().fromOffset()).isEqualTo(3));
     }
 
     /// A flushed batch cannot be torn. It is corrupt, so the scrub reports it and it stays
     /// readable.
     @Test
-    void cutsNothingThatWasFlushed() throws Exception {
+    void neverTruncatesFlushedRecords() throws Exception {
         // given
         var fixture = fixture();
         fixture.append(5, 3);
@@ -249,13 +249,13 @@ class TornEpochTest {
         // then
         assertThat(fixture.log.logEndOffset()).isEqualTo(15);
         assertThat(fixture.log.latestEpoch()).isEqualTo(LogFixture.EPOCH);
-        assertThat(scrubbed(fixture.log))
+        assertThat(scrub(fixture.log))
                 .isEqualTo(
-                        new LogDamage(
+                        new LogCorruption(
                                 file(6), BATCH_BYTES, 9, 12, "leader epoch 9 where it was 3"));
     }
 
-    private static LogDamage scrubbed(PartitionLog log) {
+    private static LogCorruption scrub(PartitionLog log) {
         try (var ticket = log.beginScrub(6)) {
             while (ticket.read(1 << 20)) {
                 // Read to the end.
@@ -266,7 +266,7 @@ class TornEpochTest {
 
     /// Covers an epoch without records, followed by records of an older epoch.
     @Test
-    void knowsThatAnEpochThatWroteNothingIsOver() {
+    void emptyEpochIsReplacedByOlderReplicatedEpoch() {
         // given
         var fixture = fixture();
         fixture.append(2, 3);
@@ -285,13 +285,13 @@ class TornEpochTest {
     /// A follower truncates the records of a former leader and replicates records of an older epoch
     /// at those offsets. Simulation seed 50002266.
     @Test
-    void keepsOlderRecordsThatCameInThePlaceOfLaterOnes() {
+    void keepsOlderEpochRecordsAppendedAfterTruncation() {
         // given
         var fixture = fixture();
         fixture.append(2, 3);
         var later = TestBatches.batch().records(3).build();
         fixture.log.append(later, AppendMode.CLIENT, 7, fixture.clock.wallMs());
-        fixture.directory().workOn(_ -> {}); // The process is killed before the tasks run.
+        fixture.directory().setBackgroundExecutor(_ -> {}); // The process is killed before the tasks run.
 
         // when
         fixture.log.truncateTo(6);

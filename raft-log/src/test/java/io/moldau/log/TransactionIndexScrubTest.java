@@ -2,10 +2,10 @@ package io.moldau.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.log.batch.EndMarker;
 import io.moldau.log.batch.TestBatches;
+import io.moldau.log.batch.TxnEndMarker;
 import io.moldau.log.segment.AbortedTransaction;
-import io.moldau.log.segment.LogDamage;
+import io.moldau.log.segment.LogCorruption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,21 +60,21 @@ class TransactionIndexScrubTest {
 
     private void abort(long producer) {
         fixture.log.appendMarker(
-                new EndMarker(producer, (short) 0, 1, false),
+                new TxnEndMarker(producer, (short) 0, 1, false),
                 LogFixture.EPOCH,
                 fixture.clock.wallMs());
     }
 
     private Path file(long segment, String suffix) {
-        return fixture.folder().resolve(String.format(Locale.ROOT, "%020d%s", segment, suffix));
+        return fixture.partitionDirectory().resolve(String.format(Locale.ROOT, "%020d%s", segment, suffix));
     }
 
     private Path index() {
         return file(secondSegment, ".txnindex");
     }
 
-    private List<LogDamage> scrub() {
-        var found = new ArrayList<LogDamage>();
+    private List<LogCorruption> scrub() {
+        var found = new ArrayList<LogCorruption>();
         long next = 0;
         for (var ticket = fixture.log.beginScrub(next);
                 ticket != null;
@@ -83,9 +83,9 @@ class TransactionIndexScrubTest {
                 while (reading.read(100)) {
                     // Read in small steps.
                 }
-                var damage = fixture.log.completeScrub(reading);
-                if (damage != null) {
-                    found.add(damage);
+                var corruption = fixture.log.completeScrub(reading);
+                if (corruption != null) {
+                    found.add(corruption);
                 }
                 next = reading.endOffset();
             }
@@ -101,7 +101,7 @@ class TransactionIndexScrubTest {
     }
 
     @Test
-    void leavesARightIndexAsItIs() throws Exception {
+    void leavesValidIndexUnchanged() throws Exception {
         // given
         var good = Files.readAllBytes(index());
 
@@ -115,7 +115,7 @@ class TransactionIndexScrubTest {
     }
 
     @Test
-    void writesAnIndexWithAFlippedBitAnew() throws Exception {
+    void rebuildsIndexWithFlippedBit() throws Exception {
         var good = Files.readAllBytes(index());
         for (int position = 0; position < good.length; position++) {
             // given
@@ -133,7 +133,7 @@ class TransactionIndexScrubTest {
     }
 
     @Test
-    void writesAnIndexThatIsGoneOrCutAnew() throws Exception {
+    void rebuildsMissingOrTruncatedIndex() throws Exception {
         var good = Files.readAllBytes(index());
         for (int length = 0; length < good.length; length++) {
             // given
@@ -151,7 +151,7 @@ class TransactionIndexScrubTest {
     }
 
     @Test
-    void readersSeeWhatWasMended() throws Exception {
+    void readsUseRebuiltIndex() throws Exception {
         // given
         var good = aborted();
         var bad = Files.readAllBytes(index());
@@ -168,7 +168,7 @@ class TransactionIndexScrubTest {
     }
 
     @Test
-    void takesAwayAnIndexWhereNothingWasAborted() throws Exception {
+    void deletesIndexOfSegmentWithoutAborts() throws Exception {
         // given
         Files.copy(index(), file(0, ".txnindex"));
 
@@ -181,7 +181,7 @@ class TransactionIndexScrubTest {
     }
 
     @Test
-    void tellsOfWhatItCannotWriteAnew() throws Exception {
+    void reportsIndexThatCannotBeRebuilt() throws Exception {
         // given
         Files.delete(file(secondSegment, ".snapshot"));
         fixture.reopenAfterKill();
@@ -191,13 +191,13 @@ class TransactionIndexScrubTest {
         var found = scrub();
 
         // then
-        assertThat(found).extracting(LogDamage::file).containsExactly(index());
+        assertThat(found).extracting(LogCorruption::file).containsExactly(index());
         assertThat(found.getFirst().fromOffset()).isEqualTo(secondSegment);
     }
 
     /// Compaction may have removed the records from which the index was built.
     @Test
-    void onlyLooksWhetherItIsAnIndexWhereRecordsMayBeGone() throws IOException {
+    void checksOnlyIndexFormatInCompactedLog() throws IOException {
         // given
         fixture.log.reconfigure(LogConfig.defaults().with("cleanup.policy", "compact"));
         var bytes = Files.readAllBytes(index());

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.env.Clock;
 import io.moldau.env.sim.DiskFault;
 import io.moldau.env.sim.SimDisk;
-import io.moldau.log.batch.EndMarker;
 import io.moldau.log.batch.TestBatches;
+import io.moldau.log.batch.TxnEndMarker;
 import io.moldau.log.segment.AbortedTransaction;
 import java.nio.file.Path;
 import net.jqwik.api.ForAll;
@@ -27,7 +27,7 @@ class UnfinishedFlushTest {
 
     /// Otherwise `read_committed` consumers would receive aborted records.
     @Property(tries = 50)
-    void abortedTransactionsAreKnownThoughTheMachineGoesDownAfterTheStop(@ForAll long seed)
+    void transactionIndexSurvivesCrashAfterCleanShutdown(@ForAll long seed)
             throws Exception {
         // given
         var disk = new SimDisk(seed).with(DiskFault.REORDERED_WRITES).mount(ROOT);
@@ -36,7 +36,7 @@ class UnfinishedFlushTest {
         long nowMs = System.currentTimeMillis();
         var batch = TestBatches.batch().timestamps(nowMs).producer(ANNA, 0, 0).transactional();
         log.append(batch.records(2).build(), AppendMode.TRANSACTION, 0, nowMs);
-        log.appendMarker(new EndMarker(ANNA, (short) 0, 1, false), 0, nowMs);
+        log.appendMarker(new TxnEndMarker(ANNA, (short) 0, 1, false), 0, nowMs);
 
         // when
         log.beginFlush();

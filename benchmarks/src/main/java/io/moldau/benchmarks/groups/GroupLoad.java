@@ -1,6 +1,6 @@
 package io.moldau.benchmarks.groups;
 
-import io.moldau.benchmarks.groups.BareMember.Company;
+import io.moldau.benchmarks.groups.HeartbeatOnlyMember.SharedContext;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -29,48 +29,48 @@ import org.apache.kafka.common.Uuid;
 /// - `seconds` (20): the duration of the steady-state measurement
 /// - `change` (10): the number of members that leave and then join the first group; 0 skips this
 public final class GroupLoad {
-    private static final long SETTLES_MS = 120_000;
-    private static final int STARTED_AT_A_TIME = 20;
+    private static final long STABLE_TIMEOUT_MS = 120_000;
+    private static final int START_BATCH_SIZE = 20;
 
     /// An idle broker uses less than this CPU time per second.
-    private static final long BUSY_MS = 100;
+    private static final long IDLE_CPU_MS_MAX = 100;
 
-    private final Options options;
-    private final Watched broker;
-    private final Company company;
+    private final LoadOptions options;
+    private final BrokerResourceUsage broker;
+    private final SharedContext shared;
     private final int partitionCount;
-    private final List<Deque<BareMember>> groups = new ArrayList<>();
+    private final List<Deque<HeartbeatOnlyMember>> groups = new ArrayList<>();
 
-    private GroupLoad(Options options, Map<Uuid, String> topics) {
+    private GroupLoad(LoadOptions options, Map<Uuid, String> topics) {
         this.options = options;
-        this.broker = new Watched(options.number("pid", 0));
+        this.broker = new BrokerResourceUsage(options.number("pid", 0));
         this.partitionCount = options.number("partitions", 1_000) * topics.size();
-        this.company =
-                new Company(
+        this.shared =
+                new SharedContext(
                         options.broker(),
                         topics,
                         options.number("commit.ms", 0),
-                        new Timings(),
-                        new Timings(),
+                        new RequestLatencies(),
+                        new RequestLatencies(),
                         new LongAdder());
     }
 
     public static void main(String[] arguments) throws Exception {
-        var options = Options.of(arguments);
-        var load = new GroupLoad(options, create(options));
+        var options = LoadOptions.of(arguments);
+        var load = new GroupLoad(options, createTopics(options));
         load.awaitIdle();
-        load.fill();
-        load.beQuiet();
+        load.joinAll();
+        load.measureSteadyState();
         int change = options.number("change", 10);
         if (change > 0) {
-            load.change(change);
+            load.replaceMembers(change);
         }
         System.exit(0); // Leaving the groups would measure nothing new.
     }
 
-    private static Map<Uuid, String> create(Options options)
+    private static Map<Uuid, String> createTopics(LoadOptions options)
             throws ExecutionException, InterruptedException {
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         var ids = new HashMap<Uuid, String>();
         try (var admin = Admin.create(Map.of("bootstrap.servers", options.bootstrap()))) {
             // Kafka creates `__consumer_offsets` on the first group request.
@@ -85,20 +85,20 @@ public final class GroupLoad {
                 ids.put(id, topic.name());
             }
         }
-        System.out.printf(Locale.ROOT, "%s topics created in %s ms%n", ids.size(), msSince(begun));
+        System.out.printf(Locale.ROOT, "%s topics created in %s ms%n", ids.size(), msSince(startNanos));
         return ids;
     }
 
     /// Waits until the broker is idle. It may keep working on new topics long after it has
     /// acknowledged their creation.
     private void awaitIdle() throws IOException, InterruptedException {
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         long beforeMs = 0;
-        for (long nowMs = broker.cpuMs(); nowMs - beforeMs > BUSY_MS; nowMs = broker.cpuMs()) {
+        for (long nowMs = broker.cpuMs(); nowMs - beforeMs > IDLE_CPU_MS_MAX; nowMs = broker.cpuMs()) {
             beforeMs = nowMs;
             Thread.sleep(1_000);
         }
-        System.out.printf(Locale.ROOT, "broker idle after %s ms%n", msSince(begun));
+        System.out.printf(Locale.ROOT, "broker idle after %s ms%n", msSince(startNanos));
     }
 
     private static long msSince(long nanos) {
@@ -106,9 +106,9 @@ public final class GroupLoad {
     }
 
     /// Starts all members and waits until the groups are stable.
-    private void fill() throws Exception {
+    private void joinAll() throws Exception {
         long cpuMs = broker.cpuMs();
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         int count = options.number("groups", 1);
         for (int i = 0; i < count; i++) {
             groups.add(new ArrayDeque<>());
@@ -118,38 +118,38 @@ public final class GroupLoad {
         for (int member = 0; member < members; member++) {
             for (int group = 0; group < count; group++) {
                 join(group);
-                if (++started % STARTED_AT_A_TIME == 0) {
+                if (++started % START_BATCH_SIZE == 0) {
                     Thread.sleep(
                             10); // Avoids overflowing the listen backlog.
                 }
             }
         }
-        long joined = System.nanoTime();
-        awaitSettled();
+        long joinedNanos = System.nanoTime();
+        awaitStable();
         System.out.printf(
                 Locale.ROOT,
                 "%s members in %s groups: started in %s ms, stable %s ms later, broker CPU %s ms%n",
                 members * count,
                 count,
-                TimeUnit.NANOSECONDS.toMillis(joined - begun),
-                msSince(joined),
+                TimeUnit.NANOSECONDS.toMillis(joinedNanos - startNanos),
+                msSince(joinedNanos),
                 broker.cpuMs() - cpuMs);
-        tellAnswers();
+        printLatencies();
     }
 
     private void join(int group) {
         long firstCommitMs =
-                company.commitMs() == 0
+                shared.commitMs() == 0
                         ? 0
-                        : (group * 7_919L + groups.get(group).size()) % company.commitMs();
-        groups.get(group).add(new BareMember(company, "load-" + group, firstCommitMs));
+                        : (group * 7_919L + groups.get(group).size()) % shared.commitMs();
+        groups.get(group).add(new HeartbeatOnlyMember(shared, "load-" + group, firstCommitMs));
     }
 
-    private void awaitSettled() throws InterruptedException {
-        long begun = System.nanoTime();
-        while (!groups.stream().allMatch(this::isSettled)) {
-            if (msSince(begun) > SETTLES_MS) {
-                throw new IllegalStateException("the groups are not stable after " + SETTLES_MS + " ms");
+    private void awaitStable() throws InterruptedException {
+        long startNanos = System.nanoTime();
+        while (!groups.stream().allMatch(this::isStable)) {
+            if (msSince(startNanos) > STABLE_TIMEOUT_MS) {
+                throw new IllegalStateException("the groups are not stable after " + STABLE_TIMEOUT_MS + " ms");
             }
             Thread.sleep(5);
         }
@@ -158,12 +158,12 @@ public final class GroupLoad {
     /// Returns true if all members have the same epoch and a balanced assignment, and every
     /// partition is owned. The epoch alone is not sufficient: a member that joins between two
     /// target assignments gets the current epoch and no partitions.
-    private boolean isSettled(Deque<BareMember> members) {
+    private boolean isStable(Deque<HeartbeatOnlyMember> members) {
         int epoch = members.getFirst().epoch();
-        int share = partitionCount / members.size();
+        int partitionsPerMember = partitionCount / members.size();
         int owned = 0;
         for (var member : members) {
-            if (member.epoch() != epoch || epoch == 0 || member.ownedCount() < share) {
+            if (member.epoch() != epoch || epoch == 0 || member.ownedCount() < partitionsPerMember) {
                 return false;
             }
             owned += member.ownedCount();
@@ -171,19 +171,19 @@ public final class GroupLoad {
         return owned == partitionCount;
     }
 
-    private void tellAnswers() {
-        System.out.printf(Locale.ROOT, "  heartbeats: %s%n", company.heartbeats().summary());
-        if (company.commitMs() > 0) {
-            System.out.printf(Locale.ROOT, "  commits: %s%n", company.commits().summary());
+    private void printLatencies() {
+        System.out.printf(Locale.ROOT, "  heartbeats: %s%n", shared.heartbeats().summary());
+        if (shared.commitMs() > 0) {
+            System.out.printf(Locale.ROOT, "  commits: %s%n", shared.commits().summary());
         }
-        long troubles = company.troubles().sumThenReset();
-        if (troubles > 0) {
-            System.out.printf(Locale.ROOT, "  errors: %s%n", troubles);
+        long errors = shared.errors().sumThenReset();
+        if (errors > 0) {
+            System.out.printf(Locale.ROOT, "  errors: %s%n", errors);
         }
     }
 
     /// Measures the broker while no member joins or leaves.
-    private void beQuiet() throws IOException, InterruptedException {
+    private void measureSteadyState() throws IOException, InterruptedException {
         long seconds = options.number("seconds", 20);
         long cpuMs = broker.cpuMs();
         Thread.sleep(TimeUnit.SECONDS.toMillis(seconds));
@@ -194,29 +194,29 @@ public final class GroupLoad {
                 used,
                 broker.residentMib(),
                 broker.liveHeapMib());
-        tellAnswers();
+        printLatencies();
     }
 
     /// Measures the rebalances after `count` members leave the first group and after as many join
     /// it.
-    private void change(int count) throws IOException, InterruptedException {
+    private void replaceMembers(int count) throws IOException, InterruptedException {
         var members = groups.getFirst();
         long cpuMs = broker.cpuMs();
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         for (int i = 0; i < count; i++) {
             members.removeFirst().leave();
         }
-        awaitSettled();
-        System.out.printf(Locale.ROOT, "%s left: stable after %s ms%n", count, msSince(begun));
-        begun = System.nanoTime();
+        awaitStable();
+        System.out.printf(Locale.ROOT, "%s left: stable after %s ms%n", count, msSince(startNanos));
+        startNanos = System.nanoTime();
         IntStream.range(0, count).forEach(_ -> join(0));
-        awaitSettled();
+        awaitStable();
         System.out.printf(
                 Locale.ROOT,
                 "%s joined: stable after %s ms, broker CPU for both rebalances %s ms%n",
                 count,
-                msSince(begun),
+                msSince(startNanos),
                 broker.cpuMs() - cpuMs);
-        tellAnswers();
+        printLatencies();
     }
 }

@@ -1,7 +1,7 @@
 package io.moldau.benchmarks.groups;
 
-import io.moldau.benchmarks.groups.BareMember.Company;
-import io.moldau.benchmarks.groups.Reader.Gap;
+import io.moldau.benchmarks.groups.GapRecordingConsumer.Gap;
+import io.moldau.benchmarks.groups.HeartbeatOnlyMember.SharedContext;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -34,55 +34,55 @@ import org.apache.kafka.common.Uuid;
 /// - `changes` (true): false runs for the same time without membership changes, to show the pauses
 ///   that the client and the machine cause
 public final class GroupPauses {
-    private static final int TOLD = 5;
-    private static final int CHANGES_IN_A_ROUND = 4;
+    private static final int PRINTED_GAPS = 5;
+    private static final int CHANGES_PER_ROUND = 4;
     private static final String GROUP = "pauses";
 
-    private final Options options;
+    private final LoadOptions options;
     private final String topic = "pauses-" + Uuid.randomUuid();
     private final String protocol;
     private final long betweenMs;
     private final List<Change> changes = new ArrayList<>();
-    private Company company;
+    private SharedContext shared;
 
     /// A membership change that triggers a rebalance.
-    private record Change(String what, long nanos) {}
+    private record Change(String description, long nanos) {}
 
-    private GroupPauses(Options options) {
+    private GroupPauses(LoadOptions options) {
         this.options = options;
         this.protocol = options.text("protocol", "consumer");
         this.betweenMs = options.number("between.ms", 2_000);
     }
 
     public static void main(String[] arguments) throws Exception {
-        new GroupPauses(Options.of(arguments)).run();
+        new GroupPauses(LoadOptions.of(arguments)).run();
         System.exit(0);
     }
 
     private void run() throws Exception {
-        company = create();
-        var stream = new Stream(options.bootstrap(), topic, partitions(), rateMs());
-        var readers =
+        shared = createTopic();
+        var producer = new FixedRateProducer(options.bootstrap(), topic, partitions(), rateMs());
+        var consumers =
                 IntStream.range(0, options.number("readers", 3))
-                        .mapToObj(i -> reader("reader-" + i))
+                        .mapToObj(i -> startConsumer("reader-" + i))
                         .toList();
-        while (readers.stream().mapToInt(Reader::ownedCount).sum() < partitions()) {
+        while (consumers.stream().mapToInt(GapRecordingConsumer::ownedCount).sum() < partitions()) {
             Thread.sleep(10);
         }
         for (int i = 0; i < options.number("warm.rounds", 3); i++) {
-            playRound();
+            runRound();
         }
         changes.clear();
-        stream.forgetStalls();
-        long begun = System.nanoTime();
+        producer.resetLongestStall();
+        long startNanos = System.nanoTime();
         for (int i = 0; i < options.number("rounds", 10); i++) {
-            playRound();
+            runRound();
         }
-        tell(readers, stream, begun);
-        for (var reader : readers) {
-            reader.leave();
+        print(consumers, producer, startNanos);
+        for (var consumer : consumers) {
+            consumer.leave();
         }
-        stream.stop();
+        producer.stop();
     }
 
     private int partitions() {
@@ -93,17 +93,17 @@ public final class GroupPauses {
         return options.number("rate.ms", 5);
     }
 
-    private Company create() throws Exception {
+    private SharedContext createTopic() throws Exception {
         try (var admin = Admin.create(Map.of("bootstrap.servers", options.bootstrap()))) {
             var created = admin.createTopics(List.of(new NewTopic(topic, partitions(), (short) 1)));
             var topics = Map.of(created.topicId(topic).get(), topic);
             admin.listConsumerGroupOffsets(GROUP).all().get();
-            return new Company(
-                    options.broker(), topics, 0, new Timings(), new Timings(), new LongAdder());
+            return new SharedContext(
+                    options.broker(), topics, 0, new RequestLatencies(), new RequestLatencies(), new LongAdder());
         }
     }
 
-    private Reader reader(String name) {
+    private GapRecordingConsumer startConsumer(String name) {
         var settings = new HashMap<String, Object>();
         settings.put("bootstrap.servers", options.bootstrap());
         settings.put("group.id", GROUP);
@@ -112,45 +112,45 @@ public final class GroupPauses {
         if (protocol.equals("classic")) {
             settings.put("heartbeat.interval.ms", "1000"); // As in the consumer protocol.
         }
-        return new Reader(name, topic, settings, options.number("poll.ms", 100), 2L * rateMs());
+        return new GapRecordingConsumer(name, topic, settings, options.number("poll.ms", 100), 2L * rateMs());
     }
 
     /// Runs one round: a member joins, another joins and is killed, and the first leaves.
-    private void playRound() throws InterruptedException {
+    private void runRound() throws InterruptedException {
         if (options.text("changes", "true").equals("false")) {
-            changed("nothing");
-            Thread.sleep(CHANGES_IN_A_ROUND * betweenMs);
+            recordChange("nothing");
+            Thread.sleep(CHANGES_PER_ROUND * betweenMs);
             return;
         }
-        changed("member joins");
-        var guest = reader("guest");
+        recordChange("member joins");
+        var temporary = startConsumer("guest");
         Thread.sleep(betweenMs);
         if (protocol.equals("consumer")) {
-            changed("member joins that will be killed");
-            var victim = new BareMember(company, GROUP, 0);
+            recordChange("member joins that will be killed");
+            var killed = new HeartbeatOnlyMember(shared, GROUP, 0);
             Thread.sleep(betweenMs);
-            victim.kill();
-            changed("member is killed");
+            killed.kill();
+            recordChange("member is killed");
             Thread.sleep(betweenMs);
         }
-        changed("member leaves");
-        guest.leave();
+        recordChange("member leaves");
+        temporary.leave();
         Thread.sleep(betweenMs);
     }
 
-    private void changed(String what) {
-        changes.add(new Change(what, System.nanoTime()));
+    private void recordChange(String description) {
+        changes.add(new Change(description, System.nanoTime()));
     }
 
-    private void tell(List<Reader> readers, Stream stream, long begun) {
+    private void print(List<GapRecordingConsumer> consumers, FixedRateProducer producer, long startNanos) {
         var gaps =
-                readers.stream()
-                        .flatMap(reader -> reader.gaps().stream())
-                        .filter(gap -> gap.endNanos() - begun > 0)
+                consumers.stream()
+                        .flatMap(consumer -> consumer.gaps().stream())
+                        .filter(gap -> gap.endNanos() - startNanos > 0)
                         .sorted(Comparator.comparingLong(Gap::nanos).reversed())
                         .toList();
-        var byReader =
-                readers.stream().map(reader -> longest(gaps, reader)).collect(Collectors.joining());
+        var byConsumer =
+                consumers.stream().map(consumer -> longest(gaps, consumer)).collect(Collectors.joining());
         System.out.printf(
                 Locale.ROOT,
                 "%s changes, protocol %s, a record every %s ms for each of %s partitions%n",
@@ -161,51 +161,51 @@ public final class GroupPauses {
         System.out.printf(
                 Locale.ROOT,
                 "longest gap per consumer, over all kept partitions and for a single partition:%s%n",
-                byReader);
+                byConsumer);
         System.out.printf(
                 Locale.ROOT,
                 "longest producer stall: %.1f ms%n",
-                stream.longestStallMs());
+                producer.longestStallMs());
         gaps.stream()
                 .filter(gap -> gap.partition().equals(Gap.ANY))
-                .limit(TOLD)
-                .forEach(this::tell);
+                .limit(PRINTED_GAPS)
+                .forEach(this::print);
         gaps.stream()
                 .filter(gap -> !gap.partition().equals(Gap.ANY))
-                .limit(TOLD)
-                .forEach(this::tell);
+                .limit(PRINTED_GAPS)
+                .forEach(this::print);
     }
 
-    private static String longest(List<Gap> gaps, Reader reader) {
-        var own = gaps.stream().filter(gap -> gap.reader().equals(reader.name())).toList();
-        double any =
-                own.stream()
+    private static String longest(List<Gap> gaps, GapRecordingConsumer consumer) {
+        var consumerGaps = gaps.stream().filter(gap -> gap.consumerName().equals(consumer.name())).toList();
+        double allPartitionsMs =
+                consumerGaps.stream()
                         .filter(g -> g.partition().equals(Gap.ANY))
                         .mapToDouble(Gap::ms)
                         .max()
                         .orElse(0);
-        double one = own.stream().mapToDouble(Gap::ms).max().orElse(0);
-        return String.format(Locale.ROOT, " %.1f and %.1f ms;", any, one);
+        double singlePartitionMs = consumerGaps.stream().mapToDouble(Gap::ms).max().orElse(0);
+        return String.format(Locale.ROOT, " %.1f and %.1f ms;", allPartitionsMs, singlePartitionMs);
     }
 
     /// Prints a gap and the membership change that is closest to its start.
-    private void tell(Gap gap) {
-        long beganNanos = gap.endNanos() - gap.nanos();
+    private void print(Gap gap) {
+        long gapStartNanos = gap.endNanos() - gap.nanos();
         var nearest =
                 changes.stream()
                         .min(
                                 Comparator.comparingLong(
-                                        change -> Math.abs(change.nanos - beganNanos)))
+                                        change -> Math.abs(change.nanos - gapStartNanos)))
                         .orElseThrow();
-        long afterMs = TimeUnit.NANOSECONDS.toMillis(beganNanos - nearest.nanos);
+        long afterMs = TimeUnit.NANOSECONDS.toMillis(gapStartNanos - nearest.nanos);
         System.out.printf(
                 Locale.ROOT,
                 "  %s, partition %s: %.1f ms, began %s ms %s '%s'%n",
-                gap.reader(),
+                gap.consumerName(),
                 gap.partition(),
                 gap.ms(),
                 Math.abs(afterMs),
                 afterMs < 0 ? "before" : "after",
-                nearest.what);
+                nearest.description);
     }
 }

@@ -67,13 +67,13 @@ public final class HostPatternSupport implements ImageListener {
 
     @Override
     @SuppressWarnings("ReferenceEquality") // Images share what a command did not change.
-    public void published(ClusterImage before, ClusterImage after) {
+    public void onImageChanged(ClusterImage before, ClusterImage after) {
         if (before.nodes() == after.nodes() && !hasFailed) {
             return;
         }
         record();
         if (!missingOn(after, nodeId).isEmpty() && isCheckScheduled.compareAndSet(false, true)) {
-            later(REPORT_DELAY_MS, this::logIgnoredAcls);
+            schedule(REPORT_DELAY_MS, this::logIgnoredAcls);
         }
     }
 
@@ -86,7 +86,7 @@ public final class HostPatternSupport implements ImageListener {
         }
         var entry = MetadataCommand.ConfigChange.set(SUPPORTED_BY, node.incarnation().toString());
         // Listeners run on the apply thread, which must not submit.
-        later(0, () -> submit(new AlterConfigs(resource(node), List.of(entry), false)));
+        schedule(0, () -> submit(new AlterConfigs(resource(node), List.of(entry), false)));
     }
 
     private void submit(AlterConfigs command) {
@@ -104,23 +104,23 @@ public final class HostPatternSupport implements ImageListener {
     private void logIgnoredAcls() {
         isCheckScheduled.set(false);
         var image = store.image();
-        var older = missingOn(image, nodeId);
-        if (older.isEmpty()) {
+        var olderNodes = missingOn(image, nodeId);
+        if (olderNodes.isEmpty()) {
             return;
         }
-        image.accessRules().inOrder().stream()
+        image.acls().sorted().stream()
                 .map(acl -> acl.entry().host())
                 .filter(host -> HostPattern.isValid(host) && !HostPattern.isCanonical(host))
                 .findFirst()
                 .ifPresent(host ->
                         LOGGER.atError()
-                                .addKeyValue("nodes", older)
+                                .addKeyValue("nodes", olderNodes)
                                 .addKeyValue("host", host)
                                 .log(
                                         "nodes of an older version ignore ACLs with CIDR ranges or abbreviated addresses: upgrade them"));
     }
 
-    private static void later(long delayMs, Runnable task) {
+    private static void schedule(long delayMs, Runnable task) {
         CompletableFuture.delayedExecutor(
                         delayMs, TimeUnit.MILLISECONDS, Thread::startVirtualThread)
                 .execute(task);

@@ -23,8 +23,8 @@ import org.apache.kafka.server.authorizer.AuthorizerServerInfo;
 /// No decision is cached between requests: the plug-in may decide by data that the broker cannot
 /// see. May be called by any thread, and never blocks.
 public final class PluginAuthorizer {
-    private static final Verdict ALLOWED = new Verdict.ByPlugin(true);
-    private static final Verdict DENIED = new Verdict.ByPlugin(false);
+    private static final AuthorizationResult ALLOWED = new AuthorizationResult.ByPlugin(true);
+    private static final AuthorizationResult DENIED = new AuthorizationResult.ByPlugin(false);
 
     private final org.apache.kafka.server.authorizer.Authorizer plugin;
     private final PluginExecutor executor;
@@ -79,32 +79,32 @@ public final class PluginAuthorizer {
 
     /// Returns one result for each action, in order. The future never fails: a plug-in failure
     /// denies every action.
-    public CompletableFuture<List<Verdict>> authorize(
+    public CompletableFuture<List<AuthorizationResult>> authorize(
             AuthorizableRequestContext client, List<Action> actions) {
-        return executor.call(() -> verdicts(plugin.authorize(client, actions), actions.size()))
+        return executor.call(() -> toResults(plugin.authorize(client, actions), actions.size()))
                 .exceptionally(failure -> Collections.nCopies(actions.size(), failed(failure)));
     }
 
-    private static List<Verdict> verdicts(
+    private static List<AuthorizationResult> toResults(
             List<org.apache.kafka.server.authorizer.AuthorizationResult> results, int expected) {
-        return oneForEach(results, expected).stream().map(PluginAuthorizer::verdict).toList();
+        return requireSize(results, expected).stream().map(PluginAuthorizer::toResult).toList();
     }
 
     /// Whether the client may perform the operation on any resource of the type. Never fails.
-    public CompletableFuture<Verdict> authorizeByResourceType(
+    public CompletableFuture<AuthorizationResult> authorizeByResourceType(
             AuthorizableRequestContext client, AclOperation operation, ResourceType type) {
-        return executor.call(() -> verdict(plugin.authorizeByResourceType(client, operation, type)))
+        return executor.call(() -> toResult(plugin.authorizeByResourceType(client, operation, type)))
                 .exceptionally(PluginAuthorizer::failed);
     }
 
-    private static Verdict verdict(org.apache.kafka.server.authorizer.AuthorizationResult result) {
+    private static AuthorizationResult toResult(org.apache.kafka.server.authorizer.AuthorizationResult result) {
         return result == org.apache.kafka.server.authorizer.AuthorizationResult.ALLOWED
                 ? ALLOWED
                 : DENIED;
     }
 
-    private static Verdict failed(Throwable failure) {
-        return new Verdict.PluginFailed(PluginExecutor.causeOf(failure).getClass().getSimpleName());
+    private static AuthorizationResult failed(Throwable failure) {
+        return new AuthorizationResult.PluginFailed(PluginExecutor.causeOf(failure).getClass().getSimpleName());
     }
 
     public CompletableFuture<List<AclBinding>> acls(AclBindingFilter filter) {
@@ -117,26 +117,26 @@ public final class PluginAuthorizer {
 
     public CompletableFuture<List<AclCreateResult>> createAcls(
             AuthorizableRequestContext client, List<AclBinding> acls) {
-        return executor.callAsync(() -> inOrder(plugin.createAcls(client, acls), acls.size()));
+        return executor.callAsync(() -> allInOrder(plugin.createAcls(client, acls), acls.size()));
     }
 
     public CompletableFuture<List<AclDeleteResult>> deleteAcls(
             AuthorizableRequestContext client, List<AclBindingFilter> filters) {
         return executor.callAsync(
-                () -> inOrder(plugin.deleteAcls(client, filters), filters.size()));
+                () -> allInOrder(plugin.deleteAcls(client, filters), filters.size()));
     }
 
-    private static <T> CompletableFuture<List<T>> inOrder(
+    private static <T> CompletableFuture<List<T>> allInOrder(
             List<? extends CompletionStage<T>> stages, int expected) {
         var futures =
-                oneForEach(stages, expected).stream()
+                requireSize(stages, expected).stream()
                         .map(CompletionStage::toCompletableFuture)
                         .toList();
         return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
                 .thenApply(_ -> futures.stream().map(CompletableFuture::join).toList());
     }
 
-    private static <T> List<T> oneForEach(List<T> results, int expected) {
+    private static <T> List<T> requireSize(List<T> results, int expected) {
         if (results.size() != expected) {
             throw new IllegalStateException(
                     "the authorizer returned %s results, not %s"

@@ -1,6 +1,6 @@
 package io.moldau.broker.access;
 
-import io.moldau.env.RareLog;
+import io.moldau.env.RateLimitedLogger;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -18,8 +18,8 @@ import org.slf4j.event.Level;
 /// A plug-in that blocks can occupy these threads and no others. They are platform threads, because
 /// a plug-in that spins or blocks in native code would hold a carrier of the virtual threads.
 public final class PluginExecutor implements AutoCloseable {
-    private static final RareLog FAILURES =
-            new RareLog(LoggerFactory.getLogger(PluginExecutor.class), Level.ERROR);
+    private static final RateLimitedLogger FAILURES =
+            new RateLimitedLogger(LoggerFactory.getLogger(PluginExecutor.class), Level.ERROR);
 
     /// One CreateTopics request can contain 10,000 topics.
     private static final int QUEUED_MAX = 20_000;

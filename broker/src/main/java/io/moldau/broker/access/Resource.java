@@ -9,7 +9,7 @@ public record Resource(ResourceType type, String name) {
 
     /// A topic of which only the id is known. No request can contain this name, because an unpaired
     /// surrogate has no encoding in UTF-8.
-    public static final Resource NAMELESS_TOPIC = topic("\uD800");
+    public static final Resource UNRESOLVED_TOPIC = topic("\uD800");
 
     public static Resource topic(String name) {
         return new Resource(ResourceType.TOPIC, name);
@@ -27,7 +27,7 @@ public record Resource(ResourceType type, String name) {
     public Errors error() {
         return switch (type) {
             case TOPIC ->
-                    equals(NAMELESS_TOPIC)
+                    equals(UNRESOLVED_TOPIC)
                             ? Errors.UNKNOWN_TOPIC_ID
                             : Errors.TOPIC_AUTHORIZATION_FAILED;
             case GROUP -> Errors.GROUP_AUTHORIZATION_FAILED;

@@ -1,4 +1,4 @@
-/// Authorization decisions: the built-in [Authorizer], ACL validation, calls to authorizer and
+/// Authorization decisions: the built-in [BuiltInAuthorizer], ACL validation, calls to authorizer and
 /// policy plug-ins, and the list of recent denials.
 ///
 /// Nothing here blocks a request's thread; plug-ins run on a [PluginExecutor]. The callers are the

@@ -6,11 +6,11 @@ import org.apache.kafka.common.acl.AclOperation;
 /// The authorized-operations bit fields of responses: bit n is the ACL operation with code n
 /// (KIP-430). These are the values without an authorizer, so every operation that applies to the
 /// resource type is set.
-final class AuthorizedOperations {
+public final class AuthorizedOperations {
     /// The schema's value for a field that the client did not request.
-    static final int NOT_ASKED = Integer.MIN_VALUE;
+    public static final int NOT_REQUESTED = Integer.MIN_VALUE;
 
-    static final int CLUSTER =
+    public static final int CLUSTER =
             bits(
                     AclOperation.CREATE,
                     AclOperation.ALTER,
@@ -20,7 +20,7 @@ final class AuthorizedOperations {
                     AclOperation.ALTER_CONFIGS,
                     AclOperation.IDEMPOTENT_WRITE);
 
-    static final int TOPIC =
+    public static final int TOPIC =
             bits(
                     AclOperation.READ,
                     AclOperation.WRITE,

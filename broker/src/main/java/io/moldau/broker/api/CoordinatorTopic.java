@@ -23,14 +23,14 @@ public final class CoordinatorTopic {
     private final String settingsPrefix;
     private final MetadataAccess metadata;
     private final Supplier<BrokerConfig> settings;
-    private final Policies policies;
+    private final AdminPolicies policies;
 
     private CoordinatorTopic(
             String name,
             String settingsPrefix,
             MetadataAccess metadata,
             Supplier<BrokerConfig> settings,
-            Policies policies) {
+            AdminPolicies policies) {
         this.name = name;
         this.settingsPrefix = settingsPrefix;
         this.metadata = metadata;
@@ -40,14 +40,14 @@ public final class CoordinatorTopic {
 
     /// @param settings the current broker configuration
     public static CoordinatorTopic ofGroups(
-            MetadataAccess metadata, Supplier<BrokerConfig> settings, Policies policies) {
+            MetadataAccess metadata, Supplier<BrokerConfig> settings, AdminPolicies policies) {
         return new CoordinatorTopic(
                 Topic.GROUP_METADATA_TOPIC_NAME, "offsets.topic.", metadata, settings, policies);
     }
 
     /// @param settings the current broker configuration
     public static CoordinatorTopic ofTransactions(
-            MetadataAccess metadata, Supplier<BrokerConfig> settings, Policies policies) {
+            MetadataAccess metadata, Supplier<BrokerConfig> settings, AdminPolicies policies) {
         return new CoordinatorTopic(
                 Topic.TRANSACTION_STATE_TOPIC_NAME,
                 "transaction.state.log.",
@@ -63,7 +63,7 @@ public final class CoordinatorTopic {
     /// Creates the topic if it does not exist, and waits until all nodes have applied it. The
     /// replication factor is capped at the number of live nodes; otherwise no group could start on
     /// a small cluster.
-    public CompletableFuture<Errors> ensure() {
+    public CompletableFuture<Errors> ensureExists() {
         var image = metadata.image();
         if (image.topic(name) != null) {
             return CompletableFuture.completedFuture(Errors.NONE);
@@ -71,16 +71,16 @@ public final class CoordinatorTopic {
         if (!metadata.hasLeader()) {
             return CompletableFuture.completedFuture(Errors.COORDINATOR_NOT_AVAILABLE);
         }
-        int alive =
+        int liveNodes =
                 Math.toIntExact(image.brokers().stream().filter(node -> !node.fenced()).count());
         var broker = settings.get();
         int replicationFactor = broker.getShort(settingsPrefix + "replication.factor");
         var create =
-                CreateTopic.placed(
+                CreateTopic.withAutomaticPlacement(
                         name,
                         Uuid.randomUuid(),
                         broker.getInt(settingsPrefix + "num.partitions"),
-                        Math.max(1, Math.min(replicationFactor, alive)),
+                        Math.max(1, Math.min(replicationFactor, liveNodes)),
                         Map.of(
                                 TopicConfig.CLEANUP_POLICY_CONFIG,
                                 TopicConfig.CLEANUP_POLICY_COMPACT,
@@ -90,9 +90,9 @@ public final class CoordinatorTopic {
                                 Integer.toString(broker.getInt(settingsPrefix + "segment.bytes"))),
                         ThreadLocalRandom.current().nextLong());
         return policies.createTopic(
-                        create, create.configs(), image, () -> metadata.submitForAll(create))
+                        create, create.configs(), image, () -> metadata.submitAndPropagate(create))
                 .thenApply(outcome ->
-                        outcome instanceof Outcome.Refused(var error, _)
+                        outcome instanceof Outcome.Rejected(var error, _)
                                         && error != Errors.TOPIC_ALREADY_EXISTS
                                 ? Errors.COORDINATOR_NOT_AVAILABLE
                                 : Errors.NONE);

@@ -6,9 +6,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /// Utilities for responses that are assembled from several futures.
-final class Futures {
+public final class Futures {
     /// Runs work that is too slow for the event loop or for the thread that applies metadata.
-    static final Executor ASIDE = Thread::startVirtualThread;
+    public static final Executor BACKGROUND_EXECUTOR = Thread::startVirtualThread;
 
     /// The most entries of a request that [#offloadIfMany] handles on the calling thread.
     private static final int INLINE_ENTRIES_MAX = 32;
@@ -17,15 +17,15 @@ final class Futures {
 
     /// Runs work whose cost per entry grows with the cluster's metadata. With many entries it runs
     /// on another thread, so that the event loop keeps serving other connections.
-    static <T> CompletableFuture<T> offloadIfMany(
+    public static <T> CompletableFuture<T> offloadIfMany(
             int entries, Supplier<CompletableFuture<T>> work) {
         return entries <= INLINE_ENTRIES_MAX
                 ? work.get()
-                : CompletableFuture.completedFuture(work).thenComposeAsync(Supplier::get, ASIDE);
+                : CompletableFuture.completedFuture(work).thenComposeAsync(Supplier::get, BACKGROUND_EXECUTOR);
     }
 
     /// Completes with all results, in the order of `futures`.
-    static <T> CompletableFuture<List<T>> inOrder(List<CompletableFuture<T>> futures) {
+    public static <T> CompletableFuture<List<T>> inOrder(List<CompletableFuture<T>> futures) {
         return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
                 .thenApply(_ -> futures.stream().map(CompletableFuture::join).toList());
     }

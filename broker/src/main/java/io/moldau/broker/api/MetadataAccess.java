@@ -5,7 +5,7 @@ import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
-import io.moldau.metadata.TopicPlacement;
+import io.moldau.metadata.decision.TopicPlacement;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -14,11 +14,11 @@ import org.apache.kafka.common.protocol.Errors;
 /// delay a response until every node has applied a change.
 public final class MetadataAccess {
     private final MetadataStore store;
-    private final Visibility visibility;
+    private final MetadataPropagation propagation;
 
-    public MetadataAccess(MetadataStore store, Visibility visibility) {
+    public MetadataAccess(MetadataStore store, MetadataPropagation propagation) {
         this.store = store;
-        this.visibility = visibility;
+        this.propagation = propagation;
     }
 
     public ClusterImage image() {
@@ -29,67 +29,67 @@ public final class MetadataAccess {
     /// is not committed in time yields a retriable error, so that one item of a request does not
     /// fail the others.
     public CompletableFuture<Outcome> submit(MetadataCommand command) {
-        return LevelToCome.submit(store, command).exceptionally(MetadataAccess::undecided);
+        return FeatureLevelGate.submit(store, command).exceptionally(MetadataAccess::unknownOutcome);
     }
 
     /// See [MetadataStore#hasLeader()].
-    boolean hasLeader() {
+    public boolean hasLeader() {
         return store.hasLeader();
     }
 
     /// See [MetadataStore#barrier()].
-    CompletableFuture<?> barrier() {
+    public CompletableFuture<?> barrier() {
         return store.barrier();
     }
 
     /// Returns the tracker of the other nodes' applied metadata.
-    Visibility visibility() {
-        return visibility;
+    MetadataPropagation propagation() {
+        return propagation;
     }
 
     /// Like [#submit], but an accepted command completes only when every live node has applied it,
     /// so that a client can produce to a new topic through any node. The wait is bounded, because a
     /// lagging node must not block the clients of other nodes.
-    public CompletableFuture<Outcome> submitForAll(MetadataCommand command) {
-        return submitPlaced(command)
+    public CompletableFuture<Outcome> submitAndPropagate(MetadataCommand command) {
+        return submitWithPlacement(command)
                 .thenCompose(outcome ->
-                        outcome instanceof Outcome.Refused
+                        outcome instanceof Outcome.Rejected
                                 ? CompletableFuture.completedFuture(outcome)
-                                : visibility()
-                                        .await(image().appliedIndex(), Visibility.WAIT_MS_MAX)
+                                : propagation()
+                                        .await(image().appliedIndex(), MetadataPropagation.WAIT_MS_MAX)
                                         .exceptionally(_ -> false)
                                         .thenApply(_ -> outcome));
     }
 
-    /// Like [#submitForAll], unless the client has exceeded its `controller_mutation_rate`.
+    /// Like [#submitAndPropagate], unless the client has exceeded its `controller_mutation_rate`.
     ///
     /// @param partitions the number of partitions that the command creates or deletes
-    CompletableFuture<Outcome> submitWithin(
+    public CompletableFuture<Outcome> submitWithinQuota(
             MutationQuota quota, int partitions, MetadataCommand command) {
         var error = Errors.THROTTLING_QUOTA_EXCEEDED;
         return quota.tryRecord(partitions)
-                ? submitForAll(command)
-                : CompletableFuture.completedFuture(new Outcome.Refused(error, error.message()));
+                ? submitAndPropagate(command)
+                : CompletableFuture.completedFuture(new Outcome.Rejected(error, error.message()));
     }
 
     /// Computes a balanced replica assignment on this node. If a node is gone by the time the
     /// command is applied, the original command is submitted and the metadata state machine assigns
     /// the replicas.
-    private CompletableFuture<Outcome> submitPlaced(MetadataCommand command) {
-        var placed = TopicPlacement.placed(command, image());
+    private CompletableFuture<Outcome> submitWithPlacement(MetadataCommand command) {
+        var placed = TopicPlacement.withAssignment(command, image());
         return placed.equals(command)
                 ? submit(command)
                 : submit(placed)
                         .thenCompose(outcome ->
-                                outcome instanceof Outcome.Refused(var error, _)
+                                outcome instanceof Outcome.Rejected(var error, _)
                                                 && error == Errors.INVALID_REPLICA_ASSIGNMENT
                                         ? submit(command)
                                         : CompletableFuture.completedFuture(outcome));
     }
 
     /// Returns the result for a command whose outcome is unknown: it may still commit later.
-    static Outcome undecided(Throwable failure) {
-        var known = Failure.of(ApiKeys.CREATE_TOPICS, failure);
-        return new Outcome.Refused(known.error(), known.message());
+    static Outcome unknownOutcome(Throwable failure) {
+        var mapped = RequestFailure.of(ApiKeys.CREATE_TOPICS, failure);
+        return new Outcome.Rejected(mapped.error(), mapped.message());
     }
 }

@@ -17,8 +17,8 @@ public interface NodeAddresses {
     /// address that the client connected to, which is reachable from the client's network. For
     /// another node it returns the host of that node's inter-node address.
     ///
-    /// @param self the id of the node that sends the response
-    static NodeAddresses advertisedTo(int self) {
+    /// @param localNodeId the id of the node that sends the response
+    static NodeAddresses advertised(int localNodeId) {
         return (node, context) -> {
             var endpoint = node.endpoint(context.listener());
             if (endpoint == null) {
@@ -27,13 +27,13 @@ public interface NodeAddresses {
             if (!endpoint.host().isEmpty()) {
                 return Optional.of(new Address(endpoint.host(), endpoint.port()));
             }
-            if (node.id() != self) {
+            if (node.id() != localNodeId) {
                 return Optional.ofNullable(node.clusterAddress())
-                        .map(known -> new Address(known.host(), endpoint.port()));
+                        .map(clusterAddress -> new Address(clusterAddress.host(), endpoint.port()));
             }
-            var dialled = context.connection().localAddress();
+            var localAddress = context.connection().localAddress();
             return Optional.of(
-                    new Address(dialled.getAddress().getHostAddress(), dialled.getPort()));
+                    new Address(localAddress.getAddress().getHostAddress(), localAddress.getPort()));
         };
     }
 }

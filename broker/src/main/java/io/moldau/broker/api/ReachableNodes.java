@@ -10,13 +10,13 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// The live nodes that one client can reach, with their addresses on the listener that the client
 /// connected to.
-final class ReachableNodes {
+public final class ReachableNodes {
     private final ClusterImage image;
     private final TreeMap<Integer, Node> nodes = new TreeMap<>();
 
-    record Node(NodeImage image, Address address) {}
+    public record Node(NodeImage image, Address address) {}
 
-    ReachableNodes(ClusterImage image, NodeAddresses addresses, RequestContext context) {
+    public ReachableNodes(ClusterImage image, NodeAddresses addresses, RequestContext context) {
         this.image = image;
         for (var node : image.nodes().values()) {
             if (!node.fenced()) {
@@ -28,32 +28,32 @@ final class ReachableNodes {
     }
 
     /// Returns the nodes sorted by id.
-    Iterable<Node> inOrder() {
+    public Iterable<Node> inOrder() {
         return nodes.values();
     }
 
     /// Returns the quorum leader if the client can reach it, otherwise another node. Every node
     /// handles the requests that clients send to the controller.
-    int controllerId() {
+    public int controllerId() {
         return nodes.containsKey(image.controllerId())
                 ? image.controllerId()
                 : nodes.isEmpty() ? ClusterImage.NO_CONTROLLER : nodes.firstKey();
     }
 
-    boolean isAlive(int nodeId) {
+    public boolean isAlive(int nodeId) {
         var node = image.node(nodeId);
         return node != null && !node.fenced();
     }
 
     /// Returns the partition's leader, or -1 if the client cannot reach it.
-    int leaderOf(PartitionImage partition) {
+    public int leaderOf(PartitionImage partition) {
         return nodes.containsKey(partition.leader())
                 ? partition.leader()
                 : PartitionImage.NO_LEADER;
     }
 
     /// Returns the partition's error code, which is `NONE` if the client can reach the leader.
-    Errors leaderError(PartitionImage partition) {
+    public Errors leaderError(PartitionImage partition) {
         if (nodes.containsKey(partition.leader())) {
             return Errors.NONE;
         }
@@ -62,7 +62,7 @@ final class ReachableNodes {
                 : Errors.LEADER_NOT_AVAILABLE;
     }
 
-    List<Integer> offlineReplicas(PartitionImage partition) {
+    public List<Integer> offlineReplicas(PartitionImage partition) {
         return partition.replicas().stream().filter(id -> !isAlive(id)).toList();
     }
 }

@@ -36,8 +36,8 @@ public interface RecordPayload extends BaseRecords {
     }
 
     /// Releases the payloads of a response that will not be sent.
-    static void releaseAll(ApiMessage answer) {
-        switch (answer) {
+    static void releaseAll(ApiMessage response) {
+        switch (response) {
             case FetchResponseData fetch ->
                     fetch.responses()
                             .forEach(

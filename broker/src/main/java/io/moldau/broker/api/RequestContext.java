@@ -1,6 +1,6 @@
 package io.moldau.broker.api;
 
-import io.moldau.broker.telemetry.Sender;
+import io.moldau.broker.telemetry.TelemetrySender;
 import java.net.InetAddress;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -14,7 +14,7 @@ public record RequestContext(
         short apiVersion,
         int correlationId,
         String clientId,
-        Connection connection) {
+        ClientConnection connection) {
 
     /// Returns the client's address in Kafka's notation, such as `/127.0.0.1`, which group tools
     /// display.
@@ -24,8 +24,8 @@ public record RequestContext(
     }
 
     /// Returns the client's identity for telemetry (KIP-714).
-    Sender sender(Uuid instance) {
-        return new Sender(
+    public TelemetrySender telemetrySender(Uuid instance) {
+        return new TelemetrySender(
                 instance,
                 clientId,
                 connection.clientSoftwareName(),
@@ -33,7 +33,7 @@ public record RequestContext(
                 connection.clientAddress());
     }
 
-    /// See [Connection#principal()].
+    /// See [ClientConnection#principal()].
     public KafkaPrincipal principal() {
         return connection.principal();
     }

@@ -2,7 +2,7 @@ package io.moldau.broker.app;
 
 import io.moldau.broker.access.PluginAuthorizer;
 import io.moldau.broker.access.PluginExecutor;
-import io.moldau.broker.api.Policies;
+import io.moldau.broker.api.AdminPolicies;
 import io.moldau.broker.config.Authorizers;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.InvalidSettingException;
@@ -51,19 +51,19 @@ final class AccessPlugins implements AutoCloseable {
     private final List<AutoCloseable> configured = new ArrayList<>();
     private final List<PluginExecutor> executors = new ArrayList<>();
     private @Nullable PluginAuthorizer authorizer;
-    private Policies policies = Policies.NONE;
+    private AdminPolicies policies = AdminPolicies.NONE;
 
     /// @throws InvalidSettingException if a setting is invalid or a plug-in cannot be created
     AccessPlugins(BrokerConfig config) {
-        AccessCheck.validate(config);
+        AccessSettingsValidator.validate(config);
         plugins = config.plugins();
         timeoutMs = config.getInt("access.plugin.timeout.ms");
         authorizerPlugin =
                 Authorizers.plugin(config)
                         .map(name -> plugins.create(Authorizers.SETTING, name, Authorizer.class))
                         .orElse(null);
-        topicPolicy = create(config, AccessCheck.TOPIC_POLICY, CreateTopicPolicy.class);
-        configPolicy = create(config, AccessCheck.CONFIG_POLICY, AlterConfigPolicy.class);
+        topicPolicy = create(config, AccessSettingsValidator.TOPIC_POLICY, CreateTopicPolicy.class);
+        configPolicy = create(config, AccessSettingsValidator.CONFIG_POLICY, AlterConfigPolicy.class);
     }
 
     private <T> @Nullable T create(BrokerConfig config, String setting, Class<T> type) {
@@ -84,16 +84,16 @@ final class AccessPlugins implements AutoCloseable {
                                     AUTHORIZER_THREADS));
         }
         policies =
-                new Policies(
-                        policy(AccessCheck.TOPIC_POLICY, topicPolicy, config),
-                        policy(AccessCheck.CONFIG_POLICY, configPolicy, config));
+                new AdminPolicies(
+                        policy(AccessSettingsValidator.TOPIC_POLICY, topicPolicy, config),
+                        policy(AccessSettingsValidator.CONFIG_POLICY, configPolicy, config));
     }
 
-    private <P extends Configurable> Policies.@Nullable Policy<P> policy(
+    private <P extends Configurable> AdminPolicies.@Nullable Policy<P> policy(
             String setting, @Nullable P plugin, BrokerConfig config) {
         return plugin == null
                 ? null
-                : new Policies.Policy<>(plugin, configure(setting, plugin, config, POLICY_THREADS));
+                : new AdminPolicies.Policy<>(plugin, configure(setting, plugin, config, POLICY_THREADS));
     }
 
     private PluginExecutor configure(
@@ -106,7 +106,7 @@ final class AccessPlugins implements AutoCloseable {
                         return Plugin.wrapInstance(plugin, new Metrics(), setting);
                     }));
         } catch (Throwable failure) {
-            throw failed(setting, plugin, "configure()", failure);
+            throw startFailure(setting, plugin, "configure()", failure);
         }
         var executor = new PluginExecutor(setting, plugins.loader(), threads, timeoutMs);
         executors.add(executor);
@@ -117,7 +117,7 @@ final class AccessPlugins implements AutoCloseable {
         return Optional.ofNullable(authorizer);
     }
 
-    Policies policies() {
+    AdminPolicies policies() {
         return policies;
     }
 
@@ -142,7 +142,7 @@ final class AccessPlugins implements AutoCloseable {
                                 "waiting for the authorizer to start; these listeners close every connection until then");
             }
         } catch (Throwable failure) {
-            throw failed(Authorizers.SETTING, authorizerPlugin, "start()", failure);
+            throw startFailure(Authorizers.SETTING, authorizerPlugin, "start()", failure);
         }
     }
 
@@ -153,7 +153,7 @@ final class AccessPlugins implements AutoCloseable {
                 .toList();
     }
 
-    private static InvalidSettingException failed(
+    private static InvalidSettingException startFailure(
             String setting, Object plugin, String method, Throwable failure) {
         LOGGER.atError()
                 .addKeyValue("setting", setting)
@@ -196,7 +196,7 @@ final class AccessPlugins implements AutoCloseable {
                     config.nodeId(),
                     List.copyOf(endpoints.values()),
                     endpoints.isEmpty() ? null : endpoints.get(config.interBrokerListener().name()),
-                    AccessCheck.earlyStartListeners(config));
+                    AccessSettingsValidator.earlyStartListeners(config));
         }
     }
 

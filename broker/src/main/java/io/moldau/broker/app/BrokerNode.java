@@ -1,34 +1,34 @@
 package io.moldau.broker.app;
 
+import io.moldau.broker.admin.NodeView;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ConfigService;
-import io.moldau.broker.console.NodeView;
-import io.moldau.broker.disk.DiskWatch;
+import io.moldau.broker.disk.DiskMonitor;
 import io.moldau.broker.group.GroupCoordinator;
-import io.moldau.broker.group.GroupSettings;
+import io.moldau.broker.group.GroupCoordinatorSettings;
 import io.moldau.broker.limits.LimitedStore;
-import io.moldau.broker.metrics.ClusterChanges;
-import io.moldau.broker.metrics.Collector;
-import io.moldau.broker.metrics.MetricsPush;
+import io.moldau.broker.metrics.OtlpCollector;
+import io.moldau.broker.metrics.OtlpExporter;
+import io.moldau.broker.metrics.PartitionChangeCounters;
 import io.moldau.broker.net.BindFailedException;
 import io.moldau.broker.net.BoundListener;
-import io.moldau.broker.net.Endpoint;
-import io.moldau.broker.partition.GroupLags;
-import io.moldau.broker.partition.Partitions;
+import io.moldau.broker.net.SocketServer;
+import io.moldau.broker.partition.GroupLagCalculator;
+import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.broker.quota.ClientQuotas;
 import io.moldau.broker.quota.QuotaWindows;
 import io.moldau.broker.replica.ReplicationQuotas;
 import io.moldau.broker.shard.Shards;
-import io.moldau.broker.storage.Cleaner;
 import io.moldau.broker.storage.CleanerLimits;
-import io.moldau.broker.storage.Maintenance;
-import io.moldau.broker.storage.Scrubber;
+import io.moldau.broker.storage.LogCleanerManager;
+import io.moldau.broker.storage.MaintenanceScheduler;
+import io.moldau.broker.storage.ScrubScheduler;
 import io.moldau.broker.txn.TransactionCoordinator;
 import io.moldau.broker.txn.TransactionLimits;
 import io.moldau.env.Clock;
 import io.moldau.metadata.NodeEndpoint;
-import io.moldau.metadata.PartitionRules;
 import io.moldau.metadata.UserImage;
+import io.moldau.metadata.decision.PartitionRules;
 import io.moldau.quorum.MetadataQuorum;
 import io.moldau.quorum.QuorumStartException;
 import java.nio.file.Path;
@@ -48,14 +48,14 @@ public final class BrokerNode implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(BrokerNode.class);
 
     private final Clock clock;
-    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    private final Deque<AutoCloseable> components = new ArrayDeque<>();
     private final CompletableFuture<String> failure = new CompletableFuture<>();
 
     private BrokerConfig config;
-    private ClusterPart cluster;
+    private ClusterMembership membership;
     private MetadataQuorum quorum;
-    private ClusterDuties duties;
-    private Endpoint endpoint;
+    private ClusterServices clusterServices;
+    private SocketServer socketServer;
     private AccessPlugins accessPlugins;
     private boolean isFirstStart;
 
@@ -72,16 +72,16 @@ public final class BrokerNode implements AutoCloseable {
     }
 
     /// @param users the users to create if they do not exist
-    /// @param answers runs just before the client listeners are bound
+    /// @param beforeServing runs just before the client listeners are bound
     public static BrokerNode start(
-            BrokerConfig config, List<UserImage> users, Clock clock, Runnable answers) {
+            BrokerConfig config, List<UserImage> users, Clock clock, Runnable beforeServing) {
         var node = new BrokerNode(config, clock);
         try {
-            node.open(answers);
+            node.open(beforeServing);
             if (node.isFirstStart) {
-                FirstUsers.seed(node.quorum, config.initialUsers());
+                InitialUserCreator.seed(node.quorum, config.initialUsers());
             }
-            FirstUsers.ensure(node.quorum, users);
+            InitialUserCreator.ensure(node.quorum, users);
             node.accessPlugins.start(node.config, node.clusterId(), node.listeners());
             return node;
         } catch (QuorumStartException e) {
@@ -96,251 +96,251 @@ public final class BrokerNode implements AutoCloseable {
         }
     }
 
-    private void open(Runnable answers) {
+    private void open(Runnable beforeServing) {
         // Runs first, so that an invalid certificate is reported before anything else is opened.
-        boolean isKnown = ClusterPart.isKnown(config);
-        var security = opened(ClientSecurity.open(config, () -> quorum.image(), isKnown, clock));
-        accessPlugins = opened(new AccessPlugins(config));
+        boolean hasStartedBefore = ClusterMembership.hasStartedBefore(config);
+        var security = addComponent(ClientSecurity.open(config, () -> quorum.image(), hasStartedBefore, clock));
+        accessPlugins = addComponent(new AccessPlugins(config));
         var plan = StartPlan.of(config);
         var directories = DataDirectories.open(config, plan.data(), clock);
-        opened.push(directories);
+        components.push(directories);
         isFirstStart = directories.identity().isEmpty();
         boolean clean =
-                LastStop.keptAll(config.metadataDir(), directories.closedInOrder())
-                        && directories.areTheSame();
-        var admin = opened(AdminPort.open(config));
-        cluster =
-                opened(ClusterPart.start(config, plan.cluster(), directories.identity(), failure));
-        config = cluster.config().withNodeId(cluster.nodeId());
-        quorum = cluster.quorum();
-        directories.claim(clusterId(), nodeId(), config.metadataDir(), cluster.directoryId());
+                UncleanShutdownDetector.isDataIntact(config.metadataDir(), directories.hadCleanShutdown())
+                        && directories.areUpToDate();
+        var admin = addComponent(AdminEndpoint.open(config));
+        membership =
+                addComponent(ClusterMembership.start(config, plan.cluster(), directories.identity(), failure));
+        config = membership.config().withNodeId(membership.nodeId());
+        quorum = membership.quorum();
+        directories.writeIdentity(clusterId(), nodeId(), config.metadataDir(), membership.directoryId());
         RoleEnforcement.checkReplicas(nodeId(), config.role(), quorum.image());
         var settings = new ConfigService(config);
         quorum.follow(settings::start, settings);
-        security.follow(settings);
+        security.subscribe(settings);
 
-        var shards = opened(Shards.start(config.getInt("num.io.threads"), "shard", clock));
-        var partitions = openPartitions(directories, shards, settings);
-        startMaintenance(partitions, shards);
-        startScrubber(partitions);
-        watchDisks(directories, partitions);
-        startCleaner(partitions, shards, settings);
+        var shards = addComponent(Shards.start(config.getInt("num.io.threads"), "shard", clock));
+        var replicaManager = openReplicaManager(directories, shards, settings);
+        startMaintenance(replicaManager, shards);
+        startScrubber(replicaManager);
+        watchDisks(directories, replicaManager);
+        startCleaner(replicaManager, shards, settings);
 
-        duties = opened(new ClusterDuties(config, settings, quorum, partitions, failure));
-        cluster.link().ifPresent(duties::begin);
-        var coordinators = opened(Shards.start(1, "coordinator", clock));
+        clusterServices = addComponent(new ClusterServices(config, settings, quorum, replicaManager, failure));
+        membership.link().ifPresent(clusterServices::start);
+        var coordinators = addComponent(Shards.start(1, "coordinator", clock));
         var groups = startGroups(settings, coordinators);
         var transactions =
                 new TransactionCoordinator(
                         new LimitedStore(quorum, settings::current),
-                        partitions,
+                        replicaManager,
                         () -> TransactionLimits.read(settings.current()::getLong),
                         coordinators.all().getFirst(),
                         clock);
         quorum.onPublished(transactions);
-        TokenSweep.begin(
+        ExpiredTokenRemover.start(
                 quorum,
                 nodeId(),
                 config.getLong("delegation.token.expiry.check.interval.ms"),
                 coordinators.all().getFirst(),
                 clock);
-        var changes = new ClusterChanges(nodeId());
+        var changes = new PartitionChangeCounters(nodeId());
         quorum.onPublished(changes);
         var handlers =
-                new Handlers(
+                new RequestHandlers(
                         settings,
                         clock,
                         quorum,
-                        partitions,
+                        replicaManager,
                         groups,
                         transactions,
-                        duties.visibility(),
-                        new QuorumVoters(cluster),
+                        clusterServices.metadataPropagation(),
+                        new QuorumVoterChanges(membership),
                         security,
                         accessPlugins);
         if (quorum.image().brokers().isEmpty()) {
-            quorum.submit(settings.founding()).join();
+            quorum.submit(settings.bootstrapCommand()).join();
         }
-        answers.run();
-        endpoint =
-                opened(
-                        Endpoint.bind(
-                                Listening.netConfig(config, security.listeners()),
+        beforeServing.run();
+        socketServer =
+                addComponent(
+                        SocketServer.bind(
+                                NetConfigFactory.netConfig(config, security.listeners()),
                                 handlers.router(),
                                 openQuotas(settings)));
-        duties.register(
-                Registrations.of(
+        clusterServices.register(
+                NodeRegistrations.of(
                         config,
-                        endpoint.listeners(),
-                        cluster.directoryId(),
-                        cluster.address(),
+                        socketServer.listeners(),
+                        membership.directoryId(),
+                        membership.address(),
                         clean,
                         RoleEnforcement.beforeSession(
                                 nodeId(),
                                 config.role(),
-                                cluster.summary().votes(),
+                                membership.summary().isVoter(),
                                 quorum.image())));
-        report(settings);
-        LastStop.forget(config.metadataDir());
+        reportSettings(settings);
+        UncleanShutdownDetector.recordBootId(config.metadataDir());
         directories.onRegistered();
         groups.start();
         transactions.start();
         var view =
-                new OperatorView(
+                new AdminNodeView(
                         quorum,
-                        partitions,
+                        replicaManager,
                         shards,
                         settings,
                         directories,
-                        endpoint,
+                        socketServer,
                         handlers.denials(),
                         changes,
                         handlers.telemetry(),
                         groups,
-                        new GroupLags(partitions, quorum.offsets()),
+                        new GroupLagCalculator(replicaManager, quorum.offsets()),
                         security.certificates(),
-                        new PeerPortView(plan.peers().policy(), cluster::link, clock),
+                        new PeerPortView(plan.peers().policy(), membership::link, clock),
                         failure);
-        opened(admin.serve(view));
-        pushMetrics(view);
-        if (cluster.link().isEmpty()) {
-            openToOthersLater();
+        addComponent(admin.serve(view));
+        startMetricsExport(view);
+        if (membership.link().isEmpty()) {
+            openPeerPortAsync();
         }
     }
 
     /// Opens the port between nodes in the background. A standalone node already serves its clients
     /// and does not need that port to do so.
-    private void openToOthersLater() {
+    private void openPeerPortAsync() {
         var opening =
                 Thread.ofPlatform()
                         .name("cluster-port")
                         .daemon(true)
-                        .start(() -> cluster.openToOthers().ifPresent(duties::begin));
+                        .start(() -> membership.openToPeers().ifPresent(clusterServices::start));
         // A concurrent shutdown must wait for the thread, or it would leak what the thread opens.
-        opened.push(opening::join);
+        components.push(opening::join);
     }
 
-    private void pushMetrics(NodeView view) {
-        Collector.of(config)
+    private void startMetricsExport(NodeView view) {
+        OtlpCollector.of(config)
                 .ifPresent(collector ->
-                        opened(
-                                MetricsPush.start(
+                        addComponent(
+                                OtlpExporter.start(
                                         view,
                                         collector,
                                         config.getInt("otel.metric.export.interval"))));
     }
 
-    private <T extends AutoCloseable> T opened(T part) {
-        opened.push(part);
-        return part;
+    private <T extends AutoCloseable> T addComponent(T component) {
+        components.push(component);
+        return component;
     }
 
-    private Partitions openPartitions(
+    private ReplicaManager openReplicaManager(
             DataDirectories directories, Shards shards, ConfigService settings) {
-        var store = opened(directories.openStore());
-        var partitions =
-                new Partitions(
+        var logManager = addComponent(directories.openLogManager());
+        var replicaManager =
+                new ReplicaManager(
                         nodeId(),
                         shards,
-                        store,
+                        logManager,
                         clock,
                         settings::logConfig,
                         (topic, image) -> PartitionRules.of(topic, image).minIsr());
-        partitions.bound(
+        replicaManager.setQuotas(
                 new ReplicationQuotas(
                         settings::overridesOf,
                         () -> settings.current().getLong("leader.replication.throttled.rate"),
                         () -> settings.current().getLong("follower.replication.throttled.rate")));
-        partitions.recoverWith(settings.current().getInt("num.recovery.threads.per.data.dir"));
-        settings.onTopicConfigChanged(partitions::reconfigure);
-        settings.onBrokerConfigChanged(_ -> partitions.reconfigureAll());
-        quorum.follow(partitions::start, partitions::onPublished);
-        return partitions;
+        replicaManager.setRecoveryThreads(settings.current().getInt("num.recovery.threads.per.data.dir"));
+        settings.onTopicConfigChanged(replicaManager::reconfigure);
+        settings.onBrokerConfigChanged(_ -> replicaManager.reconfigureAll());
+        quorum.follow(replicaManager::start, replicaManager::onPublished);
+        return replicaManager;
     }
 
-    private void startMaintenance(Partitions partitions, Shards shards) {
-        opened(
-                Maintenance.start(
-                        partitions.all(),
-                        partitions.store(),
+    private void startMaintenance(ReplicaManager replicaManager, Shards shards) {
+        addComponent(
+                MaintenanceScheduler.start(
+                        replicaManager.all(),
+                        replicaManager.logManager(),
                         shards,
                         clock,
                         config.getLong("log.retention.check.interval.ms"),
                         config.getLong("log.flush.offset.checkpoint.interval.ms")));
     }
 
-    private void startScrubber(Partitions partitions) {
-        opened(
-                Scrubber.start(
-                        partitions.all(),
-                        partitions.store(),
+    private void startScrubber(ReplicaManager replicaManager) {
+        addComponent(
+                ScrubScheduler.start(
+                        replicaManager.all(),
+                        replicaManager.logManager(),
                         clock,
                         config.getLong("log.scrub.interval.ms"),
                         config.getLong("log.scrub.bytes.per.second")));
     }
 
-    private void watchDisks(DataDirectories directories, Partitions partitions) {
-        var descriptors = new DescriptorAlarm(Descriptors.limit());
-        opened(
-                DiskWatch.start(
+    private void watchDisks(DataDirectories directories, ReplicaManager replicaManager) {
+        var descriptors = new FileDescriptorWarning(FileDescriptors.limit());
+        addComponent(
+                DiskMonitor.start(
                         directories.watched(),
                         clock,
-                        () -> partitions.image().nodes().size() <= 1,
+                        () -> replicaManager.image().nodes().size() <= 1,
                         directory -> {
-                            partitions.onDisk(directory);
-                            directories.fatal(directory).ifPresent(failure::complete);
+                            replicaManager.onDiskStateChanged(directory);
+                            directories.fatalError(directory).ifPresent(failure::complete);
                         },
-                        () -> descriptors.look(Descriptors.used())));
+                        () -> descriptors.check(FileDescriptors.used())));
     }
 
-    private void startCleaner(Partitions partitions, Shards shards, ConfigService settings) {
+    private void startCleaner(ReplicaManager replicaManager, Shards shards, ConfigService settings) {
         if (config.getBoolean("log.cleaner.enable")) {
             var cleaner =
-                    new Cleaner(
-                            partitions.all(),
-                            partitions.store(),
+                    new LogCleanerManager(
+                            replicaManager.all(),
+                            replicaManager.logManager(),
                             shards,
                             clock,
                             () ->
                                     CleanerLimits.read(
                                             settings.current()::getLong,
                                             settings.current()::getDouble));
-            opened(cleaner).start();
+            addComponent(cleaner).start();
         }
     }
 
     private ClientQuotas openQuotas(ConfigService settings) {
         var quotas = new ClientQuotas(clock, QuotaWindows.read(config::getInt));
-        limitNewcomers(quotas, settings.current());
-        settings.onBrokerConfigChanged(changed -> limitNewcomers(quotas, changed));
+        applyConnectionCreationRates(quotas, settings.current());
+        settings.onBrokerConfigChanged(changed -> applyConnectionCreationRates(quotas, changed));
         quorum.follow(quotas::start, quotas);
         return quotas;
     }
 
-    private static void limitNewcomers(ClientQuotas quotas, BrokerConfig settings) {
-        quotas.limitNewcomers(settings.getInt("max.connection.creation.rate"));
+    private static void applyConnectionCreationRates(ClientQuotas quotas, BrokerConfig settings) {
+        quotas.setConnectionCreationRate(settings.getInt("max.connection.creation.rate"));
         for (var listener : settings.listeners()) {
-            quotas.limitNewcomers(listener.name(), settings.connectionRateOf(listener));
+            quotas.setConnectionCreationRate(listener.name(), settings.connectionRateOf(listener));
         }
     }
 
     private GroupCoordinator startGroups(ConfigService settings, Shards shards) {
-        var now = groupSettings(settings);
-        var groups = opened(new GroupCoordinator(nodeId(), shards, quorum, now, clock));
-        settings.onBrokerConfigChanged(_ -> groups.obey(groupSettings(settings)));
+        var initial = groupSettings(settings);
+        var groups = addComponent(new GroupCoordinator(nodeId(), shards, quorum, initial, clock));
+        settings.onBrokerConfigChanged(_ -> groups.reconfigure(groupSettings(settings)));
         settings.onTopicConfigChanged(topic -> {
             if (topic.equals(Topic.GROUP_METADATA_TOPIC_NAME)) {
-                groups.obey(groupSettings(settings));
+                groups.reconfigure(groupSettings(settings));
             }
         });
-        groups.obey(groupSettings(settings)); // The settings may have changed meanwhile.
+        groups.reconfigure(groupSettings(settings)); // The settings may have changed meanwhile.
         quorum.onPublished(groups);
         return groups;
     }
 
-    private static GroupSettings groupSettings(ConfigService settings) {
+    private static GroupCoordinatorSettings groupSettings(ConfigService settings) {
         var config = settings.current();
-        return GroupSettings.read(
+        return GroupCoordinatorSettings.read(
                         config::getLong,
                         config.getString("group.consumer.migration.policy"),
                         config.getList("group.consumer.assignors"))
@@ -350,13 +350,13 @@ public final class BrokerNode implements AutoCloseable {
 
     /// Reports the node's static settings to the cluster. If this fails, the cluster ignores them
     /// when it determines the common settings, until the node's next start.
-    private void report(ConfigService settings) {
-        for (var command : settings.reports()) {
+    private void reportSettings(ConfigService settings) {
+        for (var command : settings.reportCommands()) {
             var _ =
                     quorum.submit(command)
-                            .exceptionally(failed -> {
+                            .exceptionally(error -> {
                                 LOGGER.atWarn()
-                                        .setCause(failed)
+                                        .setCause(error)
                                         .log("failed to report this node's settings to the cluster");
                                 return null;
                             });
@@ -372,8 +372,8 @@ public final class BrokerNode implements AutoCloseable {
     }
 
     /// Returns the current members of the cluster and this node's role in it.
-    public ClusterSummary cluster() {
-        return cluster.summary();
+    public ClusterSummary clusterSummary() {
+        return membership.summary();
     }
 
     public BrokerConfig config() {
@@ -386,7 +386,7 @@ public final class BrokerNode implements AutoCloseable {
 
     /// Returns the listeners with their actual ports.
     public List<BoundListener> listeners() {
-        return endpoint.listeners();
+        return socketServer.listeners();
     }
 
     /// Returns the advertised endpoint of each listener. The host is empty if a client is given the
@@ -405,24 +405,24 @@ public final class BrokerNode implements AutoCloseable {
     /// require.
     @Override
     public void close() {
-        if (duties != null) {
-            duties.handOver(endpoint != null && endpoint.connectionCount() > 0);
+        if (clusterServices != null) {
+            clusterServices.controlledShutdown(socketServer != null && socketServer.connectionCount() > 0);
         }
-        closeParts();
+        closeComponents();
     }
 
     /// Stops so that other nodes observe a crash: the port between nodes closes first, and no
     /// leadership is transferred.
-    public void vanish() {
-        cluster.link().ifPresent(peers -> peers.server().close());
-        closeParts();
+    public void closeAbruptly() {
+        membership.link().ifPresent(peers -> peers.server().close());
+        closeComponents();
     }
 
-    private void closeParts() {
-        while (!opened.isEmpty()) {
-            var part = opened.pop();
+    private void closeComponents() {
+        while (!components.isEmpty()) {
+            var component = components.pop();
             try {
-                part.close();
+                component.close();
             } catch (Exception e) {
                 LOGGER.atError().setCause(e).log("failed to close a component");
             }

@@ -4,9 +4,9 @@ import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ClusterConfig;
 import io.moldau.broker.config.ConfigService;
 import io.moldau.broker.config.InvalidSettingException;
-import io.moldau.broker.security.CertificateWatch;
+import io.moldau.broker.security.CertificateWatcher;
 import io.moldau.broker.security.DelegationTokens;
-import io.moldau.broker.security.LiveSecurity;
+import io.moldau.broker.security.DynamicListenerSecurity;
 import io.moldau.broker.security.ScramUsers;
 import io.moldau.broker.security.SecurityProviders;
 import io.moldau.env.Clock;
@@ -21,15 +21,15 @@ import java.util.function.Supplier;
 /// @param tokens the delegation tokens that clients can authenticate with
 /// @param certificates monitors the certificates that the node presents
 record ClientSecurity(
-        List<LiveSecurity> listeners, DelegationTokens tokens, CertificateWatch certificates)
+        List<DynamicListenerSecurity> listeners, DelegationTokens tokens, CertificateWatcher certificates)
         implements AutoCloseable {
 
     /// @param image is not called before the first client connects
-    /// @param mayBeChanged whether the cluster may have dynamic settings for this node; if so, a
-    ///     listener whose static settings are invalid is configured later, by [#follow]
+    /// @param mayHaveDynamicConfig whether the cluster may have dynamic settings for this node; if so, a
+    ///     listener whose static settings are invalid is configured later, by [#subscribe]
     /// @throws InvalidSettingException if the settings of a listener are invalid
     static ClientSecurity open(
-            BrokerConfig config, Supplier<ClusterImage> image, boolean mayBeChanged, Clock clock) {
+            BrokerConfig config, Supplier<ClusterImage> image, boolean mayHaveDynamicConfig, Clock clock) {
         SecurityProviders.install(config);
         var users = ScramUsers.of(image);
         var tokens =
@@ -37,44 +37,44 @@ record ClientSecurity(
                         config.findPassword("delegation.token.secret.key"), image, clock);
         var listeners =
                 config.listeners().stream()
-                        .map(listener -> new LiveSecurity(listener, users, tokens, clock))
+                        .map(listener -> new DynamicListenerSecurity(listener, users, tokens, clock))
                         .toList();
         try {
             for (var listener : listeners) {
-                if (!mayBeChanged || listener.refusal(config).isEmpty()) {
-                    listener.take(config);
+                if (!mayHaveDynamicConfig || listener.validationError(config).isEmpty()) {
+                    listener.reconfigure(config);
                 }
             }
         } catch (InvalidSettingException invalid) {
-            listeners.forEach(LiveSecurity::close);
+            listeners.forEach(DynamicListenerSecurity::close);
             throw invalid;
         }
-        var nodesCertificate = config.cluster().tls().map(ClusterConfig.Tls::certificate);
+        var peerCertificate = config.cluster().tls().map(ClusterConfig.Tls::certificate);
         return new ClientSecurity(
-                listeners, tokens, CertificateWatch.start(listeners, nodesCertificate, clock));
+                listeners, tokens, CertificateWatcher.start(listeners, peerCertificate, clock));
     }
 
     /// Applies the current settings and all later changes. A listener for which they are invalid
     /// uses the static settings.
     ///
     /// @throws InvalidSettingException if both are invalid for a listener
-    void follow(ConfigService settings) {
-        listeners.forEach(listener -> listener.take(settings.current()));
-        settings.onBrokerConfigChanged(certificates::take);
-        certificates.take(settings.current()); // The settings may have changed meanwhile.
+    void subscribe(ConfigService settings) {
+        listeners.forEach(listener -> listener.reconfigure(settings.current()));
+        settings.onBrokerConfigChanged(certificates::reconfigure);
+        certificates.reconfigure(settings.current()); // The settings may have changed meanwhile.
     }
 
     /// Returns the reason why these settings are invalid for a listener, or empty if they are valid
     /// for all.
-    Optional<String> refusal(BrokerConfig config) {
+    Optional<String> validationError(BrokerConfig config) {
         return listeners.stream()
-                .flatMap(listener -> listener.refusal(config).stream())
+                .flatMap(listener -> listener.validationError(config).stream())
                 .findFirst();
     }
 
     @Override
     public void close() {
         certificates.close();
-        listeners.forEach(LiveSecurity::close);
+        listeners.forEach(DynamicListenerSecurity::close);
     }
 }

@@ -3,9 +3,9 @@ package io.moldau.broker.app;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ClusterConfig;
 import io.moldau.broker.config.ClusterRequirements;
-import io.moldau.broker.config.HostPort;
 import io.moldau.broker.config.InvalidSettingException;
 import io.moldau.broker.config.NodeRole;
+import io.moldau.broker.config.definition.HostPort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -77,19 +77,19 @@ public record ClusterPlan(
         var cluster = config.cluster();
         var lines = new ArrayList<String>();
         lines.add("Role: %s.".formatted(config.role().description()));
-        lines.add(stored.map(ClusterPlan::reopens).orElseGet(() -> forms(cluster)));
+        lines.add(stored.map(ClusterPlan::describeExisting).orElseGet(() -> describeNew(cluster)));
         if (stored.filter(known -> known.port().isEmpty()).isPresent()) {
             errorIfAlone().ifPresent(lines::add);
         }
         return List.copyOf(lines);
     }
 
-    private static String reopens(StoredCluster stored) {
+    private static String describeExisting(StoredCluster stored) {
         return "Stays in cluster %s, to which its data directory belongs."
                 .formatted(stored.clusterId());
     }
 
-    private String forms(ClusterConfig cluster) {
+    private String describeNew(ClusterConfig cluster) {
         String id = config.clusterId().map(" (cluster id %s)"::formatted).orElse("");
         if (cluster.join().isEmpty()) {
             return "Bootstraps a single-node cluster%s, which other nodes may join.".formatted(id);

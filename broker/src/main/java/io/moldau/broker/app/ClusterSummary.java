@@ -7,7 +7,7 @@ import java.util.Optional;
 /// A summary of a node's cluster.
 ///
 /// @param nodeIds the ids of all known nodes, in ascending order
-/// @param votes whether the node is a voter of the metadata quorum
+/// @param isVoter whether the node is a voter of the metadata quorum
 /// @param address the address of the port between nodes, which may still be opening; empty if it
 ///     could not be opened
-public record ClusterSummary(List<Integer> nodeIds, boolean votes, Optional<PeerAddress> address) {}
+public record ClusterSummary(List<Integer> nodeIds, boolean isVoter, Optional<PeerAddress> address) {}

@@ -2,9 +2,9 @@ package io.moldau.broker.app;
 
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.disk.DataDir;
-import io.moldau.broker.disk.Watermarks;
+import io.moldau.broker.disk.DiskSpaceThresholds;
 import io.moldau.broker.storage.AssignedReplicas;
-import io.moldau.broker.storage.LogStore;
+import io.moldau.broker.storage.LogManager;
 import io.moldau.env.Clock;
 import io.moldau.env.Disk;
 import io.moldau.env.DurableFiles;
@@ -31,16 +31,16 @@ final class DataDirectories implements AutoCloseable {
 
     private static final long RESERVE_BYTES_MAX = 16L << 20;
     private static final long RESERVE_BYTES_MIN = 4L << 20;
-    private static final int RESERVE_SHARE = 50;
+    private static final int RESERVE_DIVISOR = 50;
 
     private final BrokerConfig config;
     private final Clock clock;
     private final List<DataDir> directories = new ArrayList<>();
     private final List<DataDir> watched = new ArrayList<>();
-    private final int openFilesMax = Descriptors.forFiles(Descriptors.limit());
+    private final int openFilesMax = FileDescriptors.forFiles(FileDescriptors.limit());
     private final DataInspection inspection;
     private AssignedReplicas assigned = AssignedReplicas.inMemory();
-    private Optional<Generation> generation;
+    private Optional<DirectoryGeneration> generation;
     private boolean registered;
 
     private DataDirectories(BrokerConfig config, DataInspection inspection, Clock clock) {
@@ -65,17 +65,17 @@ final class DataDirectories implements AutoCloseable {
     }
 
     private void open() {
-        var refusals = new ArrayList<StartupException>();
+        var errors = new ArrayList<StartupException>();
         for (var path : config.logDirs()) {
-            directories.add(open(path, refusals));
+            directories.add(open(path, errors));
         }
         boolean hasRun = identity().isPresent();
         boolean hasMetadata =
                 directories.stream()
                         .noneMatch(
                                 dir -> !dir.isOnline() && dir.root().equals(config.metadataDir()));
-        if (!refusals.isEmpty() && !(hasRun && hasMetadata)) {
-            throw refusals.getFirst();
+        if (!errors.isEmpty() && !(hasRun && hasMetadata)) {
+            throw errors.getFirst();
         }
         directories.stream()
                 .filter(dir -> dir.isOnline() && inspection.isOutdated(dir.root()))
@@ -84,7 +84,7 @@ final class DataDirectories implements AutoCloseable {
         watched.addAll(directories);
         watchMetadata();
         for (var dir : watched) {
-            dir.look(0);
+            dir.check(0);
             if (!dir.problem().isEmpty()) {
                 LOGGER.atError().log(dir.problem());
             }
@@ -96,7 +96,7 @@ final class DataDirectories implements AutoCloseable {
         try {
             assigned = AssignedReplicas.open(quorumDir(), inspection::hasMetadataUpTo);
         } catch (IOException e) {
-            throw refusal(
+            throw startupError(
                     "the metadata in %s cannot be read (%s): check its permissions"
                             .formatted(quorumDir(), e.getMessage()),
                     e);
@@ -107,38 +107,38 @@ final class DataDirectories implements AutoCloseable {
         return config.metadataDir().resolve(DataInspection.QUORUM);
     }
 
-    /// Opens one directory. If it is unusable, adds the error to `refusals`; the caller decides
+    /// Opens one directory. If it is unusable, adds the error to `errors`; the caller decides
     /// whether the node can start without it.
-    private DataDir open(Path path, List<StartupException> refusals) {
+    private DataDir open(Path path, List<StartupException> errors) {
         try {
             DurableFiles.createDirectories(path);
         } catch (IOException e) {
-            refusals.add(
-                    refusal(
+            errors.add(
+                    startupError(
                             "the data directory %s cannot be created (%s): choose another one with --data"
                                     .formatted(path, e.getMessage()),
                             e));
             return DataDir.unusable(path, "it cannot be created (%s)".formatted(e.getMessage()));
         }
         if (!Files.isWritable(path)) {
-            refusals.add(
-                    refusal(
+            errors.add(
+                    startupError(
                             "the data directory %s is not writable: change its owner, or choose another one with --data"
                                     .formatted(path),
                             null));
             return DataDir.unusable(path, "it is not writable");
         }
         try {
-            var logs = LogDirectory.open(path, clock, Math.max(1, openFilesMax / dirsCount()));
-            return DataDir.of(logs, Disk.system(), marks(path), reserveBytes(path));
+            var logs = LogDirectory.open(path, clock, Math.max(1, openFilesMax / logDirCount()));
+            return DataDir.of(logs, Disk.system(), watermarks(path), reserveBytes(path));
         } catch (DirectoryInUseException e) {
-            throw refusal(
+            throw startupError(
                     "the data directory %s is in use by another process: stop that one, or choose another directory with --data"
                             .formatted(path),
                     e);
         } catch (UncheckedIOException e) {
-            refusals.add(
-                    refusal(
+            errors.add(
+                    startupError(
                             "%s: repair the disk, or choose another directory with --data"
                                     .formatted(e.getMessage()),
                             e));
@@ -146,11 +146,11 @@ final class DataDirectories implements AutoCloseable {
         }
     }
 
-    private static StartupException refusal(String sentence, @Nullable Throwable cause) {
-        return new StartupException(ExitReason.DATA_DIRECTORY, sentence, cause);
+    private static StartupException startupError(String message, @Nullable Throwable cause) {
+        return new StartupException(ExitReason.DATA_DIRECTORY, message, cause);
     }
 
-    private int dirsCount() {
+    private int logDirCount() {
         return config.logDirs().size();
     }
 
@@ -164,7 +164,7 @@ final class DataDirectories implements AutoCloseable {
             DurableFiles.createDirectories(metadata);
             watched.add(
                     DataDir.withoutLogs(
-                            metadata, Disk.system(), marks(metadata), reserveBytes(metadata)));
+                            metadata, Disk.system(), watermarks(metadata), reserveBytes(metadata)));
         } catch (IOException e) {
             throw new StartupException(
                     ExitReason.DATA_DIRECTORY,
@@ -174,16 +174,16 @@ final class DataDirectories implements AutoCloseable {
         }
     }
 
-    private Watermarks marks(Path path) {
-        return Watermarks.of(config.getLong("disk.min.free.bytes"), Disk.system().totalBytes(path));
+    private DiskSpaceThresholds watermarks(Path path) {
+        return DiskSpaceThresholds.of(config.getLong("disk.min.free.bytes"), Disk.system().totalBytes(path));
     }
 
     private long reserveBytes(Path path) {
-        long asked = config.getLong("disk.reserve.bytes");
-        return asked >= 0
-                ? asked
+        long configured = config.getLong("disk.reserve.bytes");
+        return configured >= 0
+                ? configured
                 : Math.clamp(
-                        Disk.system().totalBytes(path) / RESERVE_SHARE,
+                        Disk.system().totalBytes(path) / RESERVE_DIVISOR,
                         RESERVE_BYTES_MIN,
                         RESERVE_BYTES_MAX);
     }
@@ -197,8 +197,8 @@ final class DataDirectories implements AutoCloseable {
     }
 
     /// Opens the log manager for these directories. The caller must close it before this object.
-    LogStore openStore() {
-        return new LogStore(all(), assigned);
+    LogManager openLogManager() {
+        return new LogManager(all(), assigned);
     }
 
     /// Returns the log directories, including unusable ones.
@@ -212,7 +212,7 @@ final class DataDirectories implements AutoCloseable {
     }
 
     /// Returns true if the previous process shut down all log directories cleanly.
-    boolean closedInOrder() {
+    boolean hadCleanShutdown() {
         return directories.stream()
                 .map(DataDir::logs)
                 .allMatch(logs -> logs != null && logs.cleanShutdown());
@@ -220,13 +220,13 @@ final class DataDirectories implements AutoCloseable {
 
     /// Returns true if no directory was replaced by an empty disk or an older copy, which would
     /// lack acknowledged records.
-    boolean areTheSame() {
+    boolean areUpToDate() {
         return directories.stream().noneMatch(DataDir::isOutdated);
     }
 
     /// Returns the reason why the node must stop because `directory` is offline, or empty if it can
     /// continue.
-    Optional<String> fatal(DataDir directory) {
+    Optional<String> fatalError(DataDir directory) {
         if (directory.isOnline()) {
             return Optional.empty();
         }
@@ -247,9 +247,9 @@ final class DataDirectories implements AutoCloseable {
     /// @param metadata the metadata directory
     /// @param metadataId its directory id in the quorum; tools that add and remove voters read it
     ///     from this file
-    void claim(String clusterId, int nodeId, Path metadata, Uuid metadataId) {
-        if (generation.filter(own -> own.metadataId().equals(metadataId)).isEmpty()) {
-            generation = Optional.of(new Generation(metadataId, 0, 0));
+    void writeIdentity(String clusterId, int nodeId, Path metadata, Uuid metadataId) {
+        if (generation.filter(current -> current.metadataId().equals(metadataId)).isEmpty()) {
+            generation = Optional.of(new DirectoryGeneration(metadataId, 0, 0));
         }
         for (var root : usable()) {
             if (MetaProperties.read(root).isEmpty()) {
@@ -262,7 +262,7 @@ final class DataDirectories implements AutoCloseable {
 
     /// Deletes a generation file that is left from before an operator deleted `meta.properties`.
     private static void deleteGeneration(Path root) {
-        Disk.system().delete(root.resolve(Generation.FILE));
+        Disk.system().delete(root.resolve(DirectoryGeneration.FILE));
     }
 
     /// The cluster now knows whether the node has lost records, so the directories count as current

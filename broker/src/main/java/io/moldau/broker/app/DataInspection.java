@@ -1,7 +1,7 @@
 package io.moldau.broker.app;
 
 import io.moldau.broker.config.BrokerConfig;
-import io.moldau.quorum.Identity;
+import io.moldau.quorum.QuorumIdentity;
 import io.moldau.quorum.QuorumStartException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,9 +29,9 @@ public final class DataInspection {
     /// The log directories that a node has used, in the order of `log.dirs`.
     private final Map<Path, MetaProperties> used = new LinkedHashMap<>();
 
-    private final Map<Path, Generation> generations = new LinkedHashMap<>();
-    private Optional<Identity> metadata = Optional.empty();
-    private Optional<Generation> generation = Optional.empty();
+    private final Map<Path, DirectoryGeneration> generations = new LinkedHashMap<>();
+    private Optional<QuorumIdentity> metadata = Optional.empty();
+    private Optional<DirectoryGeneration> generation = Optional.empty();
 
     private DataInspection(BrokerConfig config) {
         this.config = config;
@@ -51,12 +51,12 @@ public final class DataInspection {
 
     /// Returns the id of the cluster that the data belongs to; empty for a new node.
     public Optional<String> clusterId() {
-        return metadata.map(Identity::clusterId);
+        return metadata.map(QuorumIdentity::clusterId);
     }
 
     /// Returns the id of the node that the data belongs to; empty for a new node.
     public OptionalInt nodeId() {
-        return metadata.stream().mapToInt(Identity::nodeId).findFirst();
+        return metadata.stream().mapToInt(QuorumIdentity::nodeId).findFirst();
     }
 
     /// Returns true if a log directory may lack records that the node has acknowledged: it is new,
@@ -64,14 +64,14 @@ public final class DataInspection {
     public boolean isOutdated(Path logDir) {
         long number = generations.containsKey(logDir) ? generations.get(logDir).number() : 0;
         return !used.containsKey(logDir)
-                || number < generation.map(Generation::completed).orElse(0L);
+                || number < generation.map(DirectoryGeneration::completed).orElse(0L);
     }
 
     Optional<MetaProperties> identity() {
         return used.values().stream().findFirst();
     }
 
-    Optional<Generation> generation() {
+    Optional<DirectoryGeneration> generation() {
         return generation;
     }
 
@@ -99,22 +99,22 @@ public final class DataInspection {
 
     private void read() {
         metadata = metadataIn(quorum);
-        generation = Generation.read(quorum);
+        generation = DirectoryGeneration.read(quorum);
         // A directory that is not writable stays offline, and is checked once it is usable again.
         for (var directory : config.logDirs().stream().filter(Files::isWritable).toList()) {
             MetaProperties.read(directory)
                     .ifPresent(identity -> {
                         used.put(directory, identity);
-                        Generation.read(directory)
+                        DirectoryGeneration.read(directory)
                                 .ifPresent(own -> generations.put(directory, own));
                     });
         }
     }
 
     /// Returns empty if there is no metadata, or if the node does not belong to a cluster yet.
-    private static Optional<Identity> metadataIn(Path quorum) {
+    private static Optional<QuorumIdentity> metadataIn(Path quorum) {
         try {
-            return Identity.find(quorum).filter(identity -> identity.clusterId() != null);
+            return QuorumIdentity.find(quorum).filter(identity -> identity.clusterId() != null);
         } catch (QuorumStartException e) {
             throw new StartupException(ExitReason.DATA_DIRECTORY, e.getMessage(), e);
         } catch (IOException e) {
@@ -210,10 +210,10 @@ public final class DataInspection {
                                 first.getValue().nodeId(),
                                 first.getValue().clusterId(),
                                 quorum,
-                                override(used.keySet().stream())));
+                                overrideHint(used.keySet().stream())));
     }
 
-    private void checkGeneration(Path directory, Generation found) {
+    private void checkGeneration(Path directory, DirectoryGeneration found) {
         if (!found.metadataId().equals(metadata.orElseThrow().directoryId())) {
             throw rejected(
                     "%s was last used with another metadata directory (id %s) than %s (id %s); nothing was changed: use the disks that belong together. To use it anyway, %s"
@@ -222,20 +222,20 @@ public final class DataInspection {
                                     found.metadataId(),
                                     quorum,
                                     metadata.get().directoryId(),
-                                    override(Stream.of(directory))));
+                                    overrideHint(Stream.of(directory))));
         }
-        long known = generation.map(Generation::number).orElse(0L);
-        if (found.number() > known) {
+        long metadataGeneration = generation.map(DirectoryGeneration::number).orElse(0L);
+        if (found.number() > metadataGeneration) {
             var newer =
                     generations.keySet().stream()
-                            .filter(other -> generations.get(other).number() > known);
+                            .filter(other -> generations.get(other).number() > metadataGeneration);
             throw rejected(
                     "the metadata in %s (generation %s) is older than %s (generation %s), as after a restore from a backup; nothing was changed: put the current metadata back. To use the older metadata anyway, %s"
-                            .formatted(quorum, known, directory, found.number(), override(newer)));
+                            .formatted(quorum, metadataGeneration, directory, found.number(), overrideHint(newer)));
         }
     }
 
-    private static String override(Stream<Path> directories) {
+    private static String overrideHint(Stream<Path> directories) {
         var files = directories.map(directory -> directory.resolve(MetaProperties.FILE).toString());
         return "delete %s; partitions that are not in the metadata are then moved to stray directories"
                 .formatted(String.join(" and ", files.toList()));

@@ -25,7 +25,7 @@ record MetaProperties(String clusterId, int nodeId, Uuid directoryId) {
             return Optional.empty();
         }
         try {
-            return Optional.of(parsed(TextFile.properties(file)));
+            return Optional.of(parse(TextFile.properties(file)));
         } catch (UnreadableTextException e) {
             throw new StartupException(ExitReason.DATA_DIRECTORY, e.getMessage(), e);
         } catch (IOException e) {
@@ -42,7 +42,7 @@ record MetaProperties(String clusterId, int nodeId, Uuid directoryId) {
         }
     }
 
-    private static MetaProperties parsed(Map<String, String> properties) {
+    private static MetaProperties parse(Map<String, String> properties) {
         var directoryId = properties.get("directory.id");
         return new MetaProperties(
                 required(properties, "cluster.id"),
@@ -51,8 +51,8 @@ record MetaProperties(String clusterId, int nodeId, Uuid directoryId) {
     }
 
     private static String nodeIdOf(Map<String, String> properties) {
-        var old = properties.get("broker.id"); // Version 0 of Kafka's file.
-        return old == null ? required(properties, "node.id") : old;
+        var brokerId = properties.get("broker.id"); // Version 0 of Kafka's file.
+        return brokerId == null ? required(properties, "node.id") : brokerId;
     }
 
     private static String required(Map<String, String> properties, String key) {

@@ -1,9 +1,9 @@
 package io.moldau.broker.app;
 
-import io.moldau.broker.app.ClusterPart.PeerLink;
+import io.moldau.broker.app.ClusterMembership.PeerLink;
 import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.internode.PeerPlan;
-import io.moldau.broker.internode.PeerPolicy;
+import io.moldau.broker.internode.PeerProtectionPlan;
+import io.moldau.broker.internode.PeerProtectionPolicy;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerServer;
 import java.io.UncheckedIOException;
@@ -13,26 +13,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/// Opens the port between nodes with the protection that [PeerPolicy] decides.
+/// Opens the port between nodes with the protection that [PeerProtectionPolicy] decides.
 final class PeerPort {
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerPort.class);
 
     private PeerPort() {}
 
     /// @throws io.moldau.broker.config.InvalidSettingException if the node must not start
-    static PeerPlan plan(BrokerConfig config) {
+    static PeerProtectionPlan plan(BrokerConfig config) {
         try {
-            return PeerPlan.of(config);
+            return PeerProtectionPlan.of(config);
         } catch (IllegalStateException | UncheckedIOException unreadable) {
             throw new StartupException(
                     ExitReason.DATA_DIRECTORY, unreadable.getMessage(), unreadable);
         }
     }
 
-    static PeerLink open(BrokerConfig config, OwnAddress own) {
+    static PeerLink open(BrokerConfig config, LocalPeerAddress localAddress) {
         var plan = plan(config);
         var protection = plan.protection();
-        var address = own.toBind();
+        var address = localAddress.bindAddress();
         if (plan.movesToLoopback()) {
             address = new InetSocketAddress(InetAddress.getLoopbackAddress(), address.getPort());
         }
@@ -43,7 +43,7 @@ final class PeerPort {
         return new PeerLink(PeerServer.open(address, protection), PeerChannels.open(protection));
     }
 
-    private static void log(PeerPolicy policy, InetSocketAddress address) {
+    private static void log(PeerProtectionPolicy policy, InetSocketAddress address) {
         var level =
                 switch (policy.severity()) {
                     case NONE -> Level.DEBUG;

@@ -1,11 +1,11 @@
 package io.moldau.broker.app;
 
-import io.moldau.broker.app.ClusterPart.PeerLink;
-import io.moldau.broker.internode.PeerPolicy;
-import io.moldau.broker.security.CertificateTerm;
+import io.moldau.broker.app.ClusterMembership.PeerLink;
+import io.moldau.broker.internode.PeerProtectionPolicy;
+import io.moldau.broker.security.CertificateValidity;
 import io.moldau.env.Clock;
-import io.moldau.peer.PeerEngines;
 import io.moldau.peer.PeerProtection;
+import io.moldau.peer.PeerSslEngineFactory;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 /// The state of the port between nodes, for metrics.
 ///
 /// @param link empty while the port is not open
-record PeerPortView(PeerPolicy policy, Supplier<Optional<PeerLink>> link, Clock clock) {
+record PeerPortView(PeerProtectionPolicy policy, Supplier<Optional<PeerLink>> link, Clock clock) {
     private Optional<PeerProtection> protection() {
         return link.get().map(open -> open.server().protection());
     }
@@ -24,13 +24,13 @@ record PeerPortView(PeerPolicy policy, Supplier<Optional<PeerLink>> link, Clock 
     }
 
     /// Returns the validity of the port's certificate if it comes from a listener's key store.
-    Optional<CertificateTerm> listenerCertificate() {
+    Optional<CertificateValidity> listenerCertificate() {
         return protection()
-                .filter(_ -> policy.kind() == PeerPolicy.Kind.LISTENER)
+                .filter(_ -> policy.kind() == PeerProtectionPolicy.Kind.LISTENER)
                 .flatMap(PeerProtection::tls)
-                .flatMap(PeerEngines::certificate)
-                .map(shown -> shown.getNotAfter().toInstant().toEpochMilli() - clock.wallMs())
-                .map(leftMs -> Math.floorDiv(leftMs, TimeUnit.DAYS.toMillis(1)))
-                .map(days -> new CertificateTerm(CertificateTerm.BETWEEN_NODES, days));
+                .flatMap(PeerSslEngineFactory::certificate)
+                .map(certificate -> certificate.getNotAfter().toInstant().toEpochMilli() - clock.wallMs())
+                .map(remainingMs -> Math.floorDiv(remainingMs, TimeUnit.DAYS.toMillis(1)))
+                .map(days -> new CertificateValidity(CertificateValidity.INTER_NODE_PORT, days));
     }
 }

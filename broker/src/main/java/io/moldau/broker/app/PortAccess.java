@@ -2,10 +2,10 @@ package io.moldau.broker.app;
 
 import io.moldau.broker.config.Authorizers;
 import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.HostPort;
 import io.moldau.broker.config.InvalidSettingException;
 import io.moldau.broker.config.ListenerSpec;
-import io.moldau.broker.internode.PeerPlan;
+import io.moldau.broker.config.definition.HostPort;
+import io.moldau.broker.internode.PeerProtectionPlan;
 import io.moldau.broker.security.ListenerSecurity;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,12 +33,12 @@ public record PortAccess(String name, HostPort address, String access) {
     /// Describes the port between nodes and the admin endpoint.
     public static List<PortAccess> ofNode(StartPlan plan) {
         var cluster = plan.cluster().config().cluster();
-        var between =
+        var peerAddress =
                 plan.peers().movesToLoopback()
                         ? new HostPort("127.0.0.1", cluster.listen().port())
                         : cluster.listen();
         var ports = new ArrayList<PortAccess>();
-        ports.add(new PortAccess("cluster", between, plan.peers().policy().description()));
+        ports.add(new PortAccess("cluster", peerAddress, plan.peers().policy().description()));
         cluster.admin()
                 .ifPresent(admin ->
                         ports.add(
@@ -51,7 +51,7 @@ public record PortAccess(String name, HostPort address, String access) {
 
     /// Returns true if only processes on the node's machine can connect.
     public boolean isLoopback() {
-        return PeerPlan.isLoopback(address);
+        return PeerProtectionPlan.isLoopback(address);
     }
 
     private static String authentication(ListenerSpec spec, BrokerConfig config) {

@@ -2,10 +2,10 @@ package io.moldau.broker.app;
 
 import io.moldau.metadata.ClusterImage;
 import io.moldau.peer.PeerAddress;
-import io.moldau.quorum.Member;
 import io.moldau.quorum.MetadataQuorum;
-import io.moldau.quorum.bootstrap.Members;
-import io.moldau.quorum.bootstrap.Peer;
+import io.moldau.quorum.QuorumMember;
+import io.moldau.quorum.bootstrap.ClusterMembers;
+import io.moldau.quorum.bootstrap.ClusterPeer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -15,20 +15,20 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Adapts the metadata quorum to the [Members] interface, which handles nodes that join and leave.
-final class QuorumMembers implements Members {
+/// Adapts the metadata quorum to the [ClusterMembers] interface, which handles nodes that join and leave.
+final class QuorumMembers implements ClusterMembers {
     private static final Logger LOGGER = LoggerFactory.getLogger(QuorumMembers.class);
 
     private final MetadataQuorum quorum;
-    private final Peer self;
+    private final ClusterPeer self;
 
-    QuorumMembers(MetadataQuorum quorum, Peer self) {
+    QuorumMembers(MetadataQuorum quorum, ClusterPeer self) {
         this.quorum = quorum;
         this.self = self;
     }
 
     @Override
-    public boolean leads() {
+    public boolean isLeader() {
         return quorum.isLeader();
     }
 
@@ -51,22 +51,22 @@ final class QuorumMembers implements Members {
     }
 
     @Override
-    public List<Peer> voters() {
+    public List<ClusterPeer> voters() {
         return peers(quorum.membership().voters());
     }
 
     @Override
-    public List<Peer> listeners() {
-        return peers(quorum.membership().listeners());
+    public List<ClusterPeer> observers() {
+        return peers(quorum.membership().observers());
     }
 
     /// A node that started standalone has no address in the quorum's configuration. Only the local
     /// node can be such a member.
-    private List<Peer> peers(List<Member> members) {
+    private List<ClusterPeer> peers(List<QuorumMember> members) {
         return members.stream()
                 .flatMap(member ->
                         address(member.nodeId())
-                                .map(at -> new Peer(member.nodeId(), member.directoryId(), at))
+                                .map(peerAddress -> new ClusterPeer(member.nodeId(), member.directoryId(), peerAddress))
                                 .stream())
                 .toList();
     }
@@ -92,37 +92,37 @@ final class QuorumMembers implements Members {
         return quorum.image().featureLevel();
     }
 
-    private static Member member(Peer peer) {
-        return new Member(peer.nodeId(), peer.directoryId(), peer.address());
+    private static QuorumMember member(ClusterPeer peer) {
+        return new QuorumMember(peer.nodeId(), peer.directoryId(), peer.address());
     }
 
     @Override
-    public void restartedAt(Peer peer) {
+    public void restartedAt(ClusterPeer peer) {
         quorum.membership().restartedAt(member(peer));
     }
 
     @Override
-    public CompletableFuture<Void> addListener(Peer peer) {
+    public CompletableFuture<Void> addObserver(ClusterPeer peer) {
         return quorum.membership().add(member(peer), false);
     }
 
     @Override
-    public CompletableFuture<Void> replace(Peer gone, Peer peer) {
-        return quorum.membership().replace(member(gone), member(peer));
+    public CompletableFuture<Void> replace(ClusterPeer replaced, ClusterPeer peer) {
+        return quorum.membership().replace(member(replaced), member(peer));
     }
 
     @Override
-    public CompletableFuture<Void> remove(Peer peer) {
+    public CompletableFuture<Void> remove(ClusterPeer peer) {
         return quorum.membership().remove(member(peer));
     }
 
     @Override
-    public CompletableFuture<Void> promote(Peer peer) {
+    public CompletableFuture<Void> promote(ClusterPeer peer) {
         return quorum.membership().promote(member(peer));
     }
 
     @Override
-    public CompletableFuture<Void> demote(Peer peer) {
+    public CompletableFuture<Void> demote(ClusterPeer peer) {
         return quorum.membership().demote(member(peer));
     }
 }

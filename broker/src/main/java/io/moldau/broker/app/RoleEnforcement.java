@@ -4,7 +4,7 @@ import io.moldau.broker.config.CommonSettings;
 import io.moldau.broker.config.NodeRole;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
-import io.moldau.metadata.MetadataCommand.ObserveOnly;
+import io.moldau.metadata.MetadataCommand.SetObserverOnly;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,8 +22,8 @@ final class RoleEnforcement {
             return;
         }
         // A registered controller-only node must start even if an older release assigned it one.
-        var known = image.node(nodeId);
-        if (known != null && !known.isBroker()) {
+        var registered = image.node(nodeId);
+        if (registered != null && !registered.isBroker()) {
             return;
         }
         long replicas =
@@ -44,16 +44,16 @@ final class RoleEnforcement {
     /// Returns the commands that must be committed before the node opens a session. The controller
     /// only promotes a node that has a session, so a broker-only node is never eligible.
     ///
-    /// @param votes whether the node is already a voter; it then remains one
+    /// @param isVoter whether the node is already a voter; it then remains one
     static List<MetadataCommand> beforeSession(
-            int nodeId, NodeRole role, boolean votes, ClusterImage image) {
+            int nodeId, NodeRole role, boolean isVoter, ClusterImage image) {
         if (role != NodeRole.BROKER) {
             return CommonSettings.isBrokerOnly(nodeId, image)
-                    ? List.of(new ObserveOnly(nodeId, false))
+                    ? List.of(new SetObserverOnly(nodeId, false))
                     : List.of();
         }
-        if (!votes) {
-            return List.of(new ObserveOnly(nodeId, true));
+        if (!isVoter) {
+            return List.of(new SetObserverOnly(nodeId, true));
         }
         LOGGER.atWarn()
                 .addKeyValue("nodeId", nodeId)

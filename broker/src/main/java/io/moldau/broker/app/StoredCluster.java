@@ -21,12 +21,12 @@ public record StoredCluster(String clusterId, OptionalInt port) {
     /// @return empty if the node belongs to no cluster yet
     /// @throws StartupException if the directory is unreadable or corrupt
     static Optional<StoredCluster> read(BrokerConfig config) {
-        var directory = ClusterPart.quorumDirectory(config);
+        var directory = ClusterMembership.quorumDirectory(config);
         try {
-            var place = StoredMembership.read(directory).flatMap(StoredMembership::place);
-            if (place.isPresent()) {
-                var port = OptionalInt.of(place.get().address().port());
-                return Optional.of(new StoredCluster(place.get().clusterId(), port));
+            var membership = StoredMembership.read(directory).flatMap(StoredMembership::membership);
+            if (membership.isPresent()) {
+                var port = OptionalInt.of(membership.get().address().port());
+                return Optional.of(new StoredCluster(membership.get().clusterId(), port));
             }
             return clusterId(directory.resolve("quorum.properties"))
                     .map(id -> new StoredCluster(id, OptionalInt.empty()));

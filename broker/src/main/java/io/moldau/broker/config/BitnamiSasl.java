@@ -23,35 +23,35 @@ final class BitnamiSasl {
     private static final String DERIVED = "Bitnami's user variables";
     private static final Pattern SEPARATOR = Pattern.compile("[,;\\s]+");
 
-    private final ImageVariables variables;
-    private final GivenSettings given;
+    private final ContainerImageVariables variables;
+    private final MergedSettings merged;
     private final List<InitialUser> initialUsers = new ArrayList<>();
 
     /// The credentials with which a node authenticates to other nodes.
     private record Login(String user, String password) {}
 
-    private BitnamiSasl(ImageVariables variables, GivenSettings given) {
+    private BitnamiSasl(ContainerImageVariables variables, MergedSettings merged) {
         this.variables = variables;
-        this.given = given;
+        this.merged = merged;
     }
 
     /// @return the SCRAM users that a new cluster starts with
-    static List<InitialUser> apply(ImageVariables variables, GivenSettings given) {
-        var listeners = given.listeners();
+    static List<InitialUser> apply(ContainerImageVariables variables, MergedSettings merged) {
+        var listeners = merged.listeners();
         List<String> authenticated =
                 listeners.names().stream().filter(listeners::usesSasl).toList();
         if (authenticated.isEmpty()
                 || !variables.has("KAFKA_(CLIENT|INTER_BROKER|CONTROLLER)_.*")) {
             return List.of();
         }
-        var sasl = new BitnamiSasl(variables, given);
-        given.putIfAbsent(MECHANISMS, "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512", DERIVED);
+        var sasl = new BitnamiSasl(variables, merged);
+        merged.putIfAbsent(MECHANISMS, "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512", DERIVED);
         authenticated.forEach(sasl::configure);
         return sasl.initialUsers.stream().distinct().toList();
     }
 
     private void configure(String listener) {
-        var controllers = DeclaredListeners.items(lower(given.text("controller.listener.names")));
+        var controllers = DeclaredListeners.items(lower(merged.text("controller.listener.names")));
         if (controllers.contains(listener)) {
             configureController(listener);
             return;
@@ -61,21 +61,21 @@ final class BitnamiSasl {
                         ? login("KAFKA_INTER_BROKER", "user")
                         : Optional.empty();
         Map<String, String> clients = clients();
-        String own = given.text(ListenerSettings.PREFIX + listener + "." + MECHANISMS);
+        String listenerMechanisms = merged.text(ListenerSettings.PREFIX + listener + "." + MECHANISMS);
         for (String mechanism :
-                DeclaredListeners.items(own.isEmpty() ? given.text(MECHANISMS) : own)) {
+                DeclaredListeners.items(listenerMechanisms.isEmpty() ? merged.text(MECHANISMS) : listenerMechanisms)) {
             jaas(listener, mechanism, login, clients);
             clients.forEach((user, password) -> scramUser(mechanism, user, password));
         }
-        String dialed = given.text("sasl.mechanism.inter.broker.protocol");
-        login.ifPresent(node -> scramUser(dialed, node.user(), node.password()));
+        String interBrokerMechanism = merged.text("sasl.mechanism.inter.broker.protocol");
+        login.ifPresent(node -> scramUser(interBrokerMechanism, node.user(), node.password()));
     }
 
     private void configureController(String listener) {
-        String mechanism = given.text("sasl.mechanism.controller.protocol");
+        String mechanism = merged.text("sasl.mechanism.controller.protocol");
         Optional<Login> login = login("KAFKA_CONTROLLER", "controller_user");
         if (!mechanism.isEmpty() && login.isPresent()) {
-            given.putIfAbsent(
+            merged.putIfAbsent(
                     ListenerSettings.PREFIX + listener + "." + MECHANISMS, mechanism, DERIVED);
             jaas(listener, mechanism, login, Map.of());
             scramUser(mechanism, login.get().user(), login.get().password());
@@ -83,8 +83,8 @@ final class BitnamiSasl {
     }
 
     private String interBrokerListener() {
-        String name = given.text("inter.broker.listener.name");
-        String protocol = given.text("security.inter.broker.protocol");
+        String name = merged.text("inter.broker.listener.name");
+        String protocol = merged.text("security.inter.broker.protocol");
         return lower(!name.isEmpty() ? name : !protocol.isEmpty() ? protocol : "INTERNAL");
     }
 
@@ -138,7 +138,7 @@ final class BitnamiSasl {
         line.append(" required");
         options.forEach((name, value) ->
                 line.append(' ').append(quoted(name)).append('=').append(quoted(value)));
-        given.putIfAbsent(
+        merged.putIfAbsent(
                 ListenerSettings.PREFIX + listener + "." + lower(mechanism) + ".sasl.jaas.config",
                 line.append(';').toString(),
                 DERIVED);

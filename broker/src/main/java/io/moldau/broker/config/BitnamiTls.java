@@ -15,31 +15,31 @@ final class BitnamiTls {
     private static final String PASSWORD = "KAFKA_CERTIFICATE_PASSWORD";
     private static final String DEFAULTS = "Bitnami's defaults";
 
-    private final ImageVariables variables;
-    private final GivenSettings given;
+    private final ContainerImageVariables variables;
+    private final MergedSettings merged;
 
-    private BitnamiTls(ImageVariables variables, GivenSettings given) {
+    private BitnamiTls(ContainerImageVariables variables, MergedSettings merged) {
         this.variables = variables;
-        this.given = given;
+        this.merged = merged;
     }
 
-    static void apply(ImageVariables variables, GivenSettings given) {
-        var listeners = given.listeners();
+    static void apply(ContainerImageVariables variables, MergedSettings merged) {
+        var listeners = merged.listeners();
         List<String> encrypted = listeners.names().stream().filter(listeners::usesTls).toList();
-        boolean isNamed = variables.has("KAFKA_(TLS_.*|CERTIFICATE_PASSWORD.*|CERTS_DIR)");
-        if (!encrypted.isEmpty() && (isNamed || variables.hasBitnamiPrefix())) {
-            new BitnamiTls(variables, given).derive(encrypted, isNamed);
+        boolean hasTlsVariables = variables.has("KAFKA_(TLS_.*|CERTIFICATE_PASSWORD.*|CERTS_DIR)");
+        if (!encrypted.isEmpty() && (hasTlsVariables || variables.hasBitnamiPrefix())) {
+            new BitnamiTls(variables, merged).derive(encrypted, hasTlsVariables);
         }
     }
 
-    private void derive(List<String> listeners, boolean isNamed) {
+    private void derive(List<String> listeners, boolean hasTlsVariables) {
         String type = variables.get(TYPE).orElse("JKS").toUpperCase(Locale.ROOT);
         if (!List.of("JKS", "PEM").contains(type)) {
             throw new InvalidSettingException(TYPE + " must be JKS or PEM, not " + type + ".");
         }
         String suffix = type.toLowerCase(Locale.ROOT);
         Optional<Path> keyStore = inCerts("kafka.keystore." + suffix);
-        if (keyStore.isEmpty() && !isNamed) {
+        if (keyStore.isEmpty() && !hasTlsVariables) {
             return;
         }
         keyStore.ifPresent(file -> keyStore(type, file));
@@ -52,14 +52,14 @@ final class BitnamiTls {
 
         // Unlike Kafka, the image requires a client certificate by default.
         Optional<String> clientAuth = variables.get(CLIENT_AUTH);
-        given.putIfAbsent(
+        merged.putIfAbsent(
                 "ssl.client.auth",
                 clientAuth.orElse("required"),
                 clientAuth.isPresent() ? CLIENT_AUTH : DEFAULTS);
         for (String listener : listeners) {
             String variable = "KAFKA_TLS_" + listener.toUpperCase(Locale.ROOT) + "_CLIENT_AUTH";
             String setting = ListenerSettings.PREFIX + listener + ".ssl.client.auth";
-            variables.get(variable).ifPresent(value -> given.putIfAbsent(setting, value, variable));
+            variables.get(variable).ifPresent(value -> merged.putIfAbsent(setting, value, variable));
         }
     }
 
@@ -67,33 +67,33 @@ final class BitnamiTls {
         if (isSet("ssl.keystore.location", "ssl.keystore.key")) {
             return;
         }
-        given.putIfAbsent("ssl.keystore.type", type, DEFAULTS);
+        merged.putIfAbsent("ssl.keystore.type", type, DEFAULTS);
         if (type.equals("JKS")) {
-            given.put("ssl.keystore.location", file.toString(), DEFAULTS);
+            merged.put("ssl.keystore.location", file.toString(), DEFAULTS);
             return;
         }
         Path key = file.resolveSibling("kafka.keystore.key");
-        given.put("ssl.keystore.key", ImageVariables.content(TYPE, key), DEFAULTS);
-        given.put("ssl.keystore.certificate.chain", ImageVariables.content(TYPE, file), DEFAULTS);
+        merged.put("ssl.keystore.key", ContainerImageVariables.content(TYPE, key), DEFAULTS);
+        merged.put("ssl.keystore.certificate.chain", ContainerImageVariables.content(TYPE, file), DEFAULTS);
     }
 
     private void trustStore(String type, Path file) {
         if (!isSet("ssl.truststore.location", "ssl.truststore.certificates")) {
-            given.putIfAbsent("ssl.truststore.type", type, DEFAULTS);
-            given.put("ssl.truststore.location", file.toString(), DEFAULTS);
+            merged.putIfAbsent("ssl.truststore.type", type, DEFAULTS);
+            merged.put("ssl.truststore.location", file.toString(), DEFAULTS);
         }
     }
 
     private void passwords(String type, String password) {
-        given.putIfAbsent("ssl.key.password", password, PASSWORD);
+        merged.putIfAbsent("ssl.key.password", password, PASSWORD);
         if (type.equals("JKS")) {
-            given.putIfAbsent("ssl.keystore.password", password, PASSWORD);
-            given.putIfAbsent("ssl.truststore.password", password, PASSWORD);
+            merged.putIfAbsent("ssl.keystore.password", password, PASSWORD);
+            merged.putIfAbsent("ssl.truststore.password", password, PASSWORD);
         }
     }
 
     private boolean isSet(String location, String inline) {
-        return given.find(location).or(() -> given.find(inline)).isPresent();
+        return merged.find(location).or(() -> merged.find(inline)).isPresent();
     }
 
     /// Returns the first file of this name in the directories where the image looks for
@@ -101,8 +101,8 @@ final class BitnamiTls {
     /// it fails.
     private Optional<Path> inCerts(String name) {
         String mounted = variables.get("KAFKA_MOUNTED_CONF_DIR").orElse("/bitnami/kafka/config");
-        String own = variables.get("KAFKA_CERTS_DIR").orElse("/opt/bitnami/kafka/config/certs");
-        return List.of(Path.of(mounted, "certs", name), Path.of(own, name)).stream()
+        String certsDir = variables.get("KAFKA_CERTS_DIR").orElse("/opt/bitnami/kafka/config/certs");
+        return List.of(Path.of(mounted, "certs", name), Path.of(certsDir, name)).stream()
                 .filter(file -> !Files.notExists(file))
                 .findFirst();
     }

@@ -1,5 +1,8 @@
 package io.moldau.broker.config;
 
+import io.moldau.broker.config.definition.SettingTable;
+import io.moldau.broker.config.definition.SettingValidators;
+import io.moldau.broker.config.definition.TopicSetting;
 import io.moldau.log.LogConfig;
 import io.moldau.metadata.ClusterImage;
 import java.nio.file.Path;
@@ -14,45 +17,45 @@ import org.jspecify.annotations.Nullable;
 /// An immutable snapshot of one node's settings, with look-up by name.
 ///
 /// In order of precedence, a value comes from the dynamic config of this node, the dynamic
-/// cluster-wide default, the static config or the built-in default. [#with] returns the snapshot
+/// cluster-wide default, the static config or the built-in default. [#withDynamicConfigs] returns the snapshot
 /// after a dynamic change.
 public final class BrokerConfig {
-    private final Layers layers;
-    private final StartSettings start;
+    private final ConfigLayers layers;
+    private final StaticSettings staticSettings;
     private final List<ListenerSpec> listeners;
     private final Map<String, Object> values;
     private final LogConfig topicDefaults;
-    private volatile List<ConfigEntry> plainTopic = List.of();
+    private volatile List<ConfigEntry> defaultTopicEntries = List.of();
 
-    private BrokerConfig(Layers layers, StartSettings start, List<ListenerSpec> listeners) {
+    private BrokerConfig(ConfigLayers layers, StaticSettings staticSettings, List<ListenerSpec> listeners) {
         this.layers = layers;
-        this.start = start;
+        this.staticSettings = staticSettings;
         this.listeners = listeners;
-        this.values = ReadSettings.valuesIn(layers);
-        this.topicDefaults = ReadSettings.topicDefaultsIn(layers);
+        this.values = TypedSettings.valuesIn(layers);
+        this.topicDefaults = TypedSettings.topicDefaultsIn(layers);
     }
 
     /// Reads and validates the static config.
     ///
     /// @throws InvalidSettingException if a setting is invalid or refused
-    public static BrokerConfig load(Sources sources) {
-        StartSettings start = StartSettings.read(sources);
-        Layers layers = new Layers(Map.of(), Map.of(), start.settings());
-        BrokerConfig config = new BrokerConfig(layers, start, List.of());
+    public static BrokerConfig load(SettingSources sources) {
+        StaticSettings staticSettings = StaticSettings.read(sources);
+        ConfigLayers layers = new ConfigLayers(Map.of(), Map.of(), staticSettings.settings());
+        BrokerConfig config = new BrokerConfig(layers, staticSettings, List.of());
         List<ListenerSpec> listeners =
-                Listeners.read(
+                ListenerParser.read(
                         config.getList("listeners"),
                         config.getList("advertised.listeners"),
                         config.getString("listener.security.protocol.map"),
                         config.getList("controller.listener.names"),
                         NodeRole.of(config.getList(NodeRole.SETTING)));
-        BrokerConfig complete = new BrokerConfig(layers, start, listeners);
-        complete.checkTogether();
+        BrokerConfig complete = new BrokerConfig(layers, staticSettings, listeners);
+        complete.validateCombinations();
         return complete;
     }
 
     /// Validates the constraints that involve several settings.
-    private void checkTogether() {
+    private void validateCombinations() {
         interBrokerListener();
         cluster();
         if (getInt("group.min.session.timeout.ms") > getInt("group.max.session.timeout.ms")) {
@@ -78,45 +81,45 @@ public final class BrokerConfig {
     /// Returns the effective config of this node in the cluster that `image` describes. Must be
     /// called on the config that the node was started with.
     ///
-    /// @param known returned if it is still current, which avoids parsing all settings again
-    BrokerConfig in(ClusterImage image, BrokerConfig known) {
-        var agreed = CommonSettings.agreed(nodeId(), layers.startedWith(), image);
+    /// @param previous returned if it is still current, which avoids parsing all settings again
+    BrokerConfig effectiveIn(ClusterImage image, BrokerConfig previous) {
+        var agreed = CommonSettings.agreed(nodeId(), layers.staticConfig(), image);
         var clusterDefault = image.configs(CommonSettings.ALL_NODES);
-        var own = start.dynamicSecrets().apply(CommonSettings.changedFor(nodeId(), image));
-        var now = new Layers(own, Map.copyOf(clusterDefault), agreed);
-        return known.layers.equals(now) ? known : new BrokerConfig(now, start, listeners);
+        var perBroker = staticSettings.dynamicSecrets().apply(CommonSettings.perBrokerConfig(nodeId(), image));
+        var updated = new ConfigLayers(perBroker, Map.copyOf(clusterDefault), agreed);
+        return previous.layers.equals(updated) ? previous : new BrokerConfig(updated, staticSettings, listeners);
     }
 
     /// Returns a snapshot in which the given dynamic configs replace the previous ones.
     ///
     /// @param clusterDefault the dynamic cluster-wide defaults
-    /// @param own the dynamic config of this node
-    BrokerConfig with(Map<String, String> clusterDefault, Map<String, String> own) {
+    /// @param perBroker the dynamic config of this node
+    BrokerConfig withDynamicConfigs(Map<String, String> clusterDefault, Map<String, String> perBroker) {
         return new BrokerConfig(
-                new Layers(Map.copyOf(own), Map.copyOf(clusterDefault), layers.startedWith()),
-                start,
+                new ConfigLayers(Map.copyOf(perBroker), Map.copyOf(clusterDefault), layers.staticConfig()),
+                staticSettings,
                 listeners);
     }
 
     /// Returns a copy with the node id that the cluster assigned.
     public BrokerConfig withNodeId(int nodeId) {
-        Map<String, String> settings = new HashMap<>(layers.startedWith());
+        Map<String, String> settings = new HashMap<>(layers.staticConfig());
         settings.put("node.id", Integer.toString(nodeId));
         settings.put("broker.id", Integer.toString(nodeId));
         return new BrokerConfig(
-                new Layers(layers.own(), layers.clusterDefault(), Map.copyOf(settings)),
-                start,
+                new ConfigLayers(layers.perBroker(), layers.clusterDefault(), Map.copyOf(settings)),
+                staticSettings,
                 listeners);
     }
 
     /// Returns a copy without `controller.quorum.voters` and `controller.quorum.bootstrap.servers`.
     public BrokerConfig withoutControllerAddresses() {
-        Map<String, String> settings = new HashMap<>(layers.startedWith());
+        Map<String, String> settings = new HashMap<>(layers.staticConfig());
         settings.remove(ControllerAddresses.VOTERS);
         settings.remove(ControllerAddresses.BOOTSTRAP_SERVERS);
         return new BrokerConfig(
-                new Layers(layers.own(), layers.clusterDefault(), Map.copyOf(settings)),
-                start,
+                new ConfigLayers(layers.perBroker(), layers.clusterDefault(), Map.copyOf(settings)),
+                staticSettings,
                 listeners);
     }
 
@@ -129,20 +132,20 @@ public final class BrokerConfig {
 
     /// Returns one warning for each setting that is set but ignored.
     public List<String> warnings() {
-        return start.warnings();
+        return staticSettings.warnings();
     }
 
     /// Returns every setting that is set, as text, including the keys that only a plug-in knows.
     /// This is the map that a plug-in's `configure` receives.
     public Map<String, String> originals() {
-        Map<String, String> originals = new HashMap<>(start.originals());
+        Map<String, String> originals = new HashMap<>(staticSettings.originals());
         layers.names().forEach(name -> originals.put(name, layers.text(name)));
         return Map.copyOf(originals);
     }
 
     /// Returns the SCRAM users that the environment defines for a new cluster.
     public List<InitialUser> initialUsers() {
-        return start.initialUsers();
+        return staticSettings.initialUsers();
     }
 
     /// Returns the loader for the classes that settings name.
@@ -158,7 +161,7 @@ public final class BrokerConfig {
 
     /// Returns the entries of `listeners` that are in `controller.listener.names`, in that order.
     public List<ListenerSpec> controllerListeners() {
-        return Listeners.readControllers(
+        return ListenerParser.readControllers(
                 getList("listeners"),
                 getList("advertised.listeners"),
                 getString("listener.security.protocol.map"),
@@ -181,9 +184,9 @@ public final class BrokerConfig {
 
     /// Returns the snapshot that a dynamic change for this node would produce.
     ///
-    /// @param own the complete dynamic config of this node after the change
-    public BrokerConfig changedHere(Map<String, String> own) {
-        return with(layers.clusterDefault(), start.dynamicSecrets().validate(own));
+    /// @param perBroker the complete dynamic config of this node after the change
+    public BrokerConfig withPerBrokerConfig(Map<String, String> perBroker) {
+        return withDynamicConfigs(layers.clusterDefault(), staticSettings.dynamicSecrets().validate(perBroker));
     }
 
     /// Returns the listener that Kafka would use between brokers: `inter.broker.listener.name`,
@@ -198,7 +201,7 @@ public final class BrokerConfig {
         String setting = "security.inter.broker.protocol";
         String protocol = getString(setting);
         var named = listeners.stream().filter(spec -> spec.name().equals(protocol)).findFirst();
-        if (!layers.startedWith().containsKey(setting)) {
+        if (!layers.staticConfig().containsKey(setting)) {
             return named.orElseGet(listeners::getFirst);
         }
         return named.or(() ->
@@ -266,11 +269,11 @@ public final class BrokerConfig {
     public LogConfig topic(Map<String, String> overrides) {
         LogConfig config = topicDefaults;
         for (Map.Entry<String, String> override : overrides.entrySet()) {
-            boolean readable =
+            boolean isValid =
                     SettingTable.topic(override.getKey())
-                            .flatMap(topic -> topic.setting().read(override.getValue()))
+                            .flatMap(topic -> topic.setting().tryParse(override.getValue()))
                             .isPresent();
-            if (readable) {
+            if (isValid) {
                 config = config.with(override.getKey(), override.getValue().strip());
             }
         }
@@ -286,40 +289,40 @@ public final class BrokerConfig {
                 SettingTable.topic(name)
                         .orElseThrow(
                                 () -> new IllegalArgumentException("unknown topic setting " + name));
-        String own = overrides.get(name);
-        return topic.setting().read(own).isPresent() ? own.strip() : topic.fallback(layers::value);
+        String override = overrides.get(name);
+        return topic.setting().tryParse(override).isPresent() ? override.strip() : topic.fallback(layers::value);
     }
 
     /// Returns the DescribeConfigs entries of this node.
     public List<ConfigEntry> describeBroker() {
-        return Describe.broker(layers);
+        return ConfigDescriber.broker(layers);
     }
 
     /// Returns the DescribeConfigs entries of the cluster-wide default.
     public List<ConfigEntry> describeClusterDefault() {
-        return Describe.clusterDefault(layers.clusterDefault());
+        return ConfigDescriber.clusterDefault(layers.clusterDefault());
     }
 
     /// Returns the DescribeConfigs entries of a topic with the given overrides.
     public List<ConfigEntry> describeTopic(Map<String, String> overrides) {
-        return Describe.topic(plainTopic(), layers, overrides);
+        return ConfigDescriber.topic(defaultTopicEntries(), layers, overrides);
     }
 
     /// Returns the entries of a topic without overrides. They are cached, because all topics share
     /// them except for their overrides.
-    private List<ConfigEntry> plainTopic() {
-        if (plainTopic.isEmpty()) {
-            plainTopic = Describe.plainTopic(layers);
+    private List<ConfigEntry> defaultTopicEntries() {
+        if (defaultTopicEntries.isEmpty()) {
+            defaultTopicEntries = ConfigDescriber.defaultTopic(layers);
         }
-        return plainTopic;
+        return defaultTopicEntries;
     }
 
     /// Returns the static config, merged from the file, the environment and the command line.
-    Map<String, String> startedWith() {
-        return layers.startedWith();
+    Map<String, String> staticConfig() {
+        return layers.staticConfig();
     }
 
-    Layers layers() {
+    ConfigLayers layers() {
         return layers;
     }
 
@@ -351,7 +354,7 @@ public final class BrokerConfig {
 
     /// Returns a list setting, or an empty list if it is not set.
     public List<String> getList(String name) {
-        Object value = known(name);
+        Object value = valueOrNull(name);
         if (value == null) {
             return List.of();
         }
@@ -360,12 +363,12 @@ public final class BrokerConfig {
 
     /// Returns a string setting, unless it is not set or empty.
     public Optional<String> find(String name) {
-        return Optional.ofNullable((String) known(name)).filter(text -> !text.isEmpty());
+        return Optional.ofNullable((String) valueOrNull(name)).filter(text -> !text.isEmpty());
     }
 
     /// Returns a password setting, unless it is not set or empty.
     public Optional<String> findPassword(String name) {
-        return Optional.ofNullable((Password) known(name))
+        return Optional.ofNullable((Password) valueOrNull(name))
                 .map(Password::value)
                 .filter(text -> !text.isEmpty());
     }
@@ -373,15 +376,15 @@ public final class BrokerConfig {
     /// Returns the connection limits of individual clients by IP address or host name.
     public Map<String, Integer> connectionsPerIpOverrides() {
         String name = "max.connections.per.ip.overrides";
-        return Checks.connectionsPerHost(name, getString(name));
+        return SettingValidators.connectionsPerHost(name, getString(name));
     }
 
     private Object value(String name) {
-        return Objects.requireNonNull(known(name), () -> name + " is not set");
+        return Objects.requireNonNull(valueOrNull(name), () -> name + " is not set");
     }
 
-    private @Nullable Object known(String name) {
-        Object value = values.getOrDefault(name, ReadSettings.defaultOf(name));
+    private @Nullable Object valueOrNull(String name) {
+        Object value = values.getOrDefault(name, TypedSettings.defaultOf(name));
         if (value == null && SettingTable.broker(name).isEmpty()) {
             throw new IllegalArgumentException("unknown setting " + name);
         }

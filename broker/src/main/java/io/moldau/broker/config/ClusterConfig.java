@@ -1,5 +1,7 @@
 package io.moldau.broker.config;
 
+import io.moldau.broker.config.definition.ClusterSettingParser;
+import io.moldau.broker.config.definition.HostPort;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
@@ -12,40 +14,40 @@ import java.util.regex.Pattern;
 /// The settings for this node's cluster membership, the port between nodes and the admin endpoint.
 ///
 /// @param listen the bind address of the port between nodes; an empty host means all interfaces
-/// @param listenNamed whether the settings require that port, so that a failure to bind it is fatal
+/// @param listenRequired whether the settings require that port, so that a failure to bind it is fatal
 /// @param join the addresses of the other nodes, possibly including this one; empty for a
 ///     single-node cluster
 /// @param joinSetting the name of the setting that `join` comes from
-/// @param votersNamed the number of voters in `controller.quorum.voters`; 0 if it is not used
+/// @param voterCount the number of voters in `controller.quorum.voters`; 0 if it is not used
 /// @param host the name by which other nodes can reach this one, if the settings give one
 /// @param admin the bind address of the admin endpoint; empty if it is disabled
-/// @param adminNamed whether `admin.listen` is set
+/// @param adminRequired whether `admin.listen` is set
 public record ClusterConfig(
         HostPort listen,
-        boolean listenNamed,
+        boolean listenRequired,
         List<HostPort> join,
         String joinSetting,
-        int votersNamed,
+        int voterCount,
         Optional<String> host,
         Optional<Tls> tls,
         Optional<ClusterSecret> secret,
         Optional<HostPort> admin,
-        boolean adminNamed) {
+        boolean adminRequired) {
     /// The port between nodes if neither `cluster.listen` nor Kafka's KRaft settings give one.
-    public static final int DEFAULT_PORT = ClusterKeys.CLUSTER_PORT;
+    public static final int DEFAULT_PORT = ClusterSettingParser.CLUSTER_PORT;
 
     private static final String JOIN = "cluster.join";
     private static final Pattern LITERAL_ADDRESS = Pattern.compile("[\\d.]+|[0-9a-fA-F:.]*:.*");
-    private static final HostPort ADMIN = new HostPort("127.0.0.1", ClusterKeys.ADMIN_PORT);
+    private static final HostPort ADMIN = new HostPort("127.0.0.1", ClusterSettingParser.ADMIN_PORT);
 
     /// The PEM files for mutual TLS between nodes.
     public record Tls(Path certificate, Path key, Path trusted) {}
 
     static ClusterConfig of(BrokerConfig config) {
-        Optional<HostPort> named =
+        Optional<HostPort> configuredListen =
                 config.find("cluster.listen")
-                        .flatMap(text -> ClusterKeys.parse(text, ClusterKeys.CLUSTER_PORT));
-        List<HostPort> explicit = ClusterKeys.addresses(config.getList(JOIN));
+                        .flatMap(text -> ClusterSettingParser.parse(text, ClusterSettingParser.CLUSTER_PORT));
+        List<HostPort> explicit = ClusterSettingParser.addresses(config.getList(JOIN));
         Optional<ControllerAddresses> controllers =
                 explicit.isEmpty() ? ControllerAddresses.of(config) : Optional.empty();
         List<HostPort> join =
@@ -55,8 +57,8 @@ public record ClusterConfig(
                         .orElse(explicit);
         Optional<String> admin = config.find("admin.listen");
         return new ClusterConfig(
-                named.orElseGet(() -> defaultListen(config, controllers)),
-                named.isPresent() || !join.isEmpty() || config.role() == NodeRole.CONTROLLER,
+                configuredListen.orElseGet(() -> defaultListen(config, controllers)),
+                configuredListen.isPresent() || !join.isEmpty() || config.role() == NodeRole.CONTROLLER,
                 join,
                 controllers.map(ControllerAddresses::setting).orElse(JOIN),
                 controllers.map(addresses -> addresses.voters().size()).orElse(0),
@@ -67,8 +69,8 @@ public record ClusterConfig(
                 ClusterSecret.of(config),
                 admin.isEmpty()
                         ? Optional.of(ADMIN)
-                        : admin.filter(text -> !text.equals(ClusterKeys.NONE))
-                                .flatMap(text -> ClusterKeys.parse(text, ClusterKeys.ADMIN_PORT)),
+                        : admin.filter(text -> !text.equals(ClusterSettingParser.NONE))
+                                .flatMap(text -> ClusterSettingParser.parse(text, ClusterSettingParser.ADMIN_PORT)),
                 admin.isPresent());
     }
 
@@ -92,7 +94,7 @@ public record ClusterConfig(
         }
         // The container images derive `listeners` from the advertised ones, without this one.
         var addresses = controllers.orElseThrow();
-        int port = addresses.own(config).orElseGet(addresses.addresses()::getFirst).port();
+        int port = addresses.localAddress(config).orElseGet(addresses.addresses()::getFirst).port();
         return new HostPort(hostOf(config), isClientPort(port, config) ? DEFAULT_PORT : port);
     }
 
@@ -100,10 +102,10 @@ public record ClusterConfig(
     /// rule can name it, and includes the node id, so that several brokers can share a host.
     private static int brokerPort(BrokerConfig config) {
         int port =
-                ClusterKeys.BROKER_PORT_FIRST
-                        + Math.max(0, config.nodeId()) % ClusterKeys.BROKER_PORT_COUNT;
+                ClusterSettingParser.BROKER_PORT_FIRST
+                        + Math.max(0, config.nodeId()) % ClusterSettingParser.BROKER_PORT_COUNT;
         while (isClientPort(port, config)) {
-            port += ClusterKeys.BROKER_PORT_COUNT;
+            port += ClusterSettingParser.BROKER_PORT_COUNT;
         }
         return port;
     }
@@ -117,7 +119,7 @@ public record ClusterConfig(
     private static Optional<String> controllerHost(
             BrokerConfig config, ControllerAddresses addresses) {
         return addresses
-                .own(config)
+                .localAddress(config)
                 .map(HostPort::host)
                 .filter(host -> !ControllerAddresses.isLocalOnly(host))
                 .or(() ->
@@ -135,14 +137,14 @@ public record ClusterConfig(
         if (!HostPort.isWildcard(listener.host())) {
             return listener.host();
         }
-        return advertisedHost(listener).filter(ClusterConfig::isOwnAddress).orElse("");
+        return advertisedHost(listener).filter(ClusterConfig::isLocalAddress).orElse("");
     }
 
     private static Optional<String> advertisedHost(ListenerSpec listener) {
         return listener.advertised().map(HostPort::host);
     }
 
-    private static boolean isOwnAddress(String host) {
+    private static boolean isLocalAddress(String host) {
         if (!LITERAL_ADDRESS.matcher(host).matches()) {
             return false;
         }
@@ -156,8 +158,8 @@ public record ClusterConfig(
     }
 
     private static Optional<Tls> tls(BrokerConfig config) {
-        var files = ClusterKeys.TLS.stream().map(config::find).toList();
-        var missing = ClusterKeys.TLS.stream().filter(name -> config.find(name).isEmpty()).toList();
+        var files = ClusterSettingParser.TLS.stream().map(config::find).toList();
+        var missing = ClusterSettingParser.TLS.stream().filter(name -> config.find(name).isEmpty()).toList();
         if (missing.size() == files.size()) {
             return Optional.empty();
         }
@@ -165,7 +167,7 @@ public record ClusterConfig(
             throw new InvalidSettingException(
                     "%s must be set together; %s is missing."
                             .formatted(
-                                    String.join(", ", ClusterKeys.TLS),
+                                    String.join(", ", ClusterSettingParser.TLS),
                                     String.join(" and ", missing)));
         }
         var paths = files.stream().map(file -> Path.of(file.orElseThrow())).toList();

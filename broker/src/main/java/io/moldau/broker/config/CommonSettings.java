@@ -1,5 +1,8 @@
 package io.moldau.broker.config;
 
+import io.moldau.broker.config.definition.Setting;
+import io.moldau.broker.config.definition.SettingTable;
+import io.moldau.broker.config.definition.TopicSetting;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
@@ -33,20 +36,20 @@ import org.apache.kafka.common.protocol.Errors;
 /// A controller-only node votes only on [#CONTROLLER_NAMES], and only if no broker sets them: its
 /// file commonly has sample values, such as a retention time, that Kafka never applies.
 ///
-/// [#ELECTIONS] are stored in the metadata; the static config only provides their initial values.
+/// [#ELECTION_SETTINGS] are stored in the metadata; the static config only provides their initial values.
 public final class CommonSettings {
     private static final String MIN_ISR = "min.insync.replicas";
     private static final String UNCLEAN = "unclean.leader.election.enable";
 
     /// The settings that govern both leader elections and acknowledgements. They can never be set
     /// for a single node.
-    static final Set<String> ELECTIONS = Set.of(MIN_ISR, UNCLEAN);
+    static final Set<String> ELECTION_SETTINGS = Set.of(MIN_ISR, UNCLEAN);
 
     /// The prefix of the entries in a node's dynamic config that report its static config. No
     /// setting name contains a colon.
-    private static final String STARTED_WITH = "started-with:";
+    private static final String REPORT_PREFIX = "started-with:";
 
-    private static final List<List<String>> OTHERS =
+    private static final List<List<String>> NON_TOPIC_GROUPS =
             Stream.of(
                             "num.partitions",
                             "default.replication.factor",
@@ -76,17 +79,17 @@ public final class CommonSettings {
 
     /// Groups of settings that only make sense together, such as `log.retention.ms` and
     /// `log.retention.hours`. Each group is voted on as a unit.
-    private static final List<List<String>> TOGETHER =
+    private static final List<List<String>> SETTING_GROUPS =
             Stream.concat(
                             SettingTable.topic().stream()
                                     .map(TopicSetting::synonymNames)
                                     .filter(names -> !names.isEmpty())
-                                    .filter(names -> !ELECTIONS.contains(names.getFirst())),
-                            OTHERS.stream())
+                                    .filter(names -> !ELECTION_SETTINGS.contains(names.getFirst())),
+                            NON_TOPIC_GROUPS.stream())
                     .toList();
 
     private static final Set<String> NAMES =
-            TOGETHER.stream().flatMap(List::stream).collect(Collectors.toUnmodifiableSet());
+            SETTING_GROUPS.stream().flatMap(List::stream).collect(Collectors.toUnmodifiableSet());
 
     /// The common settings that Kafka's controller, or this one, reads.
     private static final Set<String> CONTROLLER_NAMES =
@@ -109,52 +112,52 @@ public final class CommonSettings {
 
     /// Returns true if `name` is a common setting.
     public static boolean contains(String name) {
-        return NAMES.contains(name) || ELECTIONS.contains(name);
+        return NAMES.contains(name) || ELECTION_SETTINGS.contains(name);
     }
 
     /// Returns true if an entry in a node's dynamic config reports a static value instead of being
     /// a setting.
     static boolean isReport(String name) {
-        return name.startsWith(STARTED_WITH);
+        return name.startsWith(REPORT_PREFIX);
     }
 
-    /// Returns the dynamic config of one node, without its report and without [#ELECTIONS].
-    static Map<String, String> changedFor(int node, ClusterImage image) {
-        Map<String, String> changed = new HashMap<>(image.configs(ofNode(node)));
-        changed.keySet().removeIf(name -> isReport(name) || ELECTIONS.contains(name));
+    /// Returns the dynamic config of one node, without its report and without [#ELECTION_SETTINGS].
+    static Map<String, String> perBrokerConfig(int node, ClusterImage image) {
+        Map<String, String> changed = new HashMap<>(image.configs(nodeResource(node)));
+        changed.keySet().removeIf(name -> isReport(name) || ELECTION_SETTINGS.contains(name));
         return Map.copyOf(changed);
     }
 
     /// Returns the static config that a node applies: its own, with the common settings replaced by
     /// the values that won the vote.
     ///
-    /// @param startedWith this node's static config, which it may not have reported yet
+    /// @param staticConfig this node's static config, which it may not have reported yet
     static Map<String, String> agreed(
-            int self, Map<String, String> startedWith, ClusterImage image) {
-        var decided = image.configs(ALL_NODES).keySet();
-        Map<String, String> agreed = new HashMap<>(startedWith);
+            int self, Map<String, String> staticConfig, ClusterImage image) {
+        var clusterDefaultNames = image.configs(ALL_NODES).keySet();
+        Map<String, String> agreed = new HashMap<>(staticConfig);
         agreed.keySet()
                 .removeIf(name ->
                         NAMES.contains(name)
-                                || (ELECTIONS.contains(name) && !decided.contains(name)));
+                                || (ELECTION_SETTINGS.contains(name) && !clusterDefaultNames.contains(name)));
         var reports = new TreeMap<Integer, Map<String, String>>();
         image.nodes().keySet().forEach(id -> reports.put(id, reportOf(id, image)));
-        reports.put(self, startedWith);
+        reports.put(self, staticConfig);
         var brokers = new ArrayList<Map<String, String>>();
         var controllers = new ArrayList<Map<String, String>>();
         reports.forEach((id, report) ->
                 (isControllerOnly(id, report, image) ? controllers : brokers).add(report));
-        Set<String> told = new HashSet<>();
-        reports.values().forEach(report -> told.addAll(report.keySet()));
-        told.retainAll(NAMES);
-        if (told.isEmpty()) {
+        Set<String> reportedNames = new HashSet<>();
+        reports.values().forEach(report -> reportedNames.addAll(report.keySet()));
+        reportedNames.retainAll(NAMES);
+        if (reportedNames.isEmpty()) {
             return Map.copyOf(agreed);
         }
-        for (var names : TOGETHER) {
-            if (!Collections.disjoint(names, told)) {
-                var chosen = mostSay(names, brokers);
+        for (var names : SETTING_GROUPS) {
+            if (!Collections.disjoint(names, reportedNames)) {
+                var chosen = pluralityValues(names, brokers);
                 boolean controllersDecide = chosen.isEmpty() && CONTROLLER_NAMES.containsAll(names);
-                agreed.putAll(controllersDecide ? mostSay(names, controllers) : chosen);
+                agreed.putAll(controllersDecide ? pluralityValues(names, controllers) : chosen);
             }
         }
         return Map.copyOf(agreed);
@@ -177,10 +180,10 @@ public final class CommonSettings {
 
     private static Map<String, String> reportOf(int node, ClusterImage image) {
         Map<String, String> report = new HashMap<>();
-        image.configs(ofNode(node))
+        image.configs(nodeResource(node))
                 .forEach((name, value) -> {
                     if (isReport(name)) {
-                        report.put(name.substring(STARTED_WITH.length()), value);
+                        report.put(name.substring(REPORT_PREFIX.length()), value);
                     }
                 });
         return report;
@@ -189,17 +192,17 @@ public final class CommonSettings {
     /// Returns the combination of values for `names` that the most reports contain.
     ///
     /// @param reports ordered by node id, which breaks ties
-    private static Map<String, String> mostSay(
+    private static Map<String, String> pluralityValues(
             List<String> names, Collection<Map<String, String>> reports) {
         Map<Map<String, String>, Integer> votes = new LinkedHashMap<>();
-        reports.forEach(report -> votes.merge(only(names, report), 1, Integer::sum));
+        reports.forEach(report -> votes.merge(subset(names, report), 1, Integer::sum));
         votes.remove(Map.of());
         Map<String, String> chosen = Map.of();
-        int most = 0;
+        int maxVotes = 0;
         for (var vote : votes.entrySet()) {
-            if (vote.getValue() > most) {
+            if (vote.getValue() > maxVotes) {
                 chosen = vote.getKey();
-                most = vote.getValue();
+                maxVotes = vote.getValue();
             }
         }
         return chosen;
@@ -212,16 +215,16 @@ public final class CommonSettings {
         return report;
     }
 
-    /// Returns a rejection if a change for a single node sets one of [#ELECTIONS], or deletes
+    /// Returns a rejection if a change for a single node sets one of [#ELECTION_SETTINGS], or deletes
     /// `min.insync.replicas`.
-    static Optional<ConfigChange> refusalForOneNode(List<ConfigChange.Step> steps) {
+    static Optional<ConfigAlteration> perBrokerRejection(List<ConfigAlteration.Operation> steps) {
         return steps.stream()
                 .filter(step ->
                         step.name().equals(MIN_ISR)
                                 || (step.name().equals(UNCLEAN) && step.op() != OpType.DELETE))
                 .findFirst()
                 .map(step ->
-                        new ConfigChange.Refused(
+                        new ConfigAlteration.Rejected(
                                 Errors.INVALID_CONFIG,
                                 step.name()
                                         + " cannot be set for a single node; set it for the cluster or for a topic."));
@@ -229,11 +232,11 @@ public final class CommonSettings {
 
     /// Returns `change` to the cluster-wide defaults, or a rejection if it removes
     /// `min.insync.replicas`, which leader elections need.
-    static ConfigChange kept(Map<String, String> before, ConfigChange change) {
-        return change instanceof ConfigChange.Accepted(var after)
+    static ConfigAlteration rejectMinIsrRemoval(Map<String, String> before, ConfigAlteration change) {
+        return change instanceof ConfigAlteration.Accepted(var after)
                         && before.containsKey(MIN_ISR)
                         && !after.containsKey(MIN_ISR)
-                ? new ConfigChange.Refused(
+                ? new ConfigAlteration.Rejected(
                         Errors.INVALID_CONFIG,
                         MIN_ISR + " cannot be removed from the cluster-wide config; set it to another value instead.")
                 : change;
@@ -241,33 +244,33 @@ public final class CommonSettings {
 
     /// Returns the static values of a node that do not apply, each mapped to the value that applies
     /// instead.
-    static Map<String, String> overruled(
-            int self, Map<String, String> startedWith, ClusterImage image) {
-        var agreed = agreed(self, startedWith, image);
-        boolean controllerOnly = isControllerOnly(self, startedWith, image);
-        Map<String, String> overruled = new TreeMap<>();
-        for (var names : TOGETHER) {
-            var own = only(names, startedWith);
-            var holding = only(names, agreed);
+    static Map<String, String> overriddenValues(
+            int self, Map<String, String> staticConfig, ClusterImage image) {
+        var agreed = agreed(self, staticConfig, image);
+        boolean controllerOnly = isControllerOnly(self, staticConfig, image);
+        Map<String, String> overridden = new TreeMap<>();
+        for (var names : SETTING_GROUPS) {
+            var local = subset(names, staticConfig);
+            var effective = subset(names, agreed);
             boolean applies = !controllerOnly || CONTROLLER_NAMES.containsAll(names);
-            if (applies && !own.isEmpty() && !own.equals(holding)) {
-                overruled.put(text(own), text(holding));
+            if (applies && !local.isEmpty() && !local.equals(effective)) {
+                overridden.put(text(local), text(effective));
             }
         }
-        for (String name : ELECTIONS) {
-            String own = startedWith.get(name);
-            String holding = electionValue(name, image);
-            if (own != null && !own.equalsIgnoreCase(holding)) {
-                overruled.put(text(Map.of(name, own)), text(Map.of(name, holding)));
+        for (String name : ELECTION_SETTINGS) {
+            String local = staticConfig.get(name);
+            String effective = electionValue(name, image);
+            if (local != null && !local.equalsIgnoreCase(effective)) {
+                overridden.put(text(Map.of(name, local)), text(Map.of(name, effective)));
             }
         }
-        return overruled;
+        return overridden;
     }
 
     /// Returns the other nodes that have an authorizer, if this node is a broker without one.
-    static List<Integer> guardedBeside(
-            int self, Map<String, String> startedWith, ClusterImage image) {
-        return hasAuthorizer(startedWith) || isControllerOnly(self, startedWith, image)
+    static List<Integer> otherNodesWithAuthorizer(
+            int self, Map<String, String> staticConfig, ClusterImage image) {
+        return hasAuthorizer(staticConfig) || isControllerOnly(self, staticConfig, image)
                 ? List.of()
                 : image.nodes().keySet().stream()
                         .filter(id -> id != self && hasAuthorizer(reportOf(id, image)))
@@ -293,7 +296,7 @@ public final class CommonSettings {
                         .collect(Collectors.joining(" "));
     }
 
-    private static Map<String, String> only(List<String> names, Map<String, String> from) {
+    private static Map<String, String> subset(List<String> names, Map<String, String> from) {
         Map<String, String> chosen = new HashMap<>();
         for (String name : names) {
             if (from.containsKey(name)) {
@@ -303,17 +306,17 @@ public final class CommonSettings {
         return chosen;
     }
 
-    /// Returns the command with which the first node of a cluster initializes [#ELECTIONS]. A
+    /// Returns the command with which the first node of a cluster initializes [#ELECTION_SETTINGS]. A
     /// controller-only node leaves the values that it does not set to the first broker.
-    static AlterConfigs founding(BrokerConfig founder) {
-        var first = new ArrayList<MetadataCommand.ConfigChange>();
-        if (founder.role() != NodeRole.CONTROLLER || founder.startedWith().containsKey(MIN_ISR)) {
-            first.add(ifAbsent(MIN_ISR, Integer.toString(founder.getInt(MIN_ISR))));
+    static AlterConfigs bootstrapCommand(BrokerConfig firstNode) {
+        var initialValues = new ArrayList<MetadataCommand.ConfigChange>();
+        if (firstNode.role() != NodeRole.CONTROLLER || firstNode.staticConfig().containsKey(MIN_ISR)) {
+            initialValues.add(ifAbsent(MIN_ISR, Integer.toString(firstNode.getInt(MIN_ISR))));
         }
-        if (founder.getBoolean(UNCLEAN)) {
-            first.add(ifAbsent(UNCLEAN, "true"));
+        if (firstNode.getBoolean(UNCLEAN)) {
+            initialValues.add(ifAbsent(UNCLEAN, "true"));
         }
-        return new AlterConfigs(ALL_NODES, first, false);
+        return new AlterConfigs(ALL_NODES, initialValues, false);
     }
 
     /// Sets a value only if it is absent. Subtracting nothing keeps an existing value and otherwise
@@ -323,39 +326,39 @@ public final class CommonSettings {
     }
 
     /// Returns the commands with which a registered node reports its static config, and deletes the
-    /// per-node values of [#ELECTIONS] that an earlier version allowed. Empty if the metadata is up
+    /// per-node values of [#ELECTION_SETTINGS] that an earlier version allowed. Empty if the metadata is up
     /// to date.
-    static List<AlterConfigs> reports(
-            int self, Map<String, String> startedWith, ClusterImage image) {
-        var known = reportOf(self, image);
+    static List<AlterConfigs> reportCommands(
+            int self, Map<String, String> staticConfig, ClusterImage image) {
+        var reported = reportOf(self, image);
         var changes = new ArrayList<MetadataCommand.ConfigChange>();
         for (String name :
                 Stream.concat(NAMES.stream(), Stream.of(AUTHORIZER, NodeRole.SETTING))
                         .sorted()
                         .toList()) {
-            String own = startedWith.get(name);
-            if (own != null && !own.equals(known.get(name))) {
-                changes.add(MetadataCommand.ConfigChange.set(STARTED_WITH + name, own));
-            } else if (own == null && known.containsKey(name)) {
-                changes.add(MetadataCommand.ConfigChange.delete(STARTED_WITH + name));
+            String local = staticConfig.get(name);
+            if (local != null && !local.equals(reported.get(name))) {
+                changes.add(MetadataCommand.ConfigChange.set(REPORT_PREFIX + name, local));
+            } else if (local == null && reported.containsKey(name)) {
+                changes.add(MetadataCommand.ConfigChange.delete(REPORT_PREFIX + name));
             }
         }
         var reports = new ArrayList<AlterConfigs>();
         if (!changes.isEmpty()) {
-            reports.add(new AlterConfigs(ofNode(self), changes, false));
+            reports.add(new AlterConfigs(nodeResource(self), changes, false));
         }
         for (int node : image.nodes().keySet()) {
-            var single = only(List.of(MIN_ISR, UNCLEAN), image.configs(ofNode(node)));
-            if (!single.isEmpty()) {
+            var perBroker = subset(List.of(MIN_ISR, UNCLEAN), image.configs(nodeResource(node)));
+            if (!perBroker.isEmpty()) {
                 var deletions =
-                        single.keySet().stream().map(MetadataCommand.ConfigChange::delete).toList();
-                reports.add(new AlterConfigs(ofNode(node), deletions, false));
+                        perBroker.keySet().stream().map(MetadataCommand.ConfigChange::delete).toList();
+                reports.add(new AlterConfigs(nodeResource(node), deletions, false));
             }
         }
         return reports;
     }
 
-    private static ConfigResource ofNode(int id) {
+    private static ConfigResource nodeResource(int id) {
         return new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(id));
     }
 }

@@ -29,7 +29,7 @@ public final class ConfigProviders {
     /// The system property with which Kafka limits the provider classes that settings may name.
     private static final String ALLOWED_CLASSES = "org.apache.kafka.automatic.config.providers";
 
-    private static final Map<String, Class<? extends ConfigProvider>> BY_USUAL_NAME =
+    private static final Map<String, Class<? extends ConfigProvider>> DEFAULT_CLASSES =
             Map.of(
                     "env", EnvVarConfigProvider.class,
                     "file", FileConfigProvider.class,
@@ -118,8 +118,8 @@ public final class ConfigProviders {
 
     private String className(String name, String setting) {
         String className = settings.getOrDefault(setting, "").strip();
-        if (className.isEmpty() && BY_USUAL_NAME.containsKey(name)) {
-            className = BY_USUAL_NAME.get(name).getName();
+        if (className.isEmpty() && DEFAULT_CLASSES.containsKey(name)) {
+            className = DEFAULT_CLASSES.get(name).getName();
         }
         if (className.isEmpty()) {
             throw new InvalidSettingException(

@@ -4,7 +4,7 @@ import io.moldau.log.LogConfig;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.ImageListener;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
-import io.moldau.metadata.PartitionRules;
+import io.moldau.metadata.decision.PartitionRules;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -21,26 +21,26 @@ import org.slf4j.LoggerFactory;
 public final class ConfigService implements ImageListener {
     private static final Logger LOGGER = LoggerFactory.getLogger(ConfigService.class);
 
-    private final BrokerConfig startedWith;
+    private final BrokerConfig initialConfig;
     private final List<Consumer<BrokerConfig>> brokerListeners = new CopyOnWriteArrayList<>();
     private final List<Consumer<String>> topicListeners = new CopyOnWriteArrayList<>();
     private volatile BrokerConfig current;
     private volatile ClusterImage image;
-    private volatile Map<String, String> toldOverruled = Map.of();
-    private volatile boolean toldOpen;
-    private volatile boolean tells;
+    private volatile Map<String, String> loggedOverrides = Map.of();
+    private volatile boolean loggedMissingAuthorizer;
+    private volatile boolean warningsEnabled;
 
-    /// @param startedWith the static config, with the node id that the cluster knows
-    public ConfigService(BrokerConfig startedWith) {
-        this.startedWith = startedWith;
-        current = startedWith;
+    /// @param initialConfig the static config, with the node id that the cluster knows
+    public ConfigService(BrokerConfig initialConfig) {
+        this.initialConfig = initialConfig;
+        current = initialConfig;
         image = ClusterImage.empty();
     }
 
     /// Applies the initial image without notifying listeners.
     public void start(ClusterImage first) {
         image = first;
-        current = startedWith.in(first, startedWith);
+        current = initialConfig.effectiveIn(first, initialConfig);
     }
 
     /// Registers a listener for changes of the broker config, which may also change the defaults of
@@ -56,7 +56,7 @@ public final class ConfigService implements ImageListener {
     }
 
     @Override
-    public void published(ClusterImage before, ClusterImage after) {
+    public void onImageChanged(ClusterImage before, ClusterImage after) {
         image = after;
         boolean brokersChanged = nodesDiffer(before, after);
         for (var resource : after.configChangesSince(before)) {
@@ -66,13 +66,13 @@ public final class ConfigService implements ImageListener {
             brokersChanged |= resource.type() == ConfigResource.Type.BROKER;
         }
         if (brokersChanged) {
-            var changed = startedWith.in(after, current);
+            var changed = initialConfig.effectiveIn(after, current);
             if (!changed.equals(current)) {
                 current = changed;
                 brokerListeners.forEach(listener -> listener.accept(changed));
             }
-            tellOverruled();
-            tellOpen();
+            warnAboutOverriddenValues();
+            warnAboutMissingAuthorizer();
         }
     }
 
@@ -85,50 +85,50 @@ public final class ConfigService implements ImageListener {
     }
 
     /// Returns the command that the first node of a cluster commits before it serves clients.
-    public AlterConfigs founding() {
-        return CommonSettings.founding(startedWith);
+    public AlterConfigs bootstrapCommand() {
+        return CommonSettings.bootstrapCommand(initialConfig);
     }
 
     /// Returns the commands with which this node reports its static config once it is registered.
     /// Also enables the warnings about static values that the cluster overrides.
-    public List<AlterConfigs> reports() {
-        tells = true;
-        tellOverruled();
-        tellOpen();
-        return CommonSettings.reports(startedWith.nodeId(), startedWith.startedWith(), image);
+    public List<AlterConfigs> reportCommands() {
+        warningsEnabled = true;
+        warnAboutOverriddenValues();
+        warnAboutMissingAuthorizer();
+        return CommonSettings.reportCommands(initialConfig.nodeId(), initialConfig.staticConfig(), image);
     }
 
-    private void tellOverruled() {
-        if (!tells) {
+    private void warnAboutOverriddenValues() {
+        if (!warningsEnabled) {
             return;
         }
-        var overruled =
-                CommonSettings.overruled(startedWith.nodeId(), startedWith.startedWith(), image);
-        overruled.forEach((own, holding) -> {
-            if (!holding.equals(toldOverruled.get(own))) {
+        var overridden =
+                CommonSettings.overriddenValues(initialConfig.nodeId(), initialConfig.staticConfig(), image);
+        overridden.forEach((local, effective) -> {
+            if (!effective.equals(loggedOverrides.get(local))) {
                 LOGGER.atWarn()
-                        .addKeyValue("here", own)
-                        .addKeyValue("cluster", holding)
+                        .addKeyValue("here", local)
+                        .addKeyValue("cluster", effective)
                         .log("static setting overridden by the cluster's value");
             }
         });
-        toldOverruled = overruled;
+        loggedOverrides = overridden;
     }
 
-    private void tellOpen() {
-        if (!tells) {
+    private void warnAboutMissingAuthorizer() {
+        if (!warningsEnabled) {
             return;
         }
-        var guarded =
-                CommonSettings.guardedBeside(
-                        startedWith.nodeId(), startedWith.startedWith(), image);
-        if (!guarded.isEmpty() && !toldOpen) {
+        var withAuthorizer =
+                CommonSettings.otherNodesWithAuthorizer(
+                        initialConfig.nodeId(), initialConfig.staticConfig(), image);
+        if (!withAuthorizer.isEmpty() && !loggedMissingAuthorizer) {
             LOGGER.atWarn()
-                    .addKeyValue("others", guarded)
+                    .addKeyValue("others", withAuthorizer)
                     .log(
                             "this node allows all requests while other nodes enforce ACLs; set authorizer.class.name on this node too");
         }
-        toldOpen = !guarded.isEmpty();
+        loggedMissingAuthorizer = !withAuthorizer.isEmpty();
     }
 
     /// Returns the effective broker config.

@@ -1,5 +1,7 @@
 package io.moldau.broker.config;
 
+import io.moldau.broker.config.definition.ClusterSettingParser;
+import io.moldau.broker.config.definition.HostPort;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,7 +68,7 @@ record ControllerAddresses(
     }
 
     private static Optional<HostPort> address(String text) {
-        return ClusterKeys.parse(SCHEME.matcher(text).replaceFirst(""), NO_PORT)
+        return ClusterSettingParser.parse(SCHEME.matcher(text).replaceFirst(""), NO_PORT)
                 .filter(address -> address.port() != NO_PORT && !address.host().isEmpty());
     }
 
@@ -76,7 +78,7 @@ record ControllerAddresses(
     }
 
     /// Returns the entry for this node, if the settings alone identify it. No name is resolved.
-    Optional<HostPort> own(BrokerConfig config) {
+    Optional<HostPort> localAddress(BrokerConfig config) {
         if (config.role() == NodeRole.BROKER) {
             return Optional.empty();
         }
@@ -91,7 +93,7 @@ record ControllerAddresses(
 
     /// Returns true if this node is the only listed controller.
     boolean namesOnlySelf(BrokerConfig config) {
-        return addresses.size() == 1 && voters.size() <= 1 && own(config).isPresent();
+        return addresses.size() == 1 && voters.size() <= 1 && localAddress(config).isPresent();
     }
 
     private static boolean reaches(HostPort address, ListenerSpec listener, BrokerConfig config) {

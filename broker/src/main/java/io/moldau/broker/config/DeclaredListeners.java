@@ -9,7 +9,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /// The listener names that occur in settings that have not been validated yet, with their security
-/// protocols. [Listeners] reports malformed entries later; here they are skipped.
+/// protocols. [ListenerParser] reports malformed entries later; here they are skipped.
 ///
 /// @param protocols upper-case protocol by lower-case listener name, as `listener.name.` spells it
 record DeclaredListeners(Map<String, String> protocols) {

@@ -1,5 +1,6 @@
 package io.moldau.broker.config;
 
+import io.moldau.broker.config.definition.Setting;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -5,7 +5,7 @@ package io.moldau.broker.config;
 public final class InvalidSettingException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    public InvalidSettingException(String sentence) {
-        super(sentence);
+    public InvalidSettingException(String message) {
+        super(message);
     }
 }

@@ -1,5 +1,7 @@
 package io.moldau.broker.config;
 
+import io.moldau.broker.config.definition.Setting;
+import io.moldau.broker.config.definition.SettingTable;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,11 +28,11 @@ public record ListenerOptions(BrokerConfig config, ListenerSpec listener) {
 
     /// Returns the static config as text, including the keys of plug-ins.
     public Map<String, String> staticOriginals() {
-        Layers layers = config.layers();
+        ConfigLayers layers = config.layers();
         Map<String, String> originals = new HashMap<>(config.originals());
-        originals.keySet().removeAll(layers.own().keySet());
+        originals.keySet().removeAll(layers.perBroker().keySet());
         originals.keySet().removeAll(layers.clusterDefault().keySet());
-        originals.putAll(layers.startedWith());
+        originals.putAll(layers.staticConfig());
         return originals;
     }
 
@@ -57,7 +59,7 @@ public record ListenerOptions(BrokerConfig config, ListenerSpec listener) {
         Map<String, String> originals = staticOriginals();
         Map<String, Object> configs = new HashMap<>(originals);
         for (Setting setting : SettingTable.broker()) {
-            setting.read(originals.get(setting.name()))
+            setting.tryParse(originals.get(setting.name()))
                     .or(setting::typedDefault)
                     .ifPresent(value -> configs.put(setting.name(), value));
         }

@@ -1,5 +1,11 @@
 package io.moldau.broker.config;
 
+import io.moldau.broker.config.definition.QuotaSettings;
+import io.moldau.broker.config.definition.SaslSettings;
+import io.moldau.broker.config.definition.Setting;
+import io.moldau.broker.config.definition.SettingTable;
+import io.moldau.broker.config.definition.TlsSettings;
+import io.moldau.broker.config.definition.UpdateMode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -49,7 +55,7 @@ final class ListenerSettings {
             return Optional.empty();
         }
         String name = key.substring(end + 1);
-        return security(name).or(() -> network(name)).map(setting -> setting.named(key));
+        return security(name).or(() -> network(name)).map(setting -> setting.withName(key));
     }
 
     static boolean contains(String key) {
@@ -60,7 +66,7 @@ final class ListenerSettings {
     /// setting for one mechanism keeps its mechanism prefix.
     ///
     /// @throws InvalidSettingException if a value cannot be parsed
-    static Map<String, Object> of(ListenerSpec listener, Layers layers) {
+    static Map<String, Object> of(ListenerSpec listener, ConfigLayers layers) {
         Map<String, Object> values = new HashMap<>();
         for (Setting setting : SECURITY) {
             if (!SaslSettings.PER_MECHANISM_ONLY.contains(setting)) {
@@ -76,7 +82,7 @@ final class ListenerSettings {
             if (key.startsWith(prefix) && key.equals(key.toLowerCase(Locale.ROOT))) {
                 String name = key.substring(prefix.length());
                 security(name)
-                        .flatMap(setting -> value(setting.named(key), layers))
+                        .flatMap(setting -> value(setting.withName(key), layers))
                         .ifPresent(value -> values.put(name, value));
             }
         }
@@ -88,12 +94,12 @@ final class ListenerSettings {
     }
 
     /// Returns the listener's limit on new connections per second.
-    static int connectionRate(ListenerSpec listener, Layers layers) {
+    static int connectionRate(ListenerSpec listener, ConfigLayers layers) {
         return intOverride(listener, CONNECTION_RATE.name(), layers).orElse(Integer.MAX_VALUE);
     }
 
     /// Returns the listener's override of an integer setting; empty if it has none.
-    static Optional<Integer> intOverride(ListenerSpec listener, String name, Layers layers) {
+    static Optional<Integer> intOverride(ListenerSpec listener, String name, ConfigLayers layers) {
         return find(prefix(listener) + name)
                 .flatMap(setting -> value(setting, layers))
                 .map(Integer.class::cast);
@@ -101,7 +107,7 @@ final class ListenerSettings {
 
     /// Returns the list that APPEND or SUBTRACT starts from if a listener-prefixed key has no
     /// dynamic value.
-    static String fallback(String key, Layers layers) {
+    static String fallback(String key, ConfigLayers layers) {
         String name = key.substring(key.indexOf('.', PREFIX.length()) + 1);
         return find(key)
                 .flatMap(setting -> value(setting, layers))
@@ -152,17 +158,17 @@ final class ListenerSettings {
     }
 
     /// Returns the configured value of a listener-prefixed setting. Such a setting has no default.
-    private static Optional<Object> value(Setting own, Layers layers) {
-        boolean fixed = own.updateMode() == UpdateMode.READ_ONLY;
-        String text = fixed ? layers.startedWith().get(own.name()) : layers.text(own.name());
-        return Optional.ofNullable(text).map(given -> parse(own, given));
+    private static Optional<Object> value(Setting setting, ConfigLayers layers) {
+        boolean isReadOnly = setting.updateMode() == UpdateMode.READ_ONLY;
+        String text = isReadOnly ? layers.staticConfig().get(setting.name()) : layers.text(setting.name());
+        return Optional.ofNullable(text).map(configured -> parse(setting, configured));
     }
 
     private static Object parse(Setting setting, String text) {
         try {
             return setting.parse(text);
-        } catch (ConfigException refused) {
-            throw new InvalidSettingException(refused.getMessage() + ".");
+        } catch (ConfigException invalid) {
+            throw new InvalidSettingException(invalid.getMessage() + ".");
         }
     }
 }

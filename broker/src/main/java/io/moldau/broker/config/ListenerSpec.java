@@ -1,5 +1,6 @@
 package io.moldau.broker.config;
 
+import io.moldau.broker.config.definition.HostPort;
 import java.util.Optional;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 

@@ -68,7 +68,7 @@ public record NodeListener(
     private static NodeListener of(
             BrokerConfig config, String name, String selectedBy, String mechanismSetting) {
         var protocol =
-                Listeners.controllerProtocol(
+                ListenerParser.controllerProtocol(
                         name, config.getString("listener.security.protocol.map"));
         return new NodeListener(
                 name.toUpperCase(Locale.ROOT),

@@ -90,10 +90,10 @@ public final class Plugins {
             throw new InvalidSettingException(
                     "%s names the class %s, which was not found; add its jar to CLASSPATH or to a directory in %s."
                             .formatted(setting, className, PATH));
-        } catch (LinkageError broken) {
+        } catch (LinkageError linkageError) {
             throw new InvalidSettingException(
                     "%s names the class %s, which cannot be loaded (%s); add the jars that it depends on to CLASSPATH or %s."
-                            .formatted(setting, className, rootCause(broken), PATH));
+                            .formatted(setting, className, rootCause(linkageError), PATH));
         }
     }
 

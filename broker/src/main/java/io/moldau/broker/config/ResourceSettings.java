@@ -1,9 +1,10 @@
 package io.moldau.broker.config;
 
-import static io.moldau.broker.config.Setting.ofBoolean;
-import static io.moldau.broker.config.Setting.ofInt;
-import static io.moldau.broker.config.Setting.ofType;
+import static io.moldau.broker.config.definition.Setting.ofBoolean;
+import static io.moldau.broker.config.definition.Setting.ofInt;
+import static io.moldau.broker.config.definition.Setting.ofType;
 
+import io.moldau.broker.config.definition.Setting;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
@@ -32,11 +33,11 @@ public final class ResourceSettings {
                     "group",
                     ConfigSource.GROUP_CONFIG,
                     List.of(
-                            consumer("session.timeout.ms", 45_000, 1, Words.SESSION),
-                            consumer("heartbeat.interval.ms", 5_000, 1, Words.HEARTBEAT),
-                            consumer("assignment.interval.ms", 1_000, 0, Words.ASSIGNMENT),
-                            share("session.timeout.ms", 45_000, 45_000, 60_000, Words.SESSION),
-                            share("heartbeat.interval.ms", 5_000, 5_000, 15_000, Words.HEARTBEAT),
+                            consumer("session.timeout.ms", 45_000, 1, Descriptions.SESSION),
+                            consumer("heartbeat.interval.ms", 5_000, 1, Descriptions.HEARTBEAT),
+                            consumer("assignment.interval.ms", 1_000, 0, Descriptions.ASSIGNMENT),
+                            share("session.timeout.ms", 45_000, 45_000, 60_000, Descriptions.SESSION),
+                            share("heartbeat.interval.ms", 5_000, 5_000, 15_000, Descriptions.HEARTBEAT),
                             share(
                                     "record.lock.duration.ms",
                                     30_000,
@@ -54,27 +55,27 @@ public final class ResourceSettings {
                                             ConfigDef.Type.STRING,
                                             "latest",
                                             "The start position of a share group that has no offset yet: latest, earliest or by_duration:<ISO 8601 duration>.")
-                                    .allowing(
+                                    .withValidator(
                                             LambdaValidator.with(
                                                     ResourceSettings::checkReset,
                                                     () ->
                                                             "latest, earliest, by_duration:<duration>"))
-                                    .waitingFor(Words.SHARE),
+                                    .unsupported(Descriptions.SHARE),
                             ofType(
                                             "share.isolation.level",
                                             ConfigDef.Type.STRING,
                                             "read_uncommitted",
                                             "Whether a share group receives records of uncommitted transactions.")
-                                    .allowing(ValidString.in("read_committed", "read_uncommitted"))
-                                    .waitingFor(Words.SHARE),
+                                    .withValidator(ValidString.in("read_committed", "read_uncommitted"))
+                                    .unsupported(Descriptions.SHARE),
                             ofBoolean(
                                             "share.renew.acknowledge.enable",
                                             true,
                                             "Whether a member may renew its lock on a record.")
-                                    .waitingFor(Words.SHARE),
-                            streams("session.timeout.ms", 45_000, 45_000, 60_000, Words.SESSION),
-                            streams("heartbeat.interval.ms", 5_000, 5_000, 15_000, Words.HEARTBEAT),
-                            streams("assignment.interval.ms", 1_000, 0, 15_000, Words.ASSIGNMENT),
+                                    .unsupported(Descriptions.SHARE),
+                            streams("session.timeout.ms", 45_000, 45_000, 60_000, Descriptions.SESSION),
+                            streams("heartbeat.interval.ms", 5_000, 5_000, 15_000, Descriptions.HEARTBEAT),
+                            streams("assignment.interval.ms", 1_000, 0, 15_000, Descriptions.ASSIGNMENT),
                             streams(
                                     "num.standby.replicas",
                                     0,
@@ -94,7 +95,7 @@ public final class ResourceSettings {
                     ConfigSource.CLIENT_METRICS_CONFIG,
                     List.of(
                             ofInt("interval.ms", 300_000, "The interval at which clients push their metrics.")
-                                    .allowing(Range.between(100, 3_600_000)),
+                                    .withValidator(Range.between(100, 3_600_000)),
                             ofType(
                                     "metrics",
                                     ConfigDef.Type.LIST,
@@ -105,7 +106,7 @@ public final class ResourceSettings {
                                             ConfigDef.Type.LIST,
                                             "",
                                             "The clients that the subscription applies to, as property=regex separated by commas; empty matches all clients.")
-                                    .allowing(
+                                    .withValidator(
                                             LambdaValidator.with(
                                                     (name, value) ->
                                                             checkMatch(name, (List<?>) value),
@@ -120,41 +121,41 @@ public final class ResourceSettings {
                     "client_source_address",
                     "client_source_port");
 
-    private final String title;
+    private final String resourceType;
     private final ConfigSource source;
     private final Map<String, Setting> settings = new LinkedHashMap<>();
 
-    private ResourceSettings(String title, ConfigSource source, List<Setting> settings) {
-        this.title = title;
+    private ResourceSettings(String resourceType, ConfigSource source, List<Setting> settings) {
+        this.resourceType = resourceType;
         this.source = source;
         settings.forEach(setting -> this.settings.put(setting.name(), setting));
     }
 
-    private static final class Words {
+    private static final class Descriptions {
         static final String SESSION = "A member is removed from the group if it sends no heartbeat for this long.";
         static final String HEARTBEAT = "The interval at which members must send heartbeats.";
         static final String ASSIGNMENT = "The minimum time between two computations of the target assignment.";
         static final String SHARE = "share groups";
         static final String STREAMS = "streams groups";
 
-        private Words() {}
+        private Descriptions() {}
     }
 
-    /// Defines a consumer group setting. Its other bounds are broker settings; see [GroupLimits].
-    private static Setting consumer(String name, int value, int min, String what) {
-        return ofInt("consumer." + name, value, what).allowing(Range.atLeast(min));
+    /// Defines a consumer group setting. Its other bounds are broker settings; see [GroupConfigLimits].
+    private static Setting consumer(String name, int value, int min, String documentation) {
+        return ofInt("consumer." + name, value, documentation).withValidator(Range.atLeast(min));
     }
 
-    private static Setting share(String name, int value, int min, int max, String what) {
-        return bounded("share." + name, value, min, max, what).waitingFor(Words.SHARE);
+    private static Setting share(String name, int value, int min, int max, String documentation) {
+        return bounded("share." + name, value, min, max, documentation).unsupported(Descriptions.SHARE);
     }
 
-    private static Setting streams(String name, int value, int min, int max, String what) {
-        return bounded("streams." + name, value, min, max, what).waitingFor(Words.STREAMS);
+    private static Setting streams(String name, int value, int min, int max, String documentation) {
+        return bounded("streams." + name, value, min, max, documentation).unsupported(Descriptions.STREAMS);
     }
 
-    private static Setting bounded(String name, int value, int min, int max, String what) {
-        return ofInt(name, value, what).allowing(Range.between(min, max));
+    private static Setting bounded(String name, int value, int min, int max, String documentation) {
+        return ofInt(name, value, documentation).withValidator(Range.between(min, max));
     }
 
     private static void checkReset(String name, Object value) {
@@ -168,13 +169,13 @@ public final class ResourceSettings {
                     && !Duration.parse(text.substring(prefix.length())).isNegative()) {
                 return;
             }
-        } catch (DateTimeParseException noDuration) {
-            throw refusedReset(name, value);
+        } catch (DateTimeParseException malformed) {
+            throw invalidReset(name, value);
         }
-        throw refusedReset(name, value);
+        throw invalidReset(name, value);
     }
 
-    private static ConfigException refusedReset(String name, Object value) {
+    private static ConfigException invalidReset(String name, Object value) {
         return new ConfigException(
                 name, value, "Value must be latest, earliest or by_duration:<duration>");
     }
@@ -188,8 +189,8 @@ public final class ResourceSettings {
             }
             try {
                 Pattern.compile(text.substring(equals + 1).strip());
-            } catch (PatternSyntaxException broken) {
-                throw new ConfigException(name, text, broken.getMessage());
+            } catch (PatternSyntaxException malformed) {
+                throw new ConfigException(name, text, malformed.getMessage());
             }
         }
     }
@@ -199,10 +200,10 @@ public final class ResourceSettings {
     }
 
     /// Returns the error message for an unknown setting name, or empty if the name is known.
-    Optional<String> unknown(String name) {
+    Optional<String> unknownNameError(String name) {
         return settings.containsKey(name)
                 ? Optional.empty()
-                : Optional.of("Unknown %s config name: %s".formatted(title, name));
+                : Optional.of("Unknown %s config name: %s".formatted(resourceType, name));
     }
 
     /// Returns the DescribeConfigs entries of a resource with the given overrides.
@@ -212,21 +213,21 @@ public final class ResourceSettings {
 
     /// Returns the DescribeConfigs entries of a resource whose settings fall back to the broker's.
     ///
-    /// @param ofBroker returns the broker's entry for the name of a resource setting
+    /// @param brokerEntry returns the broker's entry for the name of a resource setting
     public List<ConfigEntry> describe(
-            Map<String, String> overrides, Function<String, Optional<ConfigEntry>> ofBroker) {
+            Map<String, String> overrides, Function<String, Optional<ConfigEntry>> brokerEntry) {
         var entries = new ArrayList<ConfigEntry>();
         for (var setting : settings.values()) {
-            var own = Optional.ofNullable(overrides.get(setting.name()));
+            var override = Optional.ofNullable(overrides.get(setting.name()));
             var synonyms = new ArrayList<ConfigEntry.Synonym>();
-            own.ifPresent(_ -> synonyms.add(new ConfigEntry.Synonym(setting.name(), own, source)));
-            ofBroker.apply(setting.name()).ifPresent(entry -> synonyms.addAll(entry.synonyms()));
-            var inForce = synonyms.stream().findFirst();
+            override.ifPresent(_ -> synonyms.add(new ConfigEntry.Synonym(setting.name(), override, source)));
+            brokerEntry.apply(setting.name()).ifPresent(entry -> synonyms.addAll(entry.synonyms()));
+            var effective = synonyms.stream().findFirst();
             entries.add(
                     new ConfigEntry(
                             setting.name(),
-                            inForce.flatMap(ConfigEntry.Synonym::value).or(setting::defaultValue),
-                            inForce.map(ConfigEntry.Synonym::source)
+                            effective.flatMap(ConfigEntry.Synonym::value).or(setting::defaultValue),
+                            effective.map(ConfigEntry.Synonym::source)
                                     .orElse(ConfigSource.DEFAULT_CONFIG),
                             ConfigType.valueOf(setting.type().name()),
                             List.copyOf(synonyms),

@@ -8,20 +8,20 @@ import java.util.function.Function;
 final class SecretsDirectory {
     private static final Path DIRECTORY = Path.of("/etc/kafka/secrets");
 
-    private final ImageVariables variables;
-    private final GivenSettings given;
+    private final ContainerImageVariables variables;
+    private final MergedSettings merged;
 
-    private SecretsDirectory(ImageVariables variables, GivenSettings given) {
+    private SecretsDirectory(ContainerImageVariables variables, MergedSettings merged) {
         this.variables = variables;
-        this.given = given;
+        this.merged = merged;
     }
 
-    static void apply(ImageVariables variables, GivenSettings given) {
-        var listeners = given.listeners();
+    static void apply(ContainerImageVariables variables, MergedSettings merged) {
+        var listeners = merged.listeners();
         if (listeners.names().stream().noneMatch(listeners::usesTls)) {
             return;
         }
-        var secrets = new SecretsDirectory(variables, given);
+        var secrets = new SecretsDirectory(variables, merged);
         secrets.location("KAFKA_SSL_KEYSTORE_FILENAME", "ssl.keystore.location");
         secrets.location("KAFKA_SSL_TRUSTSTORE_FILENAME", "ssl.truststore.location");
         secrets.password("KAFKA_SSL_KEY_CREDENTIALS", "ssl.key.password");
@@ -34,22 +34,22 @@ final class SecretsDirectory {
     }
 
     private void password(String variable, String setting) {
-        derive(variable, setting, file -> ImageVariables.content(variable, file));
+        derive(variable, setting, file -> ContainerImageVariables.content(variable, file));
     }
 
     private void derive(String variable, String setting, Function<Path, String> value) {
-        if (given.find(setting).isEmpty() || replaces(setting)) {
+        if (merged.find(setting).isEmpty() || replaces(setting)) {
             variables
                     .get(variable)
                     .map(DIRECTORY::resolve)
-                    .ifPresent(file -> given.put(setting, value.apply(file), variable));
+                    .ifPresent(file -> merged.put(setting, value.apply(file), variable));
         }
     }
 
     /// The images apply these variables, over any other value, only if an advertised listener's
     /// name ends in `SSL`. With other names users set the settings themselves, and those must stay.
     private boolean replaces(String setting) {
-        return given.text("advertised.listeners").contains("SSL://")
-                && !given.find(setting).orElseThrow().source().equals(StartSettings.OVERRIDE);
+        return merged.text("advertised.listeners").contains("SSL://")
+                && !merged.find(setting).orElseThrow().source().equals(StaticSettings.OVERRIDE);
     }
 }

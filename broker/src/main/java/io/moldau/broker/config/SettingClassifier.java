@@ -1,5 +1,7 @@
 package io.moldau.broker.config;
 
+import io.moldau.broker.config.definition.Setting;
+import io.moldau.broker.config.definition.SettingTable;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -55,8 +57,8 @@ final class SettingClassifier {
         }
         return SettingTable.broker(key)
                 .map(setting -> ofKnown(setting, value))
-                .or(() -> KafkaKeys.effect(key, value))
-                .orElseGet(() -> ofStray(key, value));
+                .or(() -> UnsupportedKafkaSettings.effect(key, value))
+                .orElseGet(() -> ofUnrecognized(key, value));
     }
 
     /// Returns the reason why a dynamic change of a key without a definition is rejected; empty if
@@ -65,8 +67,8 @@ final class SettingClassifier {
         if (key.startsWith(ConfigProviders.PREFIX)) {
             return Optional.of(key + " cannot be changed while the broker runs.");
         }
-        if (KafkaKeys.contains(key)) {
-            return KafkaKeys.dynamicChangeRejection(key);
+        if (UnsupportedKafkaSettings.contains(key)) {
+            return UnsupportedKafkaSettings.dynamicChangeRejection(key);
         }
         SettingEffect effect = new SettingClassifier(Map.of(key, "true")).classify(key);
         return key.startsWith(ListenerSettings.PREFIX)
@@ -76,23 +78,23 @@ final class SettingClassifier {
     }
 
     private static SettingEffect ofKnown(Setting setting, String value) {
-        return setting.deferred()
+        return setting.unsupportedFeature()
                 .filter(_ -> !setting.defaultValue().equals(Optional.of(value)))
-                .map(what -> SettingEffect.ignored("has no effect: there is no support for " + what))
+                .map(feature -> SettingEffect.ignored("has no effect: there is no support for " + feature))
                 .orElse(SettingEffect.HONORED);
     }
 
-    private SettingEffect ofStray(String key, String value) {
+    private SettingEffect ofUnrecognized(String key, String value) {
         if (key.equals("host.name") && !value.isEmpty() && !settings.containsKey("listeners")) {
             return SettingEffect.refused(
                     "is obsolete, and the node would listen on every interface: set listeners"
                             + " instead");
         }
-        return StrayKeys.reason(key).map(SettingEffect::ignored).orElseGet(() -> ofUnknown(key));
+        return UnrecognizedSettings.reason(key).map(SettingEffect::ignored).orElseGet(() -> ofUnknown(key));
     }
 
     private SettingEffect ofUnknown(String key) {
-        Optional<String> nearest = StrayKeys.nearest(key.toLowerCase(Locale.ROOT));
+        Optional<String> nearest = UnrecognizedSettings.nearest(key.toLowerCase(Locale.ROOT));
         if (nearest.filter(SettingClassifier::restrictsAccess).isPresent()) {
             return misspelled(nearest.get());
         }
@@ -139,7 +141,7 @@ final class SettingClassifier {
     /// as a typo.
     private SettingEffect ofUndeclared(String listener, String rest) {
         return listeners.names().stream()
-                .filter(name -> StrayKeys.slipsBetween(name, listener) == 1)
+                .filter(name -> UnrecognizedSettings.editDistance(name, listener) == 1)
                 .filter(name -> restrictsAccess(rest) && !isNumbered(name))
                 .map(name -> ListenerSettings.PREFIX + name + "." + rest)
                 .filter(intended -> !settings.containsKey(intended))
@@ -154,7 +156,7 @@ final class SettingClassifier {
 
     private SettingEffect ofUnsupportedSpelling(String key, String rest, String value) {
         for (String name : new String[] {rest, withoutMechanism(rest)}) {
-            Optional<SettingEffect> unsupported = KafkaKeys.effect(name, value);
+            Optional<SettingEffect> unsupported = UnsupportedKafkaSettings.effect(name, value);
             if (unsupported.isPresent()) {
                 return unsupported.get();
             }
@@ -165,8 +167,8 @@ final class SettingClassifier {
                         : SettingEffect.ignored("has no effect with a listener prefix");
             }
         }
-        return StrayKeys.nearest(rest)
-                .or(() -> StrayKeys.nearest(withoutMechanism(rest)))
+        return UnrecognizedSettings.nearest(rest)
+                .or(() -> UnrecognizedSettings.nearest(withoutMechanism(rest)))
                 .filter(SettingClassifier::restrictsAccess)
                 .map(SettingClassifier::misspelled)
                 .orElseGet(() -> ofUnknown(key));

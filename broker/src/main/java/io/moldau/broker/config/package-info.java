@@ -1,9 +1,9 @@
 /// Loads, validates and describes the configuration of a node and its topics, using Kafka's setting
 /// names.
 ///
-/// [Sources] holds the settings file, the environment and the overrides. [BrokerConfig] is an
+/// [SettingSources] holds the settings file, the environment and the overrides. [BrokerConfig] is an
 /// immutable snapshot of the effective values, and [ConfigService] keeps it current as the metadata
-/// changes. [ConfigChanges] validates dynamic changes. The settings themselves are declared in
+/// changes. [ConfigChangeValidator] validates dynamic changes. The settings themselves are declared in
 /// `config.definition`.
 ///
 /// Each setting is honored, ignored with one warning, or refused; see [SettingClassifier]. A

@@ -1,7 +1,7 @@
 package io.moldau.broker.disk;
 
 import io.moldau.env.Disk;
-import io.moldau.env.DiskTrouble;
+import io.moldau.env.DiskErrorType;
 import io.moldau.log.LogDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,18 +15,18 @@ import org.slf4j.LoggerFactory;
 
 /// Tracks the health and free space of one data directory.
 ///
-/// Any thread may read the state and report disk errors. A single thread calls [#look].
+/// Any thread may read the state and report disk errors. A single thread calls [#check].
 public final class DataDir implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(DataDir.class);
     private static final String PROBE = ".probe";
     private static final int PROBE_BYTES = 512;
 
     /// A disk with less free space than this is considered full.
-    private static final long NOTHING_BYTES = 128 * 1024;
+    private static final long FULL_BELOW_BYTES = 128 * 1024;
 
     /// How long a disk counts as full after an out-of-space error, regardless of the free space
     /// that it reports.
-    private static final long BELIEVED_MS = 10_000;
+    private static final long FULL_AFTER_ERROR_MS = 10_000;
 
     private static final long RETRY_MS_MIN = 5_000;
     private static final long RETRY_MS_MAX = 300_000;
@@ -34,60 +34,60 @@ public final class DataDir implements AutoCloseable {
     private final Path root;
     private final Disk disk;
     private final @Nullable LogDirectory logs;
-    private final Watermarks marks;
-    private final Reserve reserve;
-    private final AtomicLong left = new AtomicLong(Long.MAX_VALUE);
+    private final DiskSpaceThresholds thresholds;
+    private final DiskReserveFile reserve;
+    private final AtomicLong estimatedFreeBytes = new AtomicLong(Long.MAX_VALUE);
     private volatile @Nullable String failure;
-    private volatile Room room = Room.ENOUGH;
-    private volatile boolean suspected;
-    private volatile boolean saidFull;
-    private volatile boolean hurried;
+    private volatile DiskSpaceLevel diskSpaceLevel = DiskSpaceLevel.ENOUGH;
+    private volatile boolean probeRequested;
+    private volatile boolean fullReported;
+    private volatile boolean checkRequested;
     private volatile boolean outdated;
-    private volatile Runnable hurry = () -> {};
+    private volatile Runnable checkScheduler = () -> {};
 
     private long fullUntilMs = Long.MIN_VALUE;
     private long retryMs = RETRY_MS_MIN;
     private long retryAtMs;
-    private boolean toldOnline;
-    private Room toldRoom = Room.ENOUGH;
+    private boolean reportedOnline;
+    private DiskSpaceLevel reportedLevel = DiskSpaceLevel.ENOUGH;
 
     private DataDir(
             Path root,
             Disk disk,
             @Nullable LogDirectory logs,
-            Watermarks marks,
+            DiskSpaceThresholds thresholds,
             long reserveBytes,
             @Nullable String failure) {
         this.root = root;
         this.disk = disk;
         this.logs = logs;
-        this.marks = marks;
-        this.reserve = new Reserve(disk, root, reserveBytes);
+        this.thresholds = thresholds;
+        this.reserve = new DiskReserveFile(disk, root, reserveBytes);
         this.failure = failure;
-        this.toldOnline = failure == null;
+        this.reportedOnline = failure == null;
     }
 
     /// Wraps an open log directory.
     ///
     /// @param reserveBytes the size of the reserve file, which is deleted when the disk runs out of
     ///     space
-    public static DataDir of(LogDirectory logs, Disk disk, Watermarks marks, long reserveBytes) {
-        return new DataDir(logs.root(), disk, logs, marks, reserveBytes, null);
+    public static DataDir of(LogDirectory logs, Disk disk, DiskSpaceThresholds thresholds, long reserveBytes) {
+        return new DataDir(logs.root(), disk, logs, thresholds, reserveBytes, null);
     }
 
     /// Wraps an open log directory, without free space thresholds or a reserve file.
     public static DataDir of(LogDirectory logs) {
-        return of(logs, Disk.system(), Watermarks.NONE, 0);
+        return of(logs, Disk.system(), DiskSpaceThresholds.NONE, 0);
     }
 
     /// Returns a data directory that holds no partitions.
-    public static DataDir withoutLogs(Path root, Disk disk, Watermarks marks, long reserveBytes) {
-        return new DataDir(root, disk, null, marks, reserveBytes, null);
+    public static DataDir withoutLogs(Path root, Disk disk, DiskSpaceThresholds thresholds, long reserveBytes) {
+        return new DataDir(root, disk, null, thresholds, reserveBytes, null);
     }
 
     /// Returns a data directory that failed to open. It stays offline until the process restarts.
-    public static DataDir unusable(Path root, String why) {
-        return new DataDir(root, Disk.system(), null, Watermarks.NONE, 0, why);
+    public static DataDir unusable(Path root, String reason) {
+        return new DataDir(root, Disk.system(), null, DiskSpaceThresholds.NONE, 0, reason);
     }
 
     public Path root() {
@@ -118,38 +118,38 @@ public final class DataDir implements AutoCloseable {
         return failure;
     }
 
-    public Room room() {
-        return room;
+    public DiskSpaceLevel diskSpaceLevel() {
+        return diskSpaceLevel;
     }
 
-    public Watermarks marks() {
-        return marks;
+    public DiskSpaceThresholds thresholds() {
+        return thresholds;
     }
 
     /// Returns the free space at the last check, minus the bytes written since.
-    public long leftBytes() {
-        return left.get();
+    public long freeBytes() {
+        return estimatedFreeBytes.get();
     }
 
     /// Accounts for appended records, so that a fast producer is rejected without waiting for the
     /// next check.
     public void onWritten(long bytes) {
-        if (left.addAndGet(-bytes) < marks.low() && room == Room.ENOUGH) {
-            room = Room.LOW;
-            hurry();
+        if (estimatedFreeBytes.addAndGet(-bytes) < thresholds.low() && diskSpaceLevel == DiskSpaceLevel.ENOUGH) {
+            diskSpaceLevel = DiskSpaceLevel.LOW;
+            requestCheck();
         }
     }
 
     /// Classifies a disk error. Also checks the free space, because some file systems report a full
     /// disk with an error other than `ENOSPC`.
-    public DiskTrouble troubleOf(Throwable refusal) {
-        var told = DiskTrouble.of(refusal);
-        return told == DiskTrouble.FAILED && hasNothingLeft() ? DiskTrouble.FULL : told;
+    public DiskErrorType classify(Throwable error) {
+        var errorType = DiskErrorType.of(error);
+        return errorType == DiskErrorType.FAILED && isOutOfSpace() ? DiskErrorType.FULL : errorType;
     }
 
-    private boolean hasNothingLeft() {
+    private boolean isOutOfSpace() {
         try {
-            return isOnline() && disk.usableBytes(root) < NOTHING_BYTES;
+            return isOnline() && disk.usableBytes(root) < FULL_BELOW_BYTES;
         } catch (UncheckedIOException e) {
             LOGGER.atDebug().addKeyValue("directory", root).setCause(e).log("failed to read free disk space");
             return false;
@@ -157,47 +157,47 @@ public final class DataDir implements AutoCloseable {
     }
 
     /// Reports a disk error. The next check probes the disk.
-    public void suspect() {
-        suspected = true;
-        hurry();
+    public void requestProbe() {
+        probeRequested = true;
+        requestCheck();
     }
 
     /// Reports an out-of-space error. The disk counts as full regardless of the free space that it
     /// reports.
     public void onFull() {
-        saidFull = true;
-        room = Room.CRITICAL;
-        hurry();
+        fullReported = true;
+        diskSpaceLevel = DiskSpaceLevel.CRITICAL;
+        requestCheck();
     }
 
-    private void hurry() {
-        if (!hurried) {
-            hurried = true;
-            hurry.run();
+    private void requestCheck() {
+        if (!checkRequested) {
+            checkRequested = true;
+            checkScheduler.run();
         }
     }
 
-    /// @param look schedules an early call of [#look]
-    void onHurry(Runnable look) {
-        hurry = look;
+    /// @param scheduler schedules an early call of [#check]
+    void setCheckScheduler(Runnable scheduler) {
+        checkScheduler = scheduler;
     }
 
     /// Measures the free space. Probes the disk after a reported error, and periodically while it
     /// is offline. Returns true if the online state or the space level has changed since the last
     /// check.
-    public boolean look(long nowMs) {
-        hurried = false;
+    public boolean check(long nowMs) {
+        checkRequested = false;
         if (failure != null) {
             if (logs != null && nowMs >= retryAtMs) {
-                tryAgain(nowMs);
+                probeOfflineDisk(nowMs);
             }
-        } else if (suspected || !measure(nowMs)) {
-            suspected = false;
-            tryOut(nowMs);
+        } else if (probeRequested || !measure(nowMs)) {
+            probeRequested = false;
+            probeOnlineDisk(nowMs);
         }
-        boolean changed = toldOnline != isOnline() || toldRoom != room;
-        toldOnline = isOnline();
-        toldRoom = room;
+        boolean changed = reportedOnline != isOnline() || reportedLevel != diskSpaceLevel;
+        reportedOnline = isOnline();
+        reportedLevel = diskSpaceLevel;
         return changed;
     }
 
@@ -205,17 +205,17 @@ public final class DataDir implements AutoCloseable {
     private boolean measure(long nowMs) {
         try {
             long usable = disk.usableBytes(root);
-            if (saidFull) {
-                saidFull = false;
-                fullUntilMs = nowMs + BELIEVED_MS;
+            if (fullReported) {
+                fullReported = false;
+                fullUntilMs = nowMs + FULL_AFTER_ERROR_MS;
             }
             boolean isFull = nowMs < fullUntilMs;
-            if (isFull || usable < marks.critical() / 2) {
-                reserve.giveUp();
+            if (isFull || usable < thresholds.critical() / 2) {
+                reserve.release();
             }
-            left.set(usable);
-            room = isFull ? Room.CRITICAL : marks.after(room, usable);
-            if (room != Room.ENOUGH && logs != null) {
+            estimatedFreeBytes.set(usable);
+            diskSpaceLevel = isFull ? DiskSpaceLevel.CRITICAL : thresholds.nextLevel(diskSpaceLevel, usable);
+            if (diskSpaceLevel != DiskSpaceLevel.ENOUGH && logs != null) {
                 logs.sweepAll();
             }
             return true;
@@ -225,25 +225,25 @@ public final class DataDir implements AutoCloseable {
         }
     }
 
-    private void tryOut(long nowMs) {
-        var refusal = probe();
-        switch (refusal == null ? null : troubleOf(refusal)) {
+    private void probeOnlineDisk(long nowMs) {
+        var error = probe();
+        switch (error == null ? null : classify(error)) {
             case null -> measure(nowMs);
             case FULL -> {
-                saidFull = true;
+                fullReported = true;
                 measure(nowMs);
             }
-            case TOO_MANY_FILES -> suspected = true;
+            case TOO_MANY_FILES -> probeRequested = true;
             case FAILED -> {
-                failure = refusal.getMessage();
+                failure = error.getMessage();
                 retryAtMs = nowMs + retryMs;
             }
         }
     }
 
-    private void tryAgain(long nowMs) {
-        var refusal = probe();
-        if (refusal == null || DiskTrouble.of(refusal) == DiskTrouble.FULL) {
+    private void probeOfflineDisk(long nowMs) {
+        var error = probe();
+        if (error == null || DiskErrorType.of(error) == DiskErrorType.FULL) {
             failure = null;
             measure(nowMs);
         }
@@ -272,14 +272,14 @@ public final class DataDir implements AutoCloseable {
     }
 
     /// Allocates the reserve file if the free space would stay at or above the resume threshold.
-    void holdReserve() {
-        if (failure != null || room != Room.ENOUGH) {
+    void allocateReserve() {
+        if (failure != null || diskSpaceLevel != DiskSpaceLevel.ENOUGH) {
             return;
         }
         try {
-            if (!reserve.isHeld()
-                    && disk.usableBytes(root) >= marks.resume() + reserve.sizeBytes()) {
-                reserve.hold();
+            if (!reserve.isAllocated()
+                    && disk.usableBytes(root) >= thresholds.resume() + reserve.sizeBytes()) {
+                reserve.allocate();
             }
         } catch (UncheckedIOException e) {
             LOGGER.atInfo().addKeyValue("directory", root).setCause(e).log("failed to allocate the disk reserve file");
@@ -289,19 +289,19 @@ public final class DataDir implements AutoCloseable {
     /// Describes in one sentence why writes are rejected, or returns an empty string if the
     /// directory is healthy.
     public String problem() {
-        var why = failure;
-        if (why != null) {
-            return "The data directory %s is offline: %s".formatted(root, why);
+        var reason = failure;
+        if (reason != null) {
+            return "The data directory %s is offline: %s".formatted(root, reason);
         }
-        long leftMb = Math.max(0, left.get()) >> 20;
-        return switch (room) {
+        long freeMb = Math.max(0, estimatedFreeBytes.get()) >> 20;
+        return switch (diskSpaceLevel) {
             case ENOUGH -> "";
             case LOW ->
                     "The disk of %s is nearly full (%s MB free, disk.min.free.bytes is %s MB): produce requests are rejected until space is freed."
-                            .formatted(root, leftMb, marks.low() >> 20);
+                            .formatted(root, freeMb, thresholds.low() >> 20);
             case CRITICAL ->
                     "The disk of %s is full (%s MB free): produce requests are rejected and replication is stopped until space is freed."
-                            .formatted(root, leftMb);
+                            .formatted(root, freeMb);
         };
     }
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// session error.
 public sealed interface FetchPlan {
     /// A session error. The client must create a new session.
-    record Refused(Errors error) implements FetchPlan {}
+    record Rejected(Errors error) implements FetchPlan {}
 
     /// The partitions to read.
     ///
@@ -20,16 +20,16 @@ public sealed interface FetchPlan {
             int sessionId, List<FetchTarget> targets, @Nullable FetchSession session, boolean full)
             implements FetchPlan {
         /// Returns true if the response must include this partition.
-        public boolean mustTell(FetchTarget target, FetchItem found, boolean hasRecords) {
+        public boolean mustInclude(FetchTarget target, FetchItem item, boolean hasRecords) {
             if (session == null) {
                 return true;
             }
-            return session.mustTell(target, found, hasRecords) || full;
+            return session.mustInclude(target, item, hasRecords) || full;
         }
 
         /// Returns the owner of the fetch if it is delayed: the session if there is one, otherwise
         /// the connection.
-        public Object waiter(Object connection) {
+        public Object delayedFetchOwner(Object connection) {
             return session == null ? connection : session;
         }
     }

@@ -22,7 +22,7 @@ public final class FetchSession {
     private volatile long lastUsedNanos;
 
     /// The number of partitions that the cache has counted for this session.
-    private int counted;
+    private int countedPartitions;
 
     private boolean closed;
 
@@ -58,8 +58,8 @@ public final class FetchSession {
     /// of the session.
     synchronized List<FetchTarget> update(FetchRequestData request) {
         for (var topic : request.topics()) {
-            for (var asked : topic.partitions()) {
-                put(topic.topicId(), topic.topic(), asked);
+            for (var fetchPartition : topic.partitions()) {
+                put(topic.topicId(), topic.topic(), fetchPartition);
             }
         }
         for (var topic : request.forgottenTopicsData()) {
@@ -72,33 +72,33 @@ public final class FetchSession {
 
     /// Returns the change in the number of partitions since the last call; 0 once closed.
     synchronized int recount() {
-        int change = closed ? 0 : targets.size() - counted;
-        counted += change;
+        int change = closed ? 0 : targets.size() - countedPartitions;
+        countedPartitions += change;
         return change;
     }
 
     /// Returns the number of partitions that were counted for this session.
     synchronized int close() {
         closed = true;
-        return counted;
+        return countedPartitions;
     }
 
-    private void put(Uuid topicId, String topic, FetchPartition asked) {
-        var key = new FetchTarget.Key(topicId, topic, asked.partition());
-        var known = targets.get(key);
-        if (known == null) {
-            targets.put(key, new FetchTarget(key, asked));
+    private void put(Uuid topicId, String topic, FetchPartition fetchPartition) {
+        var key = new FetchTarget.Key(topicId, topic, fetchPartition.partition());
+        var existing = targets.get(key);
+        if (existing == null) {
+            targets.put(key, new FetchTarget(key, fetchPartition));
         } else {
-            known.update(asked);
+            existing.update(fetchPartition);
         }
     }
 
     /// Returns true if an incremental response must include the partition. A partition that
     /// returned records moves to the end of the read order, so that it cannot starve the others.
-    synchronized boolean mustTell(FetchTarget target, FetchItem found, boolean hasRecords) {
+    synchronized boolean mustInclude(FetchTarget target, FetchItem item, boolean hasRecords) {
         if (hasRecords && targets.remove(target.key(), target)) {
             targets.put(target.key(), target);
         }
-        return target.isNews(found, hasRecords);
+        return target.updateAndCheckChanged(item, hasRecords);
     }
 }

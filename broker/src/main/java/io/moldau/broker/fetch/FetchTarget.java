@@ -16,47 +16,47 @@ public final class FetchTarget {
     private int bytesMax;
     private int currentLeaderEpoch;
     private int lastFetchedEpoch;
-    private long toldHighWatermark = -1;
-    private long toldLogStartOffset = -1;
+    private long sentHighWatermark = -1;
+    private long sentLogStartOffset = -1;
 
-    FetchTarget(Key key, FetchPartition asked) {
+    FetchTarget(Key key, FetchPartition fetchPartition) {
         this.key = key;
-        update(asked);
+        update(fetchPartition);
     }
 
-    void update(FetchPartition asked) {
-        fetchOffset = asked.fetchOffset();
-        bytesMax = asked.partitionMaxBytes();
+    void update(FetchPartition fetchPartition) {
+        fetchOffset = fetchPartition.fetchOffset();
+        bytesMax = fetchPartition.partitionMaxBytes();
         // Kafka treats any negative epoch as absent, but only in Fetch.
-        currentLeaderEpoch = Math.max(-1, asked.currentLeaderEpoch());
-        lastFetchedEpoch = asked.lastFetchedEpoch();
+        currentLeaderEpoch = Math.max(-1, fetchPartition.currentLeaderEpoch());
+        lastFetchedEpoch = fetchPartition.lastFetchedEpoch();
     }
 
     /// Returns true if an incremental response must include this partition, and records the offsets
     /// that the response returns.
-    boolean isNews(FetchItem found, boolean hasRecords) {
-        boolean moved =
-                found.highWatermark() != toldHighWatermark
-                        || found.logStartOffset() != toldLogStartOffset;
-        toldHighWatermark = found.highWatermark();
-        toldLogStartOffset = found.logStartOffset();
-        boolean failed = found.error().code() != 0;
+    boolean updateAndCheckChanged(FetchItem item, boolean hasRecords) {
+        boolean offsetsChanged =
+                item.highWatermark() != sentHighWatermark
+                        || item.logStartOffset() != sentLogStartOffset;
+        sentHighWatermark = item.highWatermark();
+        sentLogStartOffset = item.logStartOffset();
+        boolean failed = item.error().code() != 0;
         if (failed) {
             // Include the partition in every response until the error clears.
-            toldHighWatermark = -1;
+            sentHighWatermark = -1;
         }
-        return moved
+        return offsetsChanged
                 || hasRecords
                 || failed
-                || found.divergingEpoch() >= 0
-                || found.preferredReplica() >= 0;
+                || item.divergingEpoch() >= 0
+                || item.preferredReplica() >= 0;
     }
 
     Key key() {
         return key;
     }
 
-    public boolean isOfTopicOf(FetchTarget other) {
+    public boolean hasSameTopicAs(FetchTarget other) {
         return key.topic().equals(other.key.topic()) && key.topicId().equals(other.key.topicId());
     }
 

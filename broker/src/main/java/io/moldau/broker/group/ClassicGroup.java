@@ -1,8 +1,6 @@
 package io.moldau.broker.group;
 
 import com.google.protobuf.ByteString;
-import io.moldau.broker.group.GroupAnswer.Alive;
-import io.moldau.broker.group.GroupAnswer.Synced;
 import io.moldau.broker.group.GroupEvent.Heartbeat;
 import io.moldau.broker.group.GroupEvent.Join;
 import io.moldau.broker.group.GroupEvent.Leave;
@@ -10,8 +8,10 @@ import io.moldau.broker.group.GroupEvent.NotSaved;
 import io.moldau.broker.group.GroupEvent.Saved;
 import io.moldau.broker.group.GroupEvent.Sync;
 import io.moldau.broker.group.GroupEvent.Tick;
-import io.moldau.broker.group.story.Cause;
-import io.moldau.broker.group.story.Cause.Kind;
+import io.moldau.broker.group.GroupResponse.HeartbeatResult;
+import io.moldau.broker.group.GroupResponse.SyncGroupResult;
+import io.moldau.broker.group.history.RebalanceReason;
+import io.moldau.broker.group.history.RebalanceReason.Kind;
 import io.moldau.metadata.GroupImage;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import java.util.Collection;
@@ -33,24 +33,24 @@ import org.apache.kafka.common.protocol.Errors;
 public final class ClassicGroup implements Group {
     static final String TYPE = "classic";
 
-    private final GroupState state;
-    private final JoinRules joins;
-    private final LeaveRules leaves;
+    private final ClassicGroupState state;
+    private final ClassicJoinProcessor joinProcessor;
+    private final ClassicLeaveProcessor leaveProcessor;
 
-    private ClassicGroup(GroupState state) {
+    private ClassicGroup(ClassicGroupState state) {
         this.state = state;
-        this.joins = new JoinRules(state);
-        this.leaves = new LeaveRules(state);
+        this.joinProcessor = new ClassicJoinProcessor(state);
+        this.leaveProcessor = new ClassicLeaveProcessor(state);
     }
 
     /// Creates a new, empty group.
-    public static ClassicGroup empty(String groupId, GroupSettings settings, long nowMs) {
-        return new ClassicGroup(new GroupState(groupId, settings, nowMs));
+    public static ClassicGroup empty(String groupId, GroupCoordinatorSettings settings, long nowMs) {
+        return new ClassicGroup(new ClassicGroupState(groupId, settings, nowMs));
     }
 
     /// Restores a group from its saved state. Its members continue without a rebalance.
-    public static ClassicGroup restored(GroupImage saved, GroupSettings settings, long nowMs) {
-        return new ClassicGroup(GroupState.restored(saved, settings, nowMs));
+    public static ClassicGroup restored(GroupImage saved, GroupCoordinatorSettings settings, long nowMs) {
+        return new ClassicGroup(ClassicGroupState.restored(saved, settings, nowMs));
     }
 
     /// Creates a classic group from a downgraded consumer group. The members must rejoin for a new
@@ -58,37 +58,37 @@ public final class ClassicGroup implements Group {
     ///
     /// @param saved the group's state, which has no leader
     /// @param generations the current generation of each member, by member id
-    static ClassicGroup movedOver(
+    static ClassicGroup downgraded(
             GroupImage saved,
             Map<String, Integer> generations,
-            GroupSettings settings,
+            GroupCoordinatorSettings settings,
             long nowMs) {
         var group = restored(saved, settings, nowMs);
-        group.roster().forEach(member -> member.formerGeneration(generations.get(member.id())));
+        group.currentMembers().forEach(member -> member.formerGeneration(generations.get(member.id())));
         return group;
     }
 
     /// Applies new settings, which take effect in the next step.
     @Override
-    public void obey(GroupSettings changed) {
-        state.obey(changed);
+    public void reconfigure(GroupCoordinatorSettings changed) {
+        state.reconfigure(changed);
     }
 
     /// Processes one event. The caller performs the returned effects in order.
     public List<GroupEffect> step(GroupEvent event, long nowMs) {
         int generationBefore = state.generation();
         switch (event) {
-            case Join join -> joins.onJoin(join, nowMs);
+            case Join join -> joinProcessor.onJoin(join, nowMs);
             case Sync sync -> onSync(sync, nowMs);
-            case Heartbeat beat -> state.answer(beat.caller(), new Alive(onHeartbeat(beat, nowMs)));
-            case Leave leave -> leaves.onLeave(leave, nowMs);
+            case Heartbeat heartbeat -> state.respond(heartbeat.caller(), new HeartbeatResult(onHeartbeat(heartbeat, nowMs)));
+            case Leave leave -> leaveProcessor.onLeave(leave, nowMs);
             case Tick() -> onTick(nowMs);
             case GroupEvent.Resign() -> state.toDead(Errors.NOT_COORDINATOR);
-            case GroupEvent.GiveWay() -> state.toDead(Errors.REBALANCE_IN_PROGRESS);
+            case GroupEvent.Upgraded() -> state.toDead(Errors.REBALANCE_IN_PROGRESS);
             case Saved(var saveId) -> onSaved(saveId, nowMs);
             case NotSaved(var saveId, var error) -> onNotSaved(saveId, error, nowMs);
         }
-        state.checkSound(generationBefore);
+        state.checkInvariants(generationBefore);
         return state.takeEffects();
     }
 
@@ -100,50 +100,50 @@ public final class ClassicGroup implements Group {
     }
 
     private void onTick(long nowMs) {
-        state.forgetWake();
-        leaves.expire(nowMs);
+        state.clearWakeUp();
+        leaveProcessor.expire(nowMs);
     }
 
     // ---- SyncGroup ----
 
     private void onSync(Sync sync, long nowMs) {
-        var error = refusal(sync);
+        var error = validateSync(sync);
         if (error != Errors.NONE) {
-            state.answer(sync.caller(), Synced.refused(error));
+            state.respond(sync.caller(), SyncGroupResult.rejected(error));
             return;
         }
-        var member = state.roster().get(sync.memberId());
+        var member = state.members().get(sync.memberId());
         switch (state.phase()) {
-            case Phase.Empty() ->
-                    state.answer(sync.caller(), Synced.refused(Errors.UNKNOWN_MEMBER_ID));
-            case Phase.Gathering _, Phase.Preparing _ ->
-                    state.answer(sync.caller(), Synced.refused(Errors.REBALANCE_IN_PROGRESS));
-            case Phase.Completing completing -> {
-                state.parkSync(member, sync.caller());
-                synced(member);
-                if (state.roster().isLeader(member) && !completing.saving()) {
+            case ClassicGroupPhase.Empty() ->
+                    state.respond(sync.caller(), SyncGroupResult.rejected(Errors.UNKNOWN_MEMBER_ID));
+            case ClassicGroupPhase.InitialRebalanceDelay _, ClassicGroupPhase.PreparingRebalance _ ->
+                    state.respond(sync.caller(), SyncGroupResult.rejected(Errors.REBALANCE_IN_PROGRESS));
+            case ClassicGroupPhase.CompletingRebalance completing -> {
+                state.deferSync(member, sync.caller());
+                onMemberSynced(member);
+                if (state.members().isLeader(member) && !completing.isSaving()) {
                     onAssignment(sync.assignments(), nowMs);
                 }
             }
-            case Phase.Stable() -> {
-                synced(member);
+            case ClassicGroupPhase.Stable() -> {
+                onMemberSynced(member);
                 state.renewSession(member, nowMs);
-                state.answer(sync.caller(), state.assignmentOf(member));
+                state.respond(sync.caller(), state.syncResult(member));
             }
-            case Phase.Dead() ->
-                    state.answer(sync.caller(), Synced.refused(Errors.COORDINATOR_NOT_AVAILABLE));
+            case ClassicGroupPhase.Dead() ->
+                    state.respond(sync.caller(), SyncGroupResult.rejected(Errors.COORDINATOR_NOT_AVAILABLE));
         }
     }
 
-    private Errors refusal(Sync sync) {
-        if (state.phase() instanceof Phase.Dead) {
+    private Errors validateSync(Sync sync) {
+        if (state.phase() instanceof ClassicGroupPhase.Dead) {
             return Errors.COORDINATOR_NOT_AVAILABLE;
         }
-        var error = state.roster().check(sync.memberId(), sync.instanceId());
+        var error = state.members().validateMember(sync.memberId(), sync.instanceId());
         if (error != Errors.NONE) {
             return error;
         }
-        if (!isCurrent(sync.memberId(), sync.generation())) {
+        if (!isValidGeneration(sync.memberId(), sync.generation())) {
             return Errors.ILLEGAL_GENERATION;
         }
         return contradicts(sync.protocolType(), state.protocolType())
@@ -153,14 +153,14 @@ public final class ClassicGroup implements Group {
     }
 
     /// If a request names a protocol type or name, it must match the group's (KIP-559).
-    private static boolean contradicts(Optional<String> said, Optional<String> known) {
-        return said.isPresent() && known.isPresent() && !said.equals(known);
+    private static boolean contradicts(Optional<String> requested, Optional<String> actual) {
+        return requested.isPresent() && actual.isPresent() && !requested.equals(actual);
     }
 
-    private void synced(Member member) {
-        member.owesSync(false);
-        if (state.roster().members().stream().noneMatch(Member::owesSync)) {
-            state.syncDeadlineMs(GroupState.NEVER);
+    private void onMemberSynced(ClassicGroupMember member) {
+        member.syncPending(false);
+        if (state.members().all().stream().noneMatch(ClassicGroupMember::syncPending)) {
+            state.syncDeadlineMs(ClassicGroupState.NEVER);
         }
     }
 
@@ -168,7 +168,7 @@ public final class ClassicGroup implements Group {
     /// has an assignment that is lost when the coordinator restarts.
     private void onAssignment(Map<String, ByteString> assignments, long nowMs) {
         long bytes = 0;
-        for (var member : state.roster().members()) {
+        for (var member : state.members().all()) {
             member.assignment(assignments.getOrDefault(member.id(), ByteString.EMPTY));
             bytes += member.assignment().size();
             bytes += member.metadata(state.protocolName().orElse("")).size();
@@ -179,59 +179,59 @@ public final class ClassicGroup implements Group {
                     "the assignment is too large: " + state.settings().sizeExceeded(bytes),
                     nowMs);
         } else {
-            state.phase(new Phase.Completing(state.save()));
+            state.phase(new ClassicGroupPhase.CompletingRebalance(state.save()));
         }
     }
 
-    private void assignmentFailed(Errors error, String cause, long nowMs) {
+    private void assignmentFailed(Errors error, String reason, long nowMs) {
         state.clearAssignments(error);
-        state.prepareRebalance(List.of(Cause.of(Kind.OTHER, cause)), nowMs);
+        state.prepareRebalance(List.of(RebalanceReason.of(Kind.OTHER, reason)), nowMs);
     }
 
     private void onSaved(long saveId, long nowMs) {
-        var waiting = state.takeUntilSaved(saveId);
-        if (waiting != null) {
-            state.answer(waiting.caller(), waiting.answer());
+        var deferred = state.takeResponseAwaitingSave(saveId);
+        if (deferred != null) {
+            state.respond(deferred.caller(), deferred.response());
         } else if (isSaving(saveId)) {
             state.toStable(nowMs);
         }
     }
 
     private void onNotSaved(long saveId, Errors error, long nowMs) {
-        var waiting = state.takeUntilSaved(saveId);
-        if (waiting != null) {
-            state.answer(waiting.caller(), GroupAnswer.Joined.refused(error, ""));
+        var deferred = state.takeResponseAwaitingSave(saveId);
+        if (deferred != null) {
+            state.respond(deferred.caller(), GroupResponse.JoinGroupResult.rejected(error, ""));
         } else if (isSaving(saveId)) {
             assignmentFailed(error, "the assignment could not be saved", nowMs);
         }
     }
 
     private boolean isSaving(long saveId) {
-        return state.phase() instanceof Phase.Completing(var saving) && saving == saveId;
+        return state.phase() instanceof ClassicGroupPhase.CompletingRebalance(var saving) && saving == saveId;
     }
 
     // ---- heartbeats and commits ----
 
-    private boolean isCurrent(String memberId, int generation) {
-        return state.roster().get(memberId).isIn(generation, state.generation());
+    private boolean isValidGeneration(String memberId, int generation) {
+        return state.members().get(memberId).acceptsGeneration(generation, state.generation());
     }
 
-    private Errors onHeartbeat(Heartbeat beat, long nowMs) {
-        if (state.phase() instanceof Phase.Dead) {
+    private Errors onHeartbeat(Heartbeat heartbeat, long nowMs) {
+        if (state.phase() instanceof ClassicGroupPhase.Dead) {
             return Errors.COORDINATOR_NOT_AVAILABLE;
         }
-        var error = state.roster().check(beat.memberId(), beat.instanceId());
-        if (error == Errors.NONE && !isCurrent(beat.memberId(), beat.generation())) {
+        var error = state.members().validateMember(heartbeat.memberId(), heartbeat.instanceId());
+        if (error == Errors.NONE && !isValidGeneration(heartbeat.memberId(), heartbeat.generation())) {
             error = Errors.ILLEGAL_GENERATION;
         }
         if (error != Errors.NONE) {
             return error;
         }
-        state.renewSession(state.roster().get(beat.memberId()), nowMs);
+        state.renewSession(state.members().get(heartbeat.memberId()), nowMs);
         return switch (state.phase()) {
-            case Phase.Gathering _, Phase.Preparing _ -> Errors.REBALANCE_IN_PROGRESS;
-            case Phase.Empty(), Phase.Stable(), Phase.Dead() -> Errors.NONE;
-            case Phase.Completing _ -> Errors.NONE; // Members also heartbeat during the sync phase.
+            case ClassicGroupPhase.InitialRebalanceDelay _, ClassicGroupPhase.PreparingRebalance _ -> Errors.REBALANCE_IN_PROGRESS;
+            case ClassicGroupPhase.Empty(), ClassicGroupPhase.Stable(), ClassicGroupPhase.Dead() -> Errors.NONE;
+            case ClassicGroupPhase.CompletingRebalance _ -> Errors.NONE; // Members also heartbeat during the sync phase.
         };
     }
 
@@ -239,23 +239,23 @@ public final class ClassicGroup implements Group {
     ///
     /// @param memberId empty for a client that assigns partitions manually
     /// @param generation -1 for a client that assigns partitions manually
-    public Errors admitCommit(
+    public Errors validateCommit(
             String memberId, Optional<String> instanceId, int generation, long nowMs) {
         var error = validateCommitter(memberId, instanceId, generation);
-        if (error != Errors.NONE || state.phase() instanceof Phase.Empty) {
+        if (error != Errors.NONE || state.phase() instanceof ClassicGroupPhase.Empty) {
             return error;
         }
-        if (state.phase() instanceof Phase.Completing) {
+        if (state.phase() instanceof ClassicGroupPhase.CompletingRebalance) {
             return Errors.REBALANCE_IN_PROGRESS;
         }
-        state.renewSession(state.roster().get(memberId), nowMs);
+        state.renewSession(state.members().get(memberId), nowMs);
         return Errors.NONE;
     }
 
     /// Producers treat REBALANCE_IN_PROGRESS as fatal, and their requests do not show that the
     /// consumer is alive.
     @Override
-    public Errors admitTransactionalCommit(
+    public Errors validateTransactionalCommit(
             CommitOffsets commit,
             String memberId,
             Optional<String> instanceId,
@@ -265,30 +265,30 @@ public final class ClassicGroup implements Group {
     }
 
     private Errors validateCommitter(String memberId, Optional<String> instanceId, int generation) {
-        if (state.phase() instanceof Phase.Dead) {
+        if (state.phase() instanceof ClassicGroupPhase.Dead) {
             return Errors.COORDINATOR_NOT_AVAILABLE;
         }
-        if (generation < 0 && state.phase() instanceof Phase.Empty) {
+        if (generation < 0 && state.phase() instanceof ClassicGroupPhase.Empty) {
             return Errors.NONE;
         }
         if (generation < 0 && memberId.isEmpty() && instanceId.isEmpty()) {
             return Errors.UNKNOWN_MEMBER_ID; // A group with members accepts only their commits.
         }
-        var error = state.roster().check(memberId, instanceId);
+        var error = state.members().validateMember(memberId, instanceId);
         if (error != Errors.NONE) {
             return error;
         }
-        return isCurrent(memberId, generation) ? Errors.NONE : Errors.ILLEGAL_GENERATION;
+        return isValidGeneration(memberId, generation) ? Errors.NONE : Errors.ILLEGAL_GENERATION;
     }
 
     @Override
-    public Errors admitCommit(
+    public Errors validateCommit(
             CommitOffsets commit,
             String memberId,
             Optional<String> instanceId,
             int generation,
             long nowMs) {
-        return admitCommit(memberId, instanceId, generation, nowMs);
+        return validateCommit(memberId, instanceId, generation, nowMs);
     }
 
     // ---- deletion ----
@@ -296,42 +296,42 @@ public final class ClassicGroup implements Group {
     @Override
     public Errors delete() {
         return switch (state.phase()) {
-            case Phase.Dead() -> Errors.GROUP_ID_NOT_FOUND;
-            case Phase.Empty() -> {
+            case ClassicGroupPhase.Dead() -> Errors.GROUP_ID_NOT_FOUND;
+            case ClassicGroupPhase.Empty() -> {
                 state.toDead(Errors.NOT_COORDINATOR);
                 yield Errors.NONE;
             }
-            case Phase.Gathering _, Phase.Preparing _ -> Errors.NON_EMPTY_GROUP;
-            case Phase.Completing _ -> Errors.NON_EMPTY_GROUP;
-            case Phase.Stable() -> Errors.NON_EMPTY_GROUP;
+            case ClassicGroupPhase.InitialRebalanceDelay _, ClassicGroupPhase.PreparingRebalance _ -> Errors.NON_EMPTY_GROUP;
+            case ClassicGroupPhase.CompletingRebalance _ -> Errors.NON_EMPTY_GROUP;
+            case ClassicGroupPhase.Stable() -> Errors.NON_EMPTY_GROUP;
         };
     }
 
     @Override
-    public Errors admitOffsetDelete() {
+    public Errors validateOffsetDelete() {
         return switch (state.phase()) {
-            case Phase.Dead() -> Errors.GROUP_ID_NOT_FOUND;
-            case Phase.Empty() -> Errors.NONE;
-            case Phase.Gathering _, Phase.Preparing _ -> onlyForConsumers();
-            case Phase.Completing _ -> onlyForConsumers();
-            case Phase.Stable() -> onlyForConsumers();
+            case ClassicGroupPhase.Dead() -> Errors.GROUP_ID_NOT_FOUND;
+            case ClassicGroupPhase.Empty() -> Errors.NONE;
+            case ClassicGroupPhase.InitialRebalanceDelay _, ClassicGroupPhase.PreparingRebalance _ -> requireConsumerProtocol();
+            case ClassicGroupPhase.CompletingRebalance _ -> requireConsumerProtocol();
+            case ClassicGroupPhase.Stable() -> requireConsumerProtocol();
         };
     }
 
     /// The subscriptions of other protocol types cannot be parsed.
-    private Errors onlyForConsumers() {
+    private Errors requireConsumerProtocol() {
         return isConsumer() ? Errors.NONE : Errors.NON_EMPTY_GROUP;
     }
 
     private boolean isConsumer() {
-        return state.protocolType().equals(Optional.of(Subscriptions.CONSUMER));
+        return state.protocolType().equals(Optional.of(ClassicSubscriptions.CONSUMER));
     }
 
     /// Returns true if a member subscribes to the topic, or if the members are consumers whose
     /// subscriptions are malformed or not known yet.
     @Override
-    public boolean reads(String topic) {
-        return state.roster().size() > 0
+    public boolean isSubscribedTo(String topic) {
+        return state.members().size() > 0
                 && state.subscribedTopics()
                         .map(topics -> topics.contains(topic))
                         .orElse(isConsumer());
@@ -341,27 +341,27 @@ public final class ClassicGroup implements Group {
 
     @Override
     public boolean isIdle() {
-        return state.phase() instanceof Phase.Empty && state.roster().pending().isEmpty();
+        return state.phase() instanceof ClassicGroupPhase.Empty && state.members().pending().isEmpty();
     }
 
     @Override
     public boolean isEmpty() {
-        return state.phase() instanceof Phase.Empty;
+        return state.phase() instanceof ClassicGroupPhase.Empty;
     }
 
     @Override
     public boolean isDead() {
-        return state.phase() instanceof Phase.Dead;
+        return state.phase() instanceof ClassicGroupPhase.Dead;
     }
 
     @Override
     public boolean isStable() {
-        return state.phase() instanceof Phase.Stable;
+        return state.phase() instanceof ClassicGroupPhase.Stable;
     }
 
     /// Returns Kafka's name for the group's state, such as `PreparingRebalance`.
     public String stateName() {
-        return state.phase().shownAs();
+        return state.phase().stateName();
     }
 
     @Override
@@ -389,7 +389,7 @@ public final class ClassicGroup implements Group {
     }
 
     public Optional<String> leaderId() {
-        return state.roster().leaderId();
+        return state.members().leaderId();
     }
 
     @Override
@@ -404,8 +404,8 @@ public final class ClassicGroup implements Group {
     }
 
     /// Returns the members, including those that wait for their first generation.
-    Collection<Member> roster() {
-        return state.roster().members();
+    Collection<ClassicGroupMember> currentMembers() {
+        return state.members().all();
     }
 
     /// Returns the members. Their metadata and assignments are valid only while [#isStable()].
@@ -427,6 +427,6 @@ public final class ClassicGroup implements Group {
 
     /// Returns the number of member ids that were issued and not yet used.
     int pendingMemberCount() {
-        return state.roster().pending().size();
+        return state.members().pending().size();
     }
 }

@@ -6,7 +6,7 @@ import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
 
 /// The operations that a coordinator shard needs from both classic groups and consumer groups.
-sealed interface Group permits ClassicGroup, ConsumerHost {
+sealed interface Group permits ClassicGroup, ConsumerGroupAdapter {
     String groupId();
 
     /// Returns the generation or the group epoch; 0 for a group that never had members.
@@ -35,19 +35,19 @@ sealed interface Group permits ClassicGroup, ConsumerHost {
     Optional<Set<String>> subscribedTopics();
 
     /// Returns true if a member subscribes to the topic, or if that cannot be ruled out.
-    boolean reads(String topic);
+    boolean isSubscribedTo(String topic);
 
     /// Validates the member and the generation or epoch of an offset commit. A classic group also
     /// renews the member's session.
-    Errors admitCommit(
+    Errors validateCommit(
             CommitOffsets commit,
             String memberId,
             Optional<String> instanceId,
             int generation,
             long nowMs);
 
-    /// Like [#admitCommit], for a TxnOffsetCommit that names a member.
-    Errors admitTransactionalCommit(
+    /// Like [#validateCommit], for a TxnOffsetCommit that names a member.
+    Errors validateTransactionalCommit(
             CommitOffsets commit,
             String memberId,
             Optional<String> instanceId,
@@ -58,10 +58,10 @@ sealed interface Group permits ClassicGroup, ConsumerHost {
     Errors delete();
 
     /// Validates OffsetDelete for the group as a whole. Each topic must also be checked with
-    /// [#reads(String)].
-    Errors admitOffsetDelete();
+    /// [#isSubscribedTo(String)].
+    Errors validateOffsetDelete();
 
-    void obey(GroupSettings changed);
+    void reconfigure(GroupCoordinatorSettings changed);
 
     GroupView view();
 }

@@ -1,14 +1,14 @@
 package io.moldau.broker.group;
 
-import io.moldau.broker.coordinator.Seats;
-import io.moldau.broker.coordinator.Strand;
-import io.moldau.broker.group.consumer.Answer;
+import io.moldau.broker.coordinator.CoordinatorOwnership;
+import io.moldau.broker.coordinator.SerialExecutor;
 import io.moldau.broker.group.consumer.ConsumerGroupView;
-import io.moldau.broker.group.consumer.Heartbeat;
+import io.moldau.broker.group.consumer.ConsumerHeartbeat;
+import io.moldau.broker.group.consumer.ConsumerHeartbeatResult;
 import io.moldau.broker.group.consumer.RegexQuery;
 import io.moldau.broker.group.consumer.ResolvedRegex;
-import io.moldau.broker.group.consumer.Topics;
-import io.moldau.broker.group.story.Episode;
+import io.moldau.broker.group.consumer.TopicsSnapshot;
+import io.moldau.broker.group.history.RebalanceEvent;
 import io.moldau.broker.shard.Shards;
 import io.moldau.env.Clock;
 import io.moldau.metadata.ClusterImage;
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs the groups that this node coordinates, schedules their timers and saves their state.
 ///
-/// A group belongs to the [GroupTable] that its id hashes to. The tasks of one coordinator shard
+/// A group belongs to the [GroupCoordinatorShard] that its id hashes to. The tasks of one coordinator shard
 /// run serially: on the calling thread if the shard is idle, otherwise on the thread that is
 /// already running its tasks. State is made durable through [MetadataStore] before a response
 /// depends on it. Methods may be called from any thread, futures complete on any thread, and no
@@ -51,40 +51,40 @@ import org.jspecify.annotations.Nullable;
 public final class GroupCoordinator implements ImageListener, AutoCloseable {
     private final Shards shards;
     private final MetadataStore store;
-    private volatile GroupSettings settings;
+    private volatile GroupCoordinatorSettings settings;
     private final Clock clock;
-    private final Seats seats;
-    private final ExpiryNews expiryNews = new ExpiryNews();
-    private final List<GroupTable> tables;
-    private volatile Topics topics;
+    private final CoordinatorOwnership ownership;
+    private final OffsetExpiryWarnings expiryWarnings = new OffsetExpiryWarnings();
+    private final List<GroupCoordinatorShard> groupShards;
+    private volatile TopicsSnapshot topics;
     private volatile boolean closing;
 
-    /// @param self this node's id
+    /// @param nodeId this node's id
     /// @param shards may be shared; this class does not close them
     public GroupCoordinator(
-            int self, Shards shards, MetadataStore store, GroupSettings settings, Clock clock) {
+            int nodeId, Shards shards, MetadataStore store, GroupCoordinatorSettings settings, Clock clock) {
         this.shards = shards;
         this.store = store;
         this.settings = settings;
         this.clock = clock;
-        this.seats = Seats.ofGroups(self, store);
-        this.topics = Topics.of(store.image());
-        var steadyMs = steadyMs(clock);
-        this.tables =
+        this.ownership = CoordinatorOwnership.ofGroups(nodeId, store);
+        this.topics = TopicsSnapshot.of(store.image());
+        var monotonicClockMs = monotonicClockMs(clock);
+        this.groupShards =
                 shards.all().stream()
                         .map(shard ->
-                                new GroupTable(
-                                        new Strand(shard),
-                                        seats,
+                                new GroupCoordinatorShard(
+                                        new SerialExecutor(shard),
+                                        ownership,
                                         store,
                                         settings,
                                         () -> topics,
-                                        steadyMs))
+                                        monotonicClockMs))
                         .toList();
     }
 
     /// Returns a monotonic millisecond clock that starts at the current wall-clock time.
-    private static LongSupplier steadyMs(Clock clock) {
+    private static LongSupplier monotonicClockMs(Clock clock) {
         long startMs = clock.wallMs();
         long startNanos = clock.monotonicNanos();
         return () -> startMs + TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - startNanos);
@@ -94,181 +94,181 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
     /// once the store contains the node's current registration, so that leaderships of the previous
     /// incarnation are not used. Until then the node coordinates no group.
     public void start() {
-        topics = Topics.of(store.image());
-        seats.open();
-        follow();
-        for (var table : tables) {
-            table.strand().repeat(settings::offsetsRetentionCheckIntervalMs, () -> sweep(table));
+        topics = TopicsSnapshot.of(store.image());
+        ownership.open();
+        updateOwnership();
+        for (var groupShard : groupShards) {
+            groupShard.executor().repeat(settings::offsetsRetentionCheckIntervalMs, () -> checkOffsetExpiry(groupShard));
         }
     }
 
     /// Applies new settings to existing and future groups.
-    public void obey(GroupSettings changed) {
+    public void reconfigure(GroupCoordinatorSettings changed) {
         settings = changed;
-        tables.forEach(table -> table.strand().executeLater(() -> table.obey(changed)));
+        groupShards.forEach(groupShard -> groupShard.executor().executeLater(() -> groupShard.reconfigure(changed)));
     }
 
     /// Must be called for every image. Loads and unloads groups when the leadership of
     /// `__consumer_offsets` partitions changes.
     @Override
-    public void published(ClusterImage before, ClusterImage after) {
+    public void onImageChanged(ClusterImage before, ClusterImage after) {
         topics = topics.after(before, after);
-        if (seats.changed(before, after)) {
-            follow();
+        if (ownership.changed(before, after)) {
+            updateOwnership();
         }
     }
 
-    private void follow() {
+    private void updateOwnership() {
         var image = store.image();
-        var byTable = new HashMap<GroupTable, List<String>>();
+        var byGroupShard = new HashMap<GroupCoordinatorShard, List<String>>();
         Consumer<String> add =
                 groupId ->
-                        byTable.computeIfAbsent(table(groupId), _ -> new ArrayList<>())
+                        byGroupShard.computeIfAbsent(groupShardOf(groupId), _ -> new ArrayList<>())
                                 .add(groupId);
         for (var groupId : image.groupIds()) {
             var group = image.group(groupId);
-            if (group != null && !group.members().isEmpty() && seats.isHere(groupId)) {
+            if (group != null && !group.members().isEmpty() && ownership.owns(groupId)) {
                 add.accept(groupId);
             }
         }
         for (var group : image.consumerGroups().values()) {
-            if (!group.members().isEmpty() && seats.isHere(group.groupId())) {
+            if (!group.members().isEmpty() && ownership.owns(group.groupId())) {
                 add.accept(group.groupId());
             }
         }
-        for (var table : tables) {
-            var withMembers = byTable.getOrDefault(table, List.of());
-            table.strand().executeLater(() -> table.slots().follow(withMembers));
+        for (var groupShard : groupShards) {
+            var withMembers = byGroupShard.getOrDefault(groupShard, List.of());
+            groupShard.executor().executeLater(() -> groupShard.runtime().onOwnershipChanged(withMembers));
         }
     }
 
     /// Returns true if this node coordinates the group, which is sufficient to read its offsets.
     public boolean coordinates(String groupId) {
-        return !closing && seats.isHere(groupId);
+        return !closing && ownership.owns(groupId);
     }
 
     /// Submits one task per group, so that requests can run in between.
-    private void sweep(GroupTable table) {
+    private void checkOffsetExpiry(GroupCoordinatorShard groupShard) {
         long wallMs = clock.wallMs();
         var groupIds = storedGroups();
-        groupIds.addAll(table.loadedIds());
-        groupIds.addAll(expiryNews.groups()); // Some of these may have been deleted.
+        groupIds.addAll(groupShard.loadedIds());
+        groupIds.addAll(expiryWarnings.groups()); // Some of these may have been deleted.
         for (var groupId : groupIds) {
-            if (table.equals(table(groupId))) {
-                table.strand()
+            if (groupShard.equals(groupShardOf(groupId))) {
+                groupShard.executor()
                         .executeLater(() -> {
-                            table.offsets().expire(groupId, wallMs);
-                            var _ = expiry(table, groupId, wallMs);
+                            groupShard.offsetProcessor().expire(groupId, wallMs);
+                            var _ = upcomingExpiry(groupShard, groupId, wallMs);
                         });
             }
         }
     }
 
-    private Optional<Expiry> expiry(GroupTable table, String groupId, long wallMs) {
+    private Optional<UpcomingOffsetExpiry> upcomingExpiry(GroupCoordinatorShard groupShard, String groupId, long wallMs) {
         var committed = store.offsets().all(groupId);
         long retentionMs = settings.offsetsRetentionMs();
-        var soon =
-                seats.isHere(groupId)
-                        ? table.read(
+        var upcoming =
+                ownership.owns(groupId)
+                        ? groupShard.read(
                                 groupId,
-                                slot ->
-                                        OffsetExpiry.soon(
-                                                slot.group, committed, retentionMs, wallMs))
-                        : Optional.<Expiry>empty();
-        soon.ifPresentOrElse(expiryNews::tell, () -> expiryNews.forget(groupId));
-        return soon;
+                                entry ->
+                                        OffsetExpiry.upcoming(
+                                                entry.group, committed, retentionMs, wallMs))
+                        : Optional.<UpcomingOffsetExpiry>empty();
+        upcoming.ifPresentOrElse(expiryWarnings::add, () -> expiryWarnings.remove(groupId));
+        return upcoming;
     }
 
     /// Returns the groups whose offsets will expire soon, with current values. Only groups that the
     /// periodic expiry check has detected are examined.
-    public CompletableFuture<List<Expiry>> expiring() {
+    public CompletableFuture<List<UpcomingOffsetExpiry>> expiringOffsets() {
         long wallMs = clock.wallMs();
-        var found =
-                expiryNews.groups().stream()
+        var futures =
+                expiryWarnings.groups().stream()
                         .map(groupId -> {
-                            var table = table(groupId);
+                            var groupShard = groupShardOf(groupId);
                             return CompletableFuture.supplyAsync(
-                                    () -> expiry(table, groupId, wallMs), table.strand());
+                                    () -> upcomingExpiry(groupShard, groupId, wallMs), groupShard.executor());
                         })
                         .toList();
-        return CompletableFuture.allOf(found.toArray(CompletableFuture[]::new))
-                .thenApply(_ -> found.stream().flatMap(each -> each.join().stream()).toList());
+        return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
+                .thenApply(_ -> futures.stream().flatMap(future -> future.join().stream()).toList());
     }
 
     /// Starts an offset expiry check immediately.
     void expireOffsets() {
-        tables.forEach(table -> table.strand().executeLater(() -> sweep(table)));
+        groupShards.forEach(groupShard -> groupShard.executor().executeLater(() -> checkOffsetExpiry(groupShard)));
     }
 
     /// Passes a classic protocol request to its group.
     ///
     /// @param type the type of the response to the event
     /// @param event creates the event from the caller that receives the response
-    public <A extends GroupAnswer> CompletableFuture<A> ask(
+    public <A extends GroupResponse> CompletableFuture<A> handleClassicRequest(
             String groupId, Class<A> type, Function<Caller, GroupEvent> event) {
-        var call = new Call<>(type);
-        return fromGroup(
+        var caller = new FutureCaller<>(type);
+        return runForGroup(
                 groupId,
-                table -> {
-                    table.step(groupId, event.apply(call));
-                    return call.answer();
+                groupShard -> {
+                    groupShard.step(groupId, event.apply(caller));
+                    return caller.response();
                 });
     }
 
     /// Returns true if the cluster's feature level supports consumer groups (KIP-848).
-    public boolean servesConsumerGroups() {
+    public boolean supportsConsumerGroups() {
         return store.image().featureLevel() >= ClusterImage.CONSUMER_GROUPS_LEVEL;
     }
 
-    public boolean isAboutToServeConsumerGroups() {
+    public boolean isAboutToSupportConsumerGroups() {
         return store.image().isAboutToReach(ClusterImage.CONSUMER_GROUPS_LEVEL);
     }
 
     /// Processes a ConsumerGroupHeartbeat on a node without an authorizer.
-    public CompletableFuture<Answer> heartbeat(String groupId, Heartbeat beat) {
-        return heartbeat(groupId, beat, TopicAuthorizer.ALLOW_ALL);
+    public CompletableFuture<ConsumerHeartbeatResult> heartbeat(String groupId, ConsumerHeartbeat heartbeat) {
+        return heartbeat(groupId, heartbeat, TopicAuthorizer.ALLOW_ALL);
     }
 
     /// Processes a ConsumerGroupHeartbeat. If the member's regular expression must be resolved, the
     /// group serves other requests until the authorizer has decided.
-    public CompletableFuture<Answer> heartbeat(
-            String groupId, Heartbeat beat, TopicAuthorizer authorizer) {
-        return fromGroup(
+    public CompletableFuture<ConsumerHeartbeatResult> heartbeat(
+            String groupId, ConsumerHeartbeat heartbeat, TopicAuthorizer authorizer) {
+        return runForGroup(
                 groupId,
-                table ->
-                        table.consumers()
-                                .regexQuery(groupId, beat, authorizer)
-                                .map(query -> resolveAndHeartbeat(groupId, beat, query, authorizer))
-                                .orElseGet(() -> table.consumers().heartbeat(groupId, beat, null)));
+                groupShard ->
+                        groupShard.consumerGroups()
+                                .regexQuery(groupId, heartbeat, authorizer)
+                                .map(query -> resolveAndHeartbeat(groupId, heartbeat, query, authorizer))
+                                .orElseGet(() -> groupShard.consumerGroups().heartbeat(groupId, heartbeat, null)));
     }
 
-    private CompletableFuture<Answer> resolveAndHeartbeat(
-            String groupId, Heartbeat beat, RegexQuery query, TopicAuthorizer authorizer) {
+    private CompletableFuture<ConsumerHeartbeatResult> resolveAndHeartbeat(
+            String groupId, ConsumerHeartbeat heartbeat, RegexQuery query, TopicAuthorizer authorizer) {
         return authorizer
                 .describable(query.matches())
                 .handle((allowed, failure) ->
                         failure == null ? new ResolvedRegex(query, allowed) : null)
                 .thenCompose(resolved ->
-                        fromGroup(
+                        runForGroup(
                                 groupId,
-                                table -> table.consumers().heartbeat(groupId, beat, resolved)));
+                                groupShard -> groupShard.consumerGroups().heartbeat(groupId, heartbeat, resolved)));
     }
 
     /// @return empty if the group does not exist or is a classic group
-    public CompletableFuture<Optional<ConsumerGroupView>> describeConsumers(String groupId) {
-        return fromGroup(
+    public CompletableFuture<Optional<ConsumerGroupView>> describeConsumerGroup(String groupId) {
+        return runForGroup(
                 groupId,
-                table -> CompletableFuture.completedFuture(table.consumers().describe(groupId)));
+                groupShard -> CompletableFuture.completedFuture(groupShard.consumerGroups().describe(groupId)));
     }
 
     /// Validates the member id and epoch of an OffsetFetch request.
-    public CompletableFuture<Errors> admitFetch(
+    public CompletableFuture<Errors> validateOffsetFetch(
             String groupId, @Nullable String memberId, int memberEpoch) {
-        return fromGroup(
+        return runForGroup(
                 groupId,
-                table ->
+                groupShard ->
                         CompletableFuture.completedFuture(
-                                table.consumers().admitFetch(groupId, memberId, memberEpoch)));
+                                groupShard.consumerGroups().validateOffsetFetch(groupId, memberId, memberEpoch)));
     }
 
     /// Commits offsets for a member, or with generation -1 for a client that is not a member.
@@ -282,10 +282,10 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
             Optional<String> instanceId,
             int generation,
             boolean supportsMemberEpochs) {
-        return fromGroup(
+        return runForGroup(
                 commit.group(),
-                table ->
-                        table.offsets()
+                groupShard ->
+                        groupShard.offsetProcessor()
                                 .commit(
                                         commit,
                                         memberId,
@@ -297,55 +297,55 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
     /// Commits offsets as part of a transaction. The member is optional; the producer epoch also
     /// fences the commit.
     ///
-    /// @param form wraps the commit, which by then carries the coordinator epoch, in the
+    /// @param toCommand wraps the commit, which by then carries the coordinator epoch, in the
     ///     transaction's command
     public CompletableFuture<Outcome> commitInTransaction(
             CommitOffsets commit,
             String memberId,
             Optional<String> instanceId,
             int generation,
-            Function<CommitOffsets, MetadataCommand> form) {
-        return fromGroup(
+            Function<CommitOffsets, MetadataCommand> toCommand) {
+        return runForGroup(
                 commit.group(),
-                table ->
-                        table.offsets()
+                groupShard ->
+                        groupShard.offsetProcessor()
                                 .commitInTransaction(
-                                        commit, memberId, instanceId, generation, form));
+                                        commit, memberId, instanceId, generation, toCommand));
     }
 
     /// @return the errors by topic, or a top-level error under the key `""`
     public CompletableFuture<Map<String, Errors>> deleteOffsets(
             String groupId, List<TopicPartitions> topics) {
-        return fromGroup(groupId, table -> table.offsets().delete(groupId, topics));
+        return runForGroup(groupId, groupShard -> groupShard.offsetProcessor().delete(groupId, topics));
     }
 
     public CompletableFuture<Errors> delete(String groupId) {
-        return fromGroup(groupId, table -> table.delete(groupId));
+        return runForGroup(groupId, groupShard -> groupShard.delete(groupId));
     }
 
     /// @return empty if the group does not exist
     public CompletableFuture<Optional<GroupView>> describe(String groupId) {
-        return fromGroup(
-                groupId, table -> CompletableFuture.completedFuture(table.describe(groupId)));
+        return runForGroup(
+                groupId, groupShard -> CompletableFuture.completedFuture(groupShard.describe(groupId)));
     }
 
     /// Returns the most recent rebalances of the group while this node was its coordinator, oldest
     /// first.
-    public CompletableFuture<List<Episode>> storyOf(String groupId) {
-        var table = table(groupId);
-        return CompletableFuture.supplyAsync(() -> table.storyOf(groupId), table.strand());
+    public CompletableFuture<List<RebalanceEvent>> rebalanceHistory(String groupId) {
+        var groupShard = groupShardOf(groupId);
+        return CompletableFuture.supplyAsync(() -> groupShard.rebalanceHistory(groupId), groupShard.executor());
     }
 
     /// Lists the groups of this coordinator that have members, saved state or offsets.
     public CompletableFuture<Collection<GroupView>> list() {
         var perShard =
-                tables.stream()
-                        .map(t -> CompletableFuture.supplyAsync(t::loaded, t.strand()))
+                groupShards.stream()
+                        .map(t -> CompletableFuture.supplyAsync(t::activeViews, t.executor()))
                         .toList();
         return CompletableFuture.allOf(perShard.toArray(CompletableFuture[]::new))
                 .thenApply(_ -> {
                     var views = new HashMap<String, GroupView>();
-                    storedGroups().forEach(id -> views.put(id, stored(id)));
+                    storedGroups().forEach(id -> views.put(id, storedView(id)));
                     perShard.stream()
                             .flatMap(loaded -> loaded.join().stream())
                             .forEach(view -> views.put(view.groupId(), view));
@@ -353,18 +353,18 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
                 });
     }
 
-    public GroupSettings settings() {
+    public GroupCoordinatorSettings settings() {
         return settings;
     }
 
     /// Counts the members of the groups that this node coordinates.
     public CompletableFuture<GroupUsage> usage() {
         var total = CompletableFuture.completedFuture(GroupUsage.NONE);
-        for (var table : tables) {
+        for (var groupShard : groupShards) {
             var part =
                     CompletableFuture.supplyAsync(
-                            () -> GroupUsage.of(table.slots().all(), store.image()),
-                            table.strand());
+                            () -> GroupUsage.of(groupShard.runtime().all(), store.image()),
+                            groupShard.executor());
             total = total.thenCombine(part, GroupUsage::plus);
         }
         return total;
@@ -375,38 +375,38 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
         ids.addAll(store.image().consumerGroups().keySet());
         ids.addAll(store.image().transactions().groupsWithPendingOffsets());
         ids.addAll(store.offsets().groups());
-        ids.removeIf(id -> !seats.isHere(id));
+        ids.removeIf(id -> !ownership.owns(id));
         return ids;
     }
 
     /// Describes a group that is not loaded, and therefore has no members.
-    private GroupView stored(String groupId) {
+    private GroupView storedView(String groupId) {
         if (store.image().consumerGroup(groupId) != null) {
-            return GroupView.stored(groupId, ConsumerHost.TYPE, Subscriptions.CONSUMER);
+            return GroupView.stored(groupId, ConsumerGroupAdapter.TYPE, ClassicSubscriptions.CONSUMER);
         }
         var saved = store.image().group(groupId);
         return GroupView.stored(
                 groupId, ClassicGroup.TYPE, saved == null ? "" : saved.protocolType());
     }
 
-    private GroupTable table(String groupId) {
-        return tables.get(shards.all().indexOf(shards.of(groupId.hashCode())));
+    private GroupCoordinatorShard groupShardOf(String groupId) {
+        return groupShards.get(shards.all().indexOf(shards.of(groupId.hashCode())));
     }
 
-    private <T> CompletableFuture<T> fromGroup(
-            String groupId, Function<GroupTable, CompletableFuture<T>> task) {
-        var table = table(groupId);
+    private <T> CompletableFuture<T> runForGroup(
+            String groupId, Function<GroupCoordinatorShard, CompletableFuture<T>> task) {
+        var groupShard = groupShardOf(groupId);
         var done = CompletableFuture.<Void>completedFuture(null);
         try {
             return done.thenComposeAsync(
-                    _ -> closing ? CompletableFuture.failedFuture(stopping()) : task.apply(table),
-                    table.strand());
+                    _ -> closing ? CompletableFuture.failedFuture(shuttingDown()) : task.apply(groupShard),
+                    groupShard.executor());
         } catch (RejectedExecutionException shardClosed) {
-            return CompletableFuture.failedFuture(stopping());
+            return CompletableFuture.failedFuture(shuttingDown());
         }
     }
 
-    private static CoordinatorNotAvailableException stopping() {
+    private static CoordinatorNotAvailableException shuttingDown() {
         return new CoordinatorNotAvailableException("The broker is shutting down.");
     }
 
@@ -414,6 +414,6 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
     @Override
     public void close() {
         closing = true;
-        tables.forEach(table -> table.strand().execute(table.slots()::resign));
+        groupShards.forEach(groupShard -> groupShard.executor().execute(groupShard.runtime()::resign));
     }
 }

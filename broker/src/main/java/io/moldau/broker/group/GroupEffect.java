@@ -1,13 +1,13 @@
 package io.moldau.broker.group;
 
-import io.moldau.broker.group.story.Cause;
+import io.moldau.broker.group.history.RebalanceReason;
 import io.moldau.metadata.GroupImage;
 import java.util.List;
 
 /// An action that a step of [ClassicGroup] returns. The caller performs the actions in order.
 public sealed interface GroupEffect {
 
-    record Answer(Caller caller, GroupAnswer answer) implements GroupEffect {}
+    record Respond(Caller caller, GroupResponse response) implements GroupEffect {}
 
     /// Make `group` durable, then report [GroupEvent.Saved] or [GroupEvent.NotSaved].
     record Save(long saveId, GroupImage group) implements GroupEffect {}
@@ -15,7 +15,7 @@ public sealed interface GroupEffect {
     /// Reports that a rebalance has completed its join phase, for the log and the rebalance
     /// history.
     ///
-    /// @param causes the members that joined, left or timed out, oldest first; limited to the first
+    /// @param reasons the members that joined, left or timed out, oldest first; limited to the first
     ///     few
     /// @param leaderId empty if the group has no members
     record Rebalanced(
@@ -24,7 +24,7 @@ public sealed interface GroupEffect {
             String protocolName,
             String leaderId,
             long tookMs,
-            List<Cause> causes,
-            int moreCauses)
+            List<RebalanceReason> reasons,
+            int omittedReasons)
             implements GroupEffect {}
 }

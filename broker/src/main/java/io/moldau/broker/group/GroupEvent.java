@@ -14,10 +14,10 @@ public sealed interface GroupEvent {
     /// @param memberId empty if the member has no id yet
     /// @param newMemberId the id to assign in that case; the caller generates it, so that the group
     ///     stays deterministic
-    /// @param idRoundTrip the client supports `MEMBER_ID_REQUIRED` (v4+): a dynamic member first
+    /// @param requiresKnownMemberId the client supports `MEMBER_ID_REQUIRED` (v4+): a dynamic member first
     ///     receives its id and joins with a second request, so that a lost response leaves no
     ///     orphaned member (KIP-394)
-    /// @param maySkipAssignment the client supports `skipAssignment` (v9+, KIP-814)
+    /// @param supportsSkipAssignment the client supports `skipAssignment` (v9+, KIP-814)
     /// @param reason the client's reason for joining, or empty (KIP-800)
     record Join(
             Caller caller,
@@ -30,8 +30,8 @@ public sealed interface GroupEvent {
             int rebalanceTimeoutMs,
             String protocolType,
             List<Protocol> protocols,
-            boolean idRoundTrip,
-            boolean maySkipAssignment,
+            boolean requiresKnownMemberId,
+            boolean supportsSkipAssignment,
             String reason)
             implements GroupEvent {}
 
@@ -49,11 +49,11 @@ public sealed interface GroupEvent {
     record Heartbeat(Caller caller, String memberId, Optional<String> instanceId, int generation)
             implements GroupEvent {}
 
-    record Leave(Caller caller, List<Leaver> leavers) implements GroupEvent {}
+    record Leave(Caller caller, List<LeavingMember> members) implements GroupEvent {}
 
     /// @param memberId may be empty for a static member, which an admin client removes by its
     ///     instance id
-    record Leaver(String memberId, Optional<String> instanceId, String reason) {}
+    record LeavingMember(String memberId, Optional<String> instanceId, String reason) {}
 
     /// A timer event, due no later than [ClassicGroup#wakeAtMs()].
     record Tick() implements GroupEvent {}
@@ -68,7 +68,7 @@ public sealed interface GroupEvent {
     record Resign() implements GroupEvent {}
 
     /// The group has been upgraded to a consumer group with the same members.
-    record GiveWay() implements GroupEvent {}
+    record Upgraded() implements GroupEvent {}
 
     /// An assignment protocol that a member supports, with the member's metadata for that assignor.
     record Protocol(String name, ByteString metadata) {}

@@ -11,22 +11,22 @@ public record GroupUsage(long members, long bytes) {
     static final GroupUsage NONE = new GroupUsage(0, 0);
 
     /// Must run on the serial executor of the entries' coordinator shard.
-    static GroupUsage of(Collection<GroupSlot> slots, ClusterImage image) {
+    static GroupUsage of(Collection<GroupEntry> entries, ClusterImage image) {
         long members = 0;
         long bytes = 0;
-        for (var slot : slots) {
-            if (slot.group instanceof ClassicGroup classic) {
-                members += classic.roster().size() + classic.pendingMemberCount();
-                bytes += classic.roster().stream().mapToLong(GroupUsage::bytesOf).sum();
+        for (var entry : entries) {
+            if (entry.group instanceof ClassicGroup classic) {
+                members += classic.currentMembers().size() + classic.pendingMemberCount();
+                bytes += classic.currentMembers().stream().mapToLong(GroupUsage::bytesOf).sum();
             } else {
-                var saved = image.consumerGroup(slot.id());
+                var saved = image.consumerGroup(entry.id());
                 members += saved == null ? 0 : saved.members().size();
             }
         }
         return new GroupUsage(members, bytes);
     }
 
-    private static long bytesOf(Member member) {
+    private static long bytesOf(ClassicGroupMember member) {
         return member.assignment().size()
                 + member.protocols().stream()
                         .mapToLong(protocol -> protocol.metadata().size())

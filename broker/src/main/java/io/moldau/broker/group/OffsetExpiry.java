@@ -21,9 +21,9 @@ import org.apache.kafka.common.TopicPartition;
 final class OffsetExpiry {
     /// An expiry is reported this long in advance, or a quarter of the retention period if that is
     /// shorter.
-    private static final long SOON_MS_MAX = TimeUnit.DAYS.toMillis(1);
+    private static final long WARNING_PERIOD_MS_MAX = TimeUnit.DAYS.toMillis(1);
 
-    private static final int SOON_PART = 4;
+    private static final int WARNING_PERIOD_DIVISOR = 4;
     private static final long NEVER = Long.MAX_VALUE;
 
     private OffsetExpiry() {}
@@ -35,7 +35,7 @@ final class OffsetExpiry {
             long nowMs) {
         var byTopic = new TreeMap<String, List<Integer>>();
         committed.forEach((partition, offset) -> {
-            if (endMs(group, partition.topic(), offset, retentionMs) <= nowMs) {
+            if (expiresAtMs(group, partition.topic(), offset, retentionMs) <= nowMs) {
                 byTopic.computeIfAbsent(partition.topic(), _ -> new ArrayList<>())
                         .add(partition.partition());
             }
@@ -46,36 +46,36 @@ final class OffsetExpiry {
     }
 
     /// Summarizes the offsets that expire within the warning period; empty if there are none.
-    static Optional<Expiry> soon(
+    static Optional<UpcomingOffsetExpiry> upcoming(
             Group group,
             Map<TopicPartition, OffsetAndMetadata> committed,
             long retentionMs,
             long nowMs) {
-        long untilMs = nowMs + Math.min(SOON_MS_MAX, retentionMs / SOON_PART);
-        var ends =
+        long untilMs = nowMs + Math.min(WARNING_PERIOD_MS_MAX, retentionMs / WARNING_PERIOD_DIVISOR);
+        var expiryTimes =
                 committed.entrySet().stream()
-                        .mapToLong(each ->
-                                endMs(group, each.getKey().topic(), each.getValue(), retentionMs))
-                        .filter(endMs -> endMs <= untilMs)
+                        .mapToLong(entry ->
+                                expiresAtMs(group, entry.getKey().topic(), entry.getValue(), retentionMs))
+                        .filter(expiresAtMs -> expiresAtMs <= untilMs)
                         .summaryStatistics();
-        return ends.getCount() == 0
+        return expiryTimes.getCount() == 0
                 ? Optional.empty()
                 : Optional.of(
-                        new Expiry(
+                        new UpcomingOffsetExpiry(
                                 group.groupId(),
-                                (int) ends.getCount(),
-                                Math.max(0, ends.getMin() - nowMs)));
+                                (int) expiryTimes.getCount(),
+                                Math.max(0, expiryTimes.getMin() - nowMs)));
     }
 
     private static boolean mayExpire(Group group, String topic) {
-        return group.isEmpty() || (group.isStable() && !unknownOrRead(group, topic));
+        return group.isEmpty() || (group.isStable() && !mayBeSubscribed(group, topic));
     }
 
-    private static boolean unknownOrRead(Group group, String topic) {
+    private static boolean mayBeSubscribed(Group group, String topic) {
         return group.subscribedTopics().map(topics -> topics.contains(topic)).orElse(true);
     }
 
-    private static long endMs(
+    private static long expiresAtMs(
             Group group, String topic, OffsetAndMetadata offset, long retentionMs) {
         if (!mayExpire(group, topic)) {
             return NEVER;

@@ -16,7 +16,7 @@ import org.apache.kafka.common.security.scram.ScramLoginModule;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 
 /// Reads the SASL password with which a Kafka node authenticates to other nodes: from the
-/// listener's JAAS setting, or else from the `KafkaServer` section of the JAAS file.
+/// listener's JAAS setting, or else from the `KafkaLauncher` section of the JAAS file.
 final class ListenerPassword {
     private ListenerPassword() {}
 

@@ -1,4 +1,4 @@
-/// Protection of the port between nodes: the policy ([PeerPolicy]), and the certificates and
+/// Protection of the port between nodes: the policy ([PeerProtectionPolicy]), and the certificates and
 /// password that Kafka's controller or inter-broker listener provides for it.
 ///
 /// The handshakes themselves are in `io.moldau.peer`.

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The methods return the rejection, or null if the request is admitted.
 final class GroupAdmission {
-    private static final Outcome.Refused RECOUNTING =
-            new Outcome.Refused(
+    private static final Outcome.Rejected RECOUNTING =
+            new Outcome.Rejected(
                     Errors.COORDINATOR_LOAD_IN_PROGRESS,
                     "A limit on groups is almost reached and is being counted again.");
 
@@ -46,21 +46,21 @@ final class GroupAdmission {
     }
 
     /// @param bytes the size of the new member's metadata
-    CompletableFuture<Outcome.@Nullable Refused> admitMember(String groupId, long bytes) {
+    CompletableFuture<Outcome.@Nullable Rejected> admitMember(String groupId, long bytes) {
         var config = settings.get();
-        long membersMax = Limit.MEMBERS.valueIn(config);
-        long bytesMax = Limit.MEMBER_BYTES.valueIn(config);
+        long membersMax = ResourceLimit.MEMBERS.valueIn(config);
+        long bytesMax = ResourceLimit.MEMBER_BYTES.valueIn(config);
         boolean stale = members.isStale(1, membersMax) || memberBytes.isStale(bytes, bytesMax);
         var sampled = stale ? sampleMembers() : CompletableFuture.<Void>completedFuture(null);
         return sampled.thenApply(_ -> {
             if (!members.fits(1, membersMax)) {
-                return reject(Limit.MEMBERS, members, 1, config);
+                return reject(ResourceLimit.MEMBERS, members, 1, config);
             }
             if (!memberBytes.fits(bytes, bytesMax)) {
-                return reject(Limit.MEMBER_BYTES, memberBytes, bytes, config);
+                return reject(ResourceLimit.MEMBER_BYTES, memberBytes, bytes, config);
             }
             if (!admitsGroup(groupId, config)) {
-                return reject(Limit.GROUPS, groups, 1, config);
+                return reject(ResourceLimit.GROUPS, groups, 1, config);
             }
             members.add(1);
             memberBytes.add(bytes);
@@ -83,23 +83,23 @@ final class GroupAdmission {
     /// @param partitions the number of partitions in the commit
     /// @param uncommitted counts those of them for which the group has no offset; called only near
     ///   the limit
-    Outcome.@Nullable Refused admitCommit(
+    Outcome.@Nullable Rejected admitCommit(
             String groupId, long partitions, LongSupplier uncommitted) {
         var config = settings.get();
-        long limit = Limit.OFFSETS.valueIn(config);
+        long limit = ResourceLimit.OFFSETS.valueIn(config);
         if (offsets.isStale(partitions, limit)) {
             offsets.update(store.offsets().count());
         }
-        boolean first = !store.offsets().contains(groupId);
-        long added = first ? partitions : 0;
+        boolean isFirstCommit = !store.offsets().contains(groupId);
+        long added = isFirstCommit ? partitions : 0;
         if (!offsets.fits(partitions, limit)) {
             added = uncommitted.getAsLong();
         }
         if (!offsets.fits(added, limit)) {
-            return reject(Limit.OFFSETS, offsets, added, config);
+            return reject(ResourceLimit.OFFSETS, offsets, added, config);
         }
-        if (first && !admitsGroup(groupId, config)) {
-            return reject(Limit.GROUPS, groups, 1, config);
+        if (isFirstCommit && !admitsGroup(groupId, config)) {
+            return reject(ResourceLimit.GROUPS, groups, 1, config);
         }
         offsets.add(added);
         return null;
@@ -107,8 +107,8 @@ final class GroupAdmission {
 
     /// The estimate counts a request twice if the client had to retry it. The rejection is fatal to
     /// clients, so they get a retriable error until a sample confirms that the limit is reached.
-    private static Outcome.Refused reject(
-            Limit limit, SampledCount count, long amount, BrokerConfig config) {
+    private static Outcome.Rejected reject(
+            ResourceLimit limit, SampledCount count, long amount, BrokerConfig config) {
         return count.exceedsSample(amount, limit.valueIn(config))
                 ? limit.reject(config)
                 : RECOUNTING;
@@ -119,7 +119,7 @@ final class GroupAdmission {
         if (isSaved(groupId, image) || store.offsets().contains(groupId)) {
             return true;
         }
-        long limit = Limit.GROUPS.valueIn(config);
+        long limit = ResourceLimit.GROUPS.valueIn(config);
         if (groups.isStale(1, limit)) {
             long offsetsOnly =
                     store.offsets().groups().stream().filter(id -> !isSaved(id, image)).count();

@@ -23,7 +23,7 @@ record LimitedHandler<Q extends ApiMessage, S extends ApiMessage>(
     }
 
     private CompletableFuture<S> handle(
-            RequestContext context, Q request, Outcome.@Nullable Refused rejection) {
+            RequestContext context, Q request, Outcome.@Nullable Rejected rejection) {
         return rejection == null
                 ? handler.handle(context, request)
                 : CompletableFuture.completedFuture(

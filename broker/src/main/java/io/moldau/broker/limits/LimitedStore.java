@@ -4,13 +4,13 @@ import io.moldau.broker.config.BrokerConfig;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.MetadataCommand;
-import io.moldau.metadata.MetadataCommand.AddAccessRule;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
 import io.moldau.metadata.MetadataCommand.AlterQuotas;
 import io.moldau.metadata.MetadataCommand.AlterUser;
-import io.moldau.metadata.MetadataCommand.BeginProducer;
+import io.moldau.metadata.MetadataCommand.CreateAcl;
 import io.moldau.metadata.MetadataCommand.CreatePartitions;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
+import io.moldau.metadata.MetadataCommand.InitProducerId;
 import io.moldau.metadata.MetadataCommand.IssueToken;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class LimitedStore implements MetadataStore {
     private final MetadataStore store;
     private final Supplier<BrokerConfig> settings;
-    private final Map<Limit, Usage> usage = new EnumMap<>(Limit.class);
+    private final Map<ResourceLimit, Usage> usage = new EnumMap<>(ResourceLimit.class);
 
     /// The use of one limit, including this node's commands in flight. Guarded by the store's lock.
     private static final class Usage {
@@ -54,20 +54,20 @@ public final class LimitedStore implements MetadataStore {
     public LimitedStore(MetadataStore store, Supplier<BrokerConfig> settings) {
         this.store = store;
         this.settings = settings;
-        usage.put(Limit.TOPICS, new Usage(image -> image.topics().size()));
+        usage.put(ResourceLimit.TOPICS, new Usage(image -> image.topics().size()));
         usage.put(
-                Limit.PARTITIONS,
+                ResourceLimit.PARTITIONS,
                 new Usage(image ->
                         image.topics().stream()
                                 .mapToLong(topic -> topic.partitions().size())
                                 .sum()));
-        usage.put(Limit.TRANSACTIONAL_IDS, new Usage(image -> image.transactions().all().size()));
-        usage.put(Limit.ACLS, new Usage(image -> image.accessRules().size()));
-        usage.put(Limit.USERS, new Usage(image -> image.users().size()));
-        usage.put(Limit.TOKENS, new Usage(image -> image.tokens().size()));
-        usage.put(Limit.QUOTAS, new Usage(image -> image.quotas().size()));
+        usage.put(ResourceLimit.TRANSACTIONAL_IDS, new Usage(image -> image.transactions().all().size()));
+        usage.put(ResourceLimit.ACLS, new Usage(image -> image.acls().size()));
+        usage.put(ResourceLimit.USERS, new Usage(image -> image.users().size()));
+        usage.put(ResourceLimit.TOKENS, new Usage(image -> image.tokens().size()));
+        usage.put(ResourceLimit.QUOTAS, new Usage(image -> image.quotas().size()));
         usage.put(
-                Limit.CONFIG_RESOURCES,
+                ResourceLimit.CONFIG_RESOURCES,
                 new Usage(image ->
                         image.configResources().stream()
                                 .filter(LimitedStore::hasArbitraryName)
@@ -86,11 +86,11 @@ public final class LimitedStore implements MetadataStore {
             return CompletableFuture.completedFuture(exceeded.reject(config));
         }
         return store.submit(command)
-                .whenComplete((outcome, _) -> release(created, outcome instanceof Outcome.Refused));
+                .whenComplete((outcome, _) -> release(created, outcome instanceof Outcome.Rejected));
     }
 
     /// Returns the limit that would be exceeded, or null if the amounts were reserved.
-    private synchronized @Nullable Limit reserve(Map<Limit, Integer> created, BrokerConfig config) {
+    private synchronized @Nullable ResourceLimit reserve(Map<ResourceLimit, Integer> created, BrokerConfig config) {
         var image = store.image();
         for (var entry : usage.entrySet()) {
             var amount = created.get(entry.getKey());
@@ -106,7 +106,7 @@ public final class LimitedStore implements MetadataStore {
         return null;
     }
 
-    private synchronized void release(Map<Limit, Integer> created, boolean rejected) {
+    private synchronized void release(Map<ResourceLimit, Integer> created, boolean rejected) {
         created.forEach((limit, amount) -> {
             usage.get(limit).used -= rejected ? amount : 0;
             usage.get(limit).inFlight--;
@@ -114,44 +114,44 @@ public final class LimitedStore implements MetadataStore {
     }
 
     /// Internal topics are exempt: groups and transactions depend on them.
-    private static Map<Limit, Integer> createdBy(MetadataCommand command, ClusterImage image) {
+    private static Map<ResourceLimit, Integer> createdBy(MetadataCommand command, ClusterImage image) {
         return switch (command) {
             case CreateTopic create
                     when image.topic(create.name()) == null && !Topic.isInternal(create.name()) ->
                     Map.of(
-                            Limit.TOPICS,
+                            ResourceLimit.TOPICS,
                             1,
-                            Limit.PARTITIONS,
+                            ResourceLimit.PARTITIONS,
                             Math.max(create.partitionCount(), create.assignment().size()));
             case CreatePartitions grow -> createdBy(grow, image.topic(grow.topic()));
-            case BeginProducer begin
+            case InitProducerId begin
                     when image.transactions().get(begin.transactionalId()) == null ->
-                    Map.of(Limit.TRANSACTIONAL_IDS, 1);
-            case AddAccessRule(var acl) when !image.accessRules().contains(acl) ->
-                    Map.of(Limit.ACLS, 1);
+                    Map.of(ResourceLimit.TRANSACTIONAL_IDS, 1);
+            case CreateAcl(var acl) when !image.acls().contains(acl) ->
+                    Map.of(ResourceLimit.ACLS, 1);
             case AlterUser alter
-                    when image.user(alter.name()) == null && !alter.given().isEmpty() ->
-                    Map.of(Limit.USERS, 1);
-            case IssueToken _ -> Map.of(Limit.TOKENS, 1);
+                    when image.user(alter.name()) == null && !alter.upsertions().isEmpty() ->
+                    Map.of(ResourceLimit.USERS, 1);
+            case IssueToken _ -> Map.of(ResourceLimit.TOKENS, 1);
             case AlterQuotas(var entity, var changes)
                     when !image.quotas().containsKey(entity)
                             && changes.stream().anyMatch(change -> change.value() != null) ->
-                    Map.of(Limit.QUOTAS, 1);
+                    Map.of(ResourceLimit.QUOTAS, 1);
             case AlterConfigs alter
                     when hasArbitraryName(alter.resource())
                             && image.configs(alter.resource()).isEmpty()
                             && alter.changes().stream()
                                     .anyMatch(change -> change.value() != null) ->
-                    Map.of(Limit.CONFIG_RESOURCES, 1);
+                    Map.of(ResourceLimit.CONFIG_RESOURCES, 1);
             default -> Map.of();
         };
     }
 
-    private static Map<Limit, Integer> createdBy(
+    private static Map<ResourceLimit, Integer> createdBy(
             CreatePartitions grow, @Nullable TopicImage topic) {
         return topic == null || grow.newTotal() <= topic.partitions().size()
                 ? Map.of()
-                : Map.of(Limit.PARTITIONS, grow.newTotal() - topic.partitions().size());
+                : Map.of(ResourceLimit.PARTITIONS, grow.newTotal() - topic.partitions().size());
     }
 
     /// The configurations of topics and brokers are bounded by the topics and brokers that exist.

@@ -26,7 +26,7 @@ public final class RequestAdmission {
     /// Clients name each resource once; a few repetitions are served, as in Kafka.
     private static final int REPETITIONS_MAX = 32;
 
-    private static final CompletableFuture<Outcome.@Nullable Refused> ADMITTED =
+    private static final CompletableFuture<Outcome.@Nullable Rejected> ADMITTED =
             CompletableFuture.completedFuture(null);
 
     private static final Set<ApiKeys> UNCHECKED =
@@ -48,7 +48,7 @@ public final class RequestAdmission {
     }
 
     /// Returns handlers that check each request before the given ones see it.
-    public List<RequestHandler<?, ?>> inFrontOf(List<RequestHandler<?, ?>> handlers) {
+    public List<RequestHandler<?, ?>> wrap(List<RequestHandler<?, ?>> handlers) {
         return handlers.stream()
                 .<RequestHandler<?, ?>>map(handler ->
                         UNCHECKED.contains(handler.key())
@@ -59,7 +59,7 @@ public final class RequestAdmission {
 
     /// Completes with the rejection, or with null. It is complete on return unless the request adds
     /// a group member.
-    CompletableFuture<Outcome.@Nullable Refused> check(ApiMessage request) {
+    CompletableFuture<Outcome.@Nullable Rejected> check(ApiMessage request) {
         return switch (request) {
             case JoinGroupRequestData join when join.memberId().isEmpty() ->
                     groups.admitMember(
@@ -75,24 +75,24 @@ public final class RequestAdmission {
         };
     }
 
-    private static CompletableFuture<Outcome.@Nullable Refused> resultOf(
-            Outcome.@Nullable Refused rejection) {
+    private static CompletableFuture<Outcome.@Nullable Rejected> resultOf(
+            Outcome.@Nullable Rejected rejection) {
         return rejection == null ? ADMITTED : CompletableFuture.completedFuture(rejection);
     }
 
-    private Outcome.@Nullable Refused checkCost(ApiMessage request) {
+    private Outcome.@Nullable Rejected checkCost(ApiMessage request) {
         var config = settings.get();
-        if (RequestCost.resources(request) > Limit.REQUEST_RESOURCES.valueIn(config)) {
-            return Limit.REQUEST_RESOURCES.reject(config);
+        if (RequestCost.resources(request) > ResourceLimit.REQUEST_RESOURCES.valueIn(config)) {
+            return ResourceLimit.REQUEST_RESOURCES.reject(config);
         }
         return RequestCost.repetitions(request) > REPETITIONS_MAX
-                ? new Outcome.Refused(
+                ? new Outcome.Rejected(
                         Errors.INVALID_REQUEST,
                         "The request repeats more than %s entries.".formatted(REPETITIONS_MAX))
                 : null;
     }
 
-    private Outcome.@Nullable Refused checkCommit(OffsetCommitRequestData commit) {
+    private Outcome.@Nullable Rejected checkCommit(OffsetCommitRequestData commit) {
         long partitions = 0;
         for (var topic : commit.topics()) {
             partitions += topic.partitions().size();
@@ -113,7 +113,7 @@ public final class RequestAdmission {
                                 .sum());
     }
 
-    private Outcome.@Nullable Refused checkCommit(TxnOffsetCommitRequestData commit) {
+    private Outcome.@Nullable Rejected checkCommit(TxnOffsetCommitRequestData commit) {
         long partitions = 0;
         for (var topic : commit.topics()) {
             partitions += topic.partitions().size();

@@ -15,46 +15,46 @@ import org.slf4j.spi.LoggingEventAware;
 final class EventLogger extends LegacyAbstractLogger implements LoggingEventAware {
     private static final long serialVersionUID = 1;
 
-    private final transient Output output;
-    private volatile Threshold threshold;
+    private final transient LogOutput output;
+    private volatile LogThreshold threshold;
 
-    EventLogger(String name, Output output, Threshold threshold) {
+    EventLogger(String name, LogOutput output, LogThreshold threshold) {
         this.name = name;
         this.output = output;
         this.threshold = threshold;
     }
 
-    Threshold threshold() {
+    LogThreshold threshold() {
         return threshold;
     }
 
-    void threshold(Threshold changed) {
+    void threshold(LogThreshold changed) {
         threshold = changed;
     }
 
     @Override
     public boolean isTraceEnabled() {
-        return threshold.lets(Level.TRACE);
+        return threshold.isEnabled(Level.TRACE);
     }
 
     @Override
     public boolean isDebugEnabled() {
-        return threshold.lets(Level.DEBUG);
+        return threshold.isEnabled(Level.DEBUG);
     }
 
     @Override
     public boolean isInfoEnabled() {
-        return threshold.lets(Level.INFO);
+        return threshold.isEnabled(Level.INFO);
     }
 
     @Override
     public boolean isWarnEnabled() {
-        return threshold.lets(Level.WARN);
+        return threshold.isEnabled(Level.WARN);
     }
 
     @Override
     public boolean isErrorEnabled() {
-        return threshold.lets(Level.ERROR);
+        return threshold.isEnabled(Level.ERROR);
     }
 
     /// Logs an event with key-value pairs. SLF4J has already checked its level.
@@ -79,15 +79,15 @@ final class EventLogger extends LegacyAbstractLogger implements LoggingEventAwar
         return EventLogger.class.getName();
     }
 
-    private void write(Level level, String message, List<KeyValuePair> facts, Throwable failure) {
+    private void write(Level level, String message, List<KeyValuePair> keyValues, Throwable failure) {
         output.write(
-                new Event(
+                new LogEvent(
                         System.currentTimeMillis(),
                         level,
                         name,
                         Thread.currentThread().getName(),
                         String.valueOf(message),
-                        facts,
+                        keyValues,
                         Optional.ofNullable(failure)));
     }
 }

@@ -19,20 +19,20 @@ public final class JdkLogForwarding extends Handler {
 
     /// Configures `java.util.logging` with one handler and the default level, INFO.
     public static final class Setup {
-        private static final String LINES =
+        private static final String CONFIGURATION =
                 "handlers=" + JdkLogForwarding.class.getName() + "\n.level=INFO\n";
 
         /// Called by the JDK.
         public Setup() throws IOException {
             LogManager.getLogManager()
                     .readConfiguration(
-                            new ByteArrayInputStream(LINES.getBytes(StandardCharsets.UTF_8)));
+                            new ByteArrayInputStream(CONFIGURATION.getBytes(StandardCharsets.UTF_8)));
         }
     }
 
     @Override
     public void publish(LogRecord event) {
-        String name = event.getLoggerName() == null ? Levels.ROOT : event.getLoggerName();
+        String name = event.getLoggerName() == null ? LoggerRegistry.ROOT : event.getLoggerName();
         LoggerFactory.getLogger(name)
                 .atLevel(level(event.getLevel()))
                 .setCause(event.getThrown())

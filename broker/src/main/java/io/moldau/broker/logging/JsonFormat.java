@@ -7,19 +7,19 @@ import org.slf4j.event.KeyValuePair;
 /// Formats each event as one line of JSON: `time`, `level`, `logger`, `thread` and `message`, then
 /// the event's key-value pairs, then `error` and `stack` if there is an exception.
 final class JsonFormat implements EventFormat {
-    private static final Set<String> OWN_KEYS =
+    private static final Set<String> RESERVED_KEYS =
             Set.of("time", "level", "logger", "thread", "message", "error", "stack");
 
     @Override
-    public String format(Event event) {
+    public String format(LogEvent event) {
         StringBuilder line = new StringBuilder(256).append("{\"time\":\"");
         Timestamps.append(line, event.timeMs());
         line.append("\",\"level\":\"").append(event.level().name()).append('"');
         text(line, "logger", event.logger());
         text(line, "thread", event.thread());
         text(line, "message", event.message());
-        for (KeyValuePair fact : event.facts()) {
-            fact(line, fact);
+        for (KeyValuePair pair : event.keyValues()) {
+            keyValue(line, pair);
         }
         event.failure()
                 .ifPresent(failure -> {
@@ -29,14 +29,14 @@ final class JsonFormat implements EventFormat {
         return line.append("}\n").toString();
     }
 
-    private static void fact(StringBuilder line, KeyValuePair fact) {
+    private static void keyValue(StringBuilder line, KeyValuePair pair) {
         // Avoid duplicate keys, which JSON parsers resolve differently.
-        String key = OWN_KEYS.contains(fact.key) ? "_" + fact.key : fact.key;
-        switch (fact.value) {
+        String key = RESERVED_KEYS.contains(pair.key) ? "_" + pair.key : pair.key;
+        switch (pair.value) {
             case Integer number -> raw(line, key, number);
             case Long number -> raw(line, key, number);
             case Short number -> raw(line, key, number);
-            case Boolean truth -> raw(line, key, truth);
+            case Boolean flag -> raw(line, key, flag);
             case null -> raw(line, key, "null");
             case Object other -> text(line, key, other.toString());
         }

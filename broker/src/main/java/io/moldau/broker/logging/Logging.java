@@ -20,11 +20,11 @@ public final class Logging {
 
     private static final Pattern COMMA = Pattern.compile(",");
 
-    private static final Levels LEVELS = new Levels();
-    private static final Output OUTPUT = new Output(startFormat());
+    private static final LoggerRegistry LEVELS = new LoggerRegistry();
+    private static final LogOutput OUTPUT = new LogOutput(initialFormat());
 
     static {
-        setLevels(given("moldau.log.level", "MOLDAU_LOG_LEVEL"));
+        setLevels(propertyOrEnv("moldau.log.level", "MOLDAU_LOG_LEVEL"));
     }
 
     private Logging() {}
@@ -44,16 +44,16 @@ public final class Logging {
     }
 
     /// Returns the level of `root` and of each existing logger, by name.
-    public static Map<String, Threshold> levels() {
-        Map<String, Threshold> levels = new TreeMap<>();
-        levels.put(Levels.ROOT, LEVELS.thresholdOf(Levels.ROOT));
+    public static Map<String, LogThreshold> levels() {
+        Map<String, LogThreshold> levels = new TreeMap<>();
+        levels.put(LoggerRegistry.ROOT, LEVELS.thresholdOf(LoggerRegistry.ROOT));
         LEVELS.loggers().forEach((name, logger) -> levels.put(name, logger.threshold()));
         return levels;
     }
 
     /// @param logger `root`, or a logger name, which also applies to the loggers below it
     /// @param threshold empty to remove the configured level
-    public static void setLevel(String logger, Optional<Threshold> threshold) {
+    public static void setLevel(String logger, Optional<LogThreshold> threshold) {
         LEVELS.set(logger, threshold);
     }
 
@@ -63,19 +63,19 @@ public final class Logging {
                 .map(String::strip)
                 .forEach(level -> {
                     int equals = level.indexOf('=');
-                    String name = equals < 0 ? Levels.ROOT : level.substring(0, equals);
-                    Threshold.of(level.substring(equals + 1))
-                            .ifPresent(known -> LEVELS.set(name, Optional.of(known)));
+                    String name = equals < 0 ? LoggerRegistry.ROOT : level.substring(0, equals);
+                    LogThreshold.of(level.substring(equals + 1))
+                            .ifPresent(threshold -> LEVELS.set(name, Optional.of(threshold)));
                 });
     }
 
-    private static Format startFormat() {
-        return given("moldau.log.format", "MOLDAU_LOG_FORMAT").equalsIgnoreCase("json")
+    private static Format initialFormat() {
+        return propertyOrEnv("moldau.log.format", "MOLDAU_LOG_FORMAT").equalsIgnoreCase("json")
                 ? Format.JSON
                 : Format.TEXT;
     }
 
-    private static String given(String property, String variable) {
+    private static String propertyOrEnv(String property, String variable) {
         String value = System.getProperty(property, System.getenv(variable));
         return value == null ? "" : value.strip();
     }

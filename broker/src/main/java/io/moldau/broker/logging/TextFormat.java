@@ -12,11 +12,11 @@ import org.slf4j.event.Level;
 /// Control characters are escaped, so that external input cannot forge a line. A stack trace
 /// follows on separate lines.
 final class TextFormat implements EventFormat {
-    private static final String OURS = "io.moldau.";
+    private static final String MOLDAU_PREFIX = "io.moldau.";
     private static final String DIM = "\033[2m";
     private static final String PLAIN = "\033[0m";
 
-    private static final Pattern CONTROL_BUT_LAYOUT = Pattern.compile("[\\p{Cc}&&[^\\n\\t]]");
+    private static final Pattern CONTROL_EXCEPT_NEWLINE_AND_TAB = Pattern.compile("[\\p{Cc}&&[^\\n\\t]]");
 
     private final boolean colour;
 
@@ -25,25 +25,25 @@ final class TextFormat implements EventFormat {
     }
 
     @Override
-    public String format(Event event) {
+    public String format(LogEvent event) {
         StringBuilder line = new StringBuilder(160);
-        paint(line, DIM);
+        appendAnsi(line, DIM);
         Timestamps.append(line, event.timeMs());
-        paint(line, PLAIN);
+        appendAnsi(line, PLAIN);
         line.append(' ');
-        paint(line, colourOf(event.level()));
+        appendAnsi(line, colourOf(event.level()));
         String level = event.level().name();
         line.append(level).repeat(' ', 5 - level.length());
-        paint(line, PLAIN);
-        line.append(' ').append(place(event.logger())).append("  ");
+        appendAnsi(line, PLAIN);
+        line.append(' ').append(displayName(event.logger())).append("  ");
         escape(line, event.message());
-        for (KeyValuePair fact : event.facts()) {
+        for (KeyValuePair pair : event.keyValues()) {
             line.append(' ');
-            paint(line, DIM);
-            escape(line, fact.key);
+            appendAnsi(line, DIM);
+            escape(line, pair.key);
             line.append('=');
-            paint(line, PLAIN);
-            value(line, String.valueOf(fact.value));
+            appendAnsi(line, PLAIN);
+            value(line, String.valueOf(pair.value));
         }
         line.append('\n');
         event.failure().ifPresent(failure -> line.append(stackTrace(failure)));
@@ -51,10 +51,10 @@ final class TextFormat implements EventFormat {
     }
 
     /// Shortens the name of a Moldau logger to its package. Other loggers keep their full name.
-    private static String place(String logger) {
+    private static String displayName(String logger) {
         int end = logger.lastIndexOf('.');
-        return logger.startsWith(OURS) && end > OURS.length()
-                ? logger.substring(OURS.length(), end)
+        return logger.startsWith(MOLDAU_PREFIX) && end > MOLDAU_PREFIX.length()
+                ? logger.substring(MOLDAU_PREFIX.length(), end)
                 : logger;
     }
 
@@ -97,7 +97,7 @@ final class TextFormat implements EventFormat {
         };
     }
 
-    private void paint(StringBuilder line, String code) {
+    private void appendAnsi(StringBuilder line, String code) {
         if (colour) {
             line.append(code);
         }
@@ -107,6 +107,6 @@ final class TextFormat implements EventFormat {
         StringWriter text = new StringWriter();
         failure.printStackTrace(new PrintWriter(text, true));
         // Exception messages may contain names that clients chose.
-        return CONTROL_BUT_LAYOUT.matcher(text.toString()).replaceAll("\ufffd");
+        return CONTROL_EXCEPT_NEWLINE_AND_TAB.matcher(text.toString()).replaceAll("\ufffd");
     }
 }

@@ -12,14 +12,14 @@ final class Timestamps {
     /// Appends `2026-11-21T09:30:00.123Z`.
     static void append(StringBuilder out, long timeMs) {
         LocalDate date = LocalDate.ofEpochDay(Math.floorDiv(timeMs, DAY_MS));
-        int ofDay = (int) Math.floorMod(timeMs, DAY_MS);
+        int msOfDay = (int) Math.floorMod(timeMs, DAY_MS);
         digits(out, date.getYear(), 4).append('-');
         digits(out, date.getMonthValue(), 2).append('-');
         digits(out, date.getDayOfMonth(), 2).append('T');
-        digits(out, ofDay / 3_600_000, 2).append(':');
-        digits(out, ofDay / 60_000 % 60, 2).append(':');
-        digits(out, ofDay / 1_000 % 60, 2).append('.');
-        digits(out, ofDay % 1_000, 3).append('Z');
+        digits(out, msOfDay / 3_600_000, 2).append(':');
+        digits(out, msOfDay / 60_000 % 60, 2).append(':');
+        digits(out, msOfDay / 1_000 % 60, 2).append('.');
+        digits(out, msOfDay % 1_000, 3).append('Z');
     }
 
     private static StringBuilder digits(StringBuilder out, int number, int width) {

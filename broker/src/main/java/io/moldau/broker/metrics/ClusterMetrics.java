@@ -16,21 +16,21 @@ final class ClusterMetrics {
     private static final String CONTROLLER = "kafka_controller_kafkacontroller_";
 
     private final ClusterImage image;
-    private final boolean controls;
-    private final Families into;
+    private final boolean isController;
+    private final MetricSink sink;
 
-    private ClusterMetrics(NodeFigures node, Families into) {
+    private ClusterMetrics(NodeStats node, MetricSink sink) {
         this.image = node.image();
         // Without a majority there is no controller, but the metadata still names the last one.
-        this.controls =
+        this.isController =
                 image.controllerId() == node.nodeId() && node.quorum().leaderId() == node.nodeId();
-        this.into = into;
+        this.sink = sink;
     }
 
-    static void add(NodeFigures node, Families into) {
-        var metrics = new ClusterMetrics(node, into);
+    static void add(NodeStats node, MetricSink sink) {
+        var metrics = new ClusterMetrics(node, sink);
         metrics.controller();
-        if (metrics.controls) {
+        if (metrics.isController) {
             metrics.nodes();
             metrics.topics();
         }
@@ -55,11 +55,11 @@ final class ClusterMetrics {
     }
 
     private void count(String name, String help, long value) {
-        into.gauge(CONTROLLER + name, help + "; 0 on nodes other than the controller", controls ? value : 0);
+        sink.gauge(CONTROLLER + name, help + "; 0 on nodes other than the controller", isController ? value : 0);
     }
 
     private long partitions(Predicate<PartitionImage> condition) {
-        return controls
+        return isController
                 ? image.topics().stream()
                         .flatMap(topic -> topic.partitions().stream())
                         .filter(condition)
@@ -72,8 +72,8 @@ final class ClusterMetrics {
                 image.nodes().entrySet().stream()
                         .filter(node -> node.getValue().isBroker() && !node.getValue().fenced())
                         .toList();
-        into.gauge("kafka_brokers", "Brokers that serve clients", alive.size());
-        into.info(
+        sink.gauge("kafka_brokers", "Brokers that serve clients", alive.size());
+        sink.info(
                 "kafka_broker",
                 "The id of a broker and the address of its first listener",
                 alive.stream().map(ClusterMetrics::info).toArray(InfoDataPointSnapshot[]::new));
@@ -92,10 +92,10 @@ final class ClusterMetrics {
     }
 
     private void topics() {
-        into.gauges(
+        sink.gauges(
                 "kafka_topic_partitions",
                 "Partitions of the topic",
-                Rows.of(image.topics(), topic -> List.of("topic", topic.name())),
+                MetricRows.of(image.topics(), topic -> List.of("topic", topic.name())),
                 ClusterMetrics::size);
     }
 
@@ -103,20 +103,20 @@ final class ClusterMetrics {
         return topic.partitions().size();
     }
 
-    private void changes(ClusterChanges changes) {
-        into.counter(
+    private void changes(PartitionChangeCounters changes) {
+        sink.counter(
                 "kafka_controller_controllerstats_uncleanleaderelections",
                 "Unclean leader elections while this node was the controller",
-                changes.uncleanLeaders());
-        into.counter(
+                changes.uncleanElections());
+        sink.counter(
                 "moldau_leader_changes",
                 "Partition leader changes while this node was the controller",
                 changes.leaderChanges());
-        into.counter(
+        sink.counter(
                 "kafka_server_replicamanager_isrshrinks",
                 "ISR shrinks of partitions that this node leads",
                 changes.isrShrinks());
-        into.counter(
+        sink.counter(
                 "kafka_server_replicamanager_isrexpands",
                 "ISR expansions of partitions that this node leads",
                 changes.isrExpands());

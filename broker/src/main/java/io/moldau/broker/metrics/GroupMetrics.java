@@ -1,6 +1,6 @@
 package io.moldau.broker.metrics;
 
-import io.moldau.broker.group.Expiry;
+import io.moldau.broker.group.UpcomingOffsetExpiry;
 import io.moldau.broker.partition.GroupLag;
 import java.util.HashMap;
 import java.util.List;
@@ -22,8 +22,8 @@ final class GroupMetrics {
     private GroupMetrics() {}
 
     static void add(
-            List<GroupLag> lags, Map<String, Integer> members, Families into, LeftOut leftOut) {
-        partitions(leftOut.bounded("lags", Rows.of(lags, GroupMetrics::labels), ROWS_MAX), into);
+            List<GroupLag> lags, Map<String, Integer> members, MetricSink sink, SeriesLimit seriesLimit) {
+        partitions(seriesLimit.limit("lags", MetricRows.of(lags, GroupMetrics::labels), ROWS_MAX), sink);
         var sums = new HashMap<GroupTopic, Sum>();
         for (var lag : lags) {
             sums.merge(
@@ -32,29 +32,29 @@ final class GroupMetrics {
                     Sum::plus);
         }
         topics(
-                leftOut.bounded(
+                seriesLimit.limit(
                         "groups",
-                        Rows.of(
+                        MetricRows.of(
                                 sums.entrySet(),
                                 sum -> labels(sum.getKey().group, sum.getKey().topic)),
                         ROWS_MAX),
-                into);
-        into.gauges(
+                sink);
+        sink.gauges(
                 "kafka_consumergroup_members",
                 "Members of the group",
-                Rows.of(members.entrySet(), group -> List.of("consumergroup", group.getKey())),
+                MetricRows.of(members.entrySet(), group -> List.of("consumergroup", group.getKey())),
                 Map.Entry::getValue);
     }
 
-    static void add(List<Expiry> expiring, Families into, LeftOut leftOut) {
-        into.gauges(
+    static void add(List<UpcomingOffsetExpiry> expiring, MetricSink sink, SeriesLimit seriesLimit) {
+        sink.gauges(
                 "moldau_consumergroup_offsets_expire_seconds",
                 "Seconds until the group's offsets expire; reported only during the last day",
-                leftOut.bounded(
+                seriesLimit.limit(
                         "expiring",
-                        Rows.of(expiring, group -> List.of("consumergroup", group.groupId())),
+                        MetricRows.of(expiring, group -> List.of("consumergroup", group.groupId())),
                         ROWS_MAX),
-                group -> group.leftMs() / 1000.0);
+                group -> group.expiresInMs() / 1000.0);
     }
 
     private static List<String> labels(String group, String topic) {
@@ -71,31 +71,31 @@ final class GroupMetrics {
                 lag.partition().topic());
     }
 
-    private static void partitions(Rows<GroupLag> lags, Families into) {
-        into.gauges(
+    private static void partitions(MetricRows<GroupLag> lags, MetricSink sink) {
+        sink.gauges(
                 "kafka_consumergroup_current_offset",
                 "Committed offset of the group",
                 lags,
                 GroupLag::committed);
-        into.gauges(
+        sink.gauges(
                 "kafka_consumergroup_lag",
                 "Records that the group has not consumed yet",
                 lags,
                 GroupLag::records);
-        into.gauges(
+        sink.gauges(
                 "kafka_consumergroup_lag_seconds",
                 "Age of the first record that the group has not consumed; 0 if there is none",
                 lags,
                 GroupLag::seconds);
     }
 
-    private static void topics(Rows<Map.Entry<GroupTopic, Sum>> sums, Families into) {
-        into.gauges(
+    private static void topics(MetricRows<Map.Entry<GroupTopic, Sum>> sums, MetricSink sink) {
+        sink.gauges(
                 "kafka_consumergroup_current_offset_sum",
                 "Sum of the group's committed offsets over the partitions that this node leads",
                 sums,
                 sum -> sum.getValue().committed);
-        into.gauges(
+        sink.gauges(
                 "kafka_consumergroup_lag_sum",
                 "Sum of the group's lag over the partitions that this node leads",
                 sums,

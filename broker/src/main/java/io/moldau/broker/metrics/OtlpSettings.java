@@ -92,13 +92,13 @@ record OtlpSettings(
             if (equals > 0) {
                 headers.put(
                         header.substring(0, equals).strip(),
-                        decoded(header.substring(equals + 1).strip()));
+                        decode(header.substring(equals + 1).strip()));
             }
         }
         return headers;
     }
 
-    private static String decoded(String value) {
+    private static String decode(String value) {
         try {
             return URLDecoder.decode(value.replace("+", "%2B"), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException notEncoded) {

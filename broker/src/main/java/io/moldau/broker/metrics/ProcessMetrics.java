@@ -29,42 +29,42 @@ final class ProcessMetrics {
     private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
 
     /// The busy time of each thread pool.
-    private final Map<String, Growth> busy = new HashMap<>();
+    private final Map<String, Rate> busy = new HashMap<>();
 
-    void add(NodeFigures node, long nowNanos, Families into) {
-        jvm(into);
-        into.gauge(
+    void add(NodeStats node, long nowNanos, MetricSink sink) {
+        jvm(sink);
+        sink.gauge(
                 "kafka_network_socketserver_networkprocessoravgidle_percent",
                 "Fraction of time (0 to 1) in which the network threads use no CPU",
                 idle("network", networkCpuNanos(), nowNanos));
-        into.gauge(
+        sink.gauge(
                 "kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent",
                 "Fraction of time (0 to 1) in which the partition threads are idle",
                 idle("partitions", node.partitionThreadsBusyNanos(), nowNanos));
-        disk("read_bytes", "Bytes that the process has read from disk", into);
-        disk("write_bytes", "Bytes that the process has written to disk", into);
+        disk("read_bytes", "Bytes that the process has read from disk", sink);
+        disk("write_bytes", "Bytes that the process has written to disk", sink);
     }
 
-    private void jvm(Families into) {
+    private void jvm(MetricSink sink) {
         if (ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system) {
-            into.counter(
+            sink.counter(
                     "process_cpu_seconds",
                     "CPU time of the process",
                     system.getProcessCpuTime() / (double) TimeUnit.SECONDS.toNanos(1));
         }
-        into.gauge("jvm_threads_current", "Threads", threads.getThreadCount());
+        sink.gauge("jvm_threads_current", "Threads", threads.getThreadCount());
         var memory = ManagementFactory.getMemoryMXBean();
-        into.gauges(
+        sink.gauges(
                 "jvm_memory_bytes_used",
                 "Memory in use",
-                Rows.of(
+                MetricRows.of(
                         Map.of(
                                         "heap", memory.getHeapMemoryUsage(),
                                         "nonheap", memory.getNonHeapMemoryUsage())
                                 .entrySet(),
                         area -> List.of("area", area.getKey())),
                 (Map.Entry<String, MemoryUsage> area) -> area.getValue().getUsed());
-        into.add(
+        sink.add(
                 new SummarySnapshot(
                         new MetricMetadata(
                                 "jvm_gc_collection_seconds", "Time spent in garbage collection"),
@@ -83,9 +83,9 @@ final class ProcessMetrics {
                 0);
     }
 
-    private double idle(String who, double busyNanos, long nowNanos) {
+    private double idle(String pool, double busyNanos, long nowNanos) {
         double perSecond =
-                busy.computeIfAbsent(who, _ -> new Growth(busyNanos, nowNanos))
+                busy.computeIfAbsent(pool, _ -> new Rate(busyNanos, nowNanos))
                         .perSecond(busyNanos, nowNanos);
         return Math.clamp(1 - perSecond / TimeUnit.SECONDS.toNanos(1), 0, 1);
     }
@@ -100,12 +100,12 @@ final class ProcessMetrics {
     }
 
     /// Available only on Linux.
-    private static void disk(String field, String help, Families into) {
+    private static void disk(String field, String help, MetricSink sink) {
         try (var lines = Files.lines(IO)) {
             lines.filter(line -> line.startsWith(field + ":"))
                     .mapToLong(line -> Long.parseLong(line.substring(field.length() + 1).trim()))
                     .forEach(bytes ->
-                            into.gauge(
+                            sink.gauge(
                                     "kafka_server_kafkaserver_linux_disk_" + field, help, bytes));
         } catch (IOException _) {
             // The metric is omitted.

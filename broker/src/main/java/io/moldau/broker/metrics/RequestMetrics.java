@@ -1,7 +1,7 @@
 package io.moldau.broker.metrics;
 
-import io.moldau.broker.traffic.DurationFigures;
-import io.moldau.broker.traffic.RequestTimes.Figures;
+import io.moldau.broker.traffic.DurationStats;
+import io.moldau.broker.traffic.RequestTimes.ApiStats;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.Exemplars;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
@@ -29,73 +29,73 @@ import org.apache.kafka.common.protocol.ApiKeys;
 final class RequestMetrics {
     private static final long WINDOW_S = 60;
     private static final double MS_PER_SECOND = 1_000;
-    private static final double[] SHARES = {0.5, 0.75, 0.95, 0.98, 0.99, 0.999};
+    private static final double[] QUANTILES = {0.5, 0.75, 0.95, 0.98, 0.99, 0.999};
 
     /// The sample windows, by metric name and API key.
-    private final Map<String, Map<ApiKeys, Earlier<DurationFigures>>> earlier = new HashMap<>();
+    private final Map<String, Map<ApiKeys, SampleWindow<DurationStats>>> windows = new HashMap<>();
 
-    void add(Map<ApiKeys, Figures> times, long nowNanos, Families into) {
+    void add(Map<ApiKeys, ApiStats> times, long nowNanos, MetricSink sink) {
         summary(
                 "requestqueuetimems",
                 "Milliseconds that requests waited for earlier requests on their connection",
-                of(times, Figures::queued),
+                select(times, ApiStats::queued),
                 nowNanos,
-                into);
+                sink);
         summary(
                 "localtimems",
                 "Milliseconds until the response was ready, including waits for the disk, other nodes and new records",
-                of(times, Figures::handled),
+                select(times, ApiStats::handled),
                 nowNanos,
-                into);
+                sink);
         summary(
                 "responsequeuetimems",
                 "Milliseconds that responses waited for earlier responses and for the socket",
-                of(times, Figures::answered),
+                select(times, ApiStats::responded),
                 nowNanos,
-                into);
-        var total = of(times, Figures::total);
+                sink);
+        var total = select(times, ApiStats::total);
         summary(
                 "totaltimems",
                 "Milliseconds from the last byte of a request to the first byte of its response",
                 total,
                 nowNanos,
-                into);
-        into.add(histogram(total));
+                sink);
+        sink.add(histogram(total));
     }
 
-    private static Map<ApiKeys, DurationFigures> of(
-            Map<ApiKeys, Figures> times, Function<Figures, DurationFigures> phase) {
-        var those = new EnumMap<ApiKeys, DurationFigures>(ApiKeys.class);
-        times.forEach((api, figures) -> those.put(api, phase.apply(figures)));
-        return those;
+    private static Map<ApiKeys, DurationStats> select(
+            Map<ApiKeys, ApiStats> times, Function<ApiStats, DurationStats> phase) {
+        var selected = new EnumMap<ApiKeys, DurationStats>(ApiKeys.class);
+        times.forEach((api, stats) -> selected.put(api, phase.apply(stats)));
+        return selected;
     }
 
     private void summary(
             String name,
             String help,
-            Map<ApiKeys, DurationFigures> times,
+            Map<ApiKeys, DurationStats> times,
             long nowNanos,
-            Families into) {
+            MetricSink sink) {
         var points = new ArrayList<SummaryDataPointSnapshot>();
-        var before = earlier.computeIfAbsent(name, _ -> new EnumMap<>(ApiKeys.class));
-        times.forEach((api, now) -> {
-            var then =
-                    before.computeIfAbsent(
-                                    api, _ -> new Earlier<>(now.since(now), nowNanos, WINDOW_S))
-                            .than(now, nowNanos);
-            var quantiles = quantiles(now.since(then.value()));
-            points.add(point(api.name, now, quantiles));
+        var windowsByApi = windows.computeIfAbsent(name, _ -> new EnumMap<>(ApiKeys.class));
+        times.forEach((api, current) -> {
+            var earlierSample =
+                    windowsByApi.computeIfAbsent(
+                                    api, _ -> new SampleWindow<>(current.since(current), nowNanos, WINDOW_S))
+                            .update(current, nowNanos);
+            var quantiles = quantiles(current.since(earlierSample.value()));
+            points.add(point(api.name, current, quantiles));
             if (api == ApiKeys.FETCH) { // Kafka also has FetchFollower.
-                points.add(point("FetchConsumer", now, quantiles));
+                points.add(point("FetchConsumer", current, quantiles));
             }
         });
-        into.add(
+        sink.add(
                 new SummarySnapshot(
                         new MetricMetadata("kafka_network_requestmetrics_" + name, help), points));
     }
 
     private static SummaryDataPointSnapshot point(
-            String request, DurationFigures times, Quantiles quantiles) {
+            String request, DurationStats times, Quantiles quantiles) {
         return new SummaryDataPointSnapshot(
                 times.count(),
                 times.sumSeconds() * MS_PER_SECOND,
@@ -105,24 +105,24 @@ final class RequestMetrics {
                 0);
     }
 
-    private static Quantiles quantiles(DurationFigures times) {
+    private static Quantiles quantiles(DurationStats times) {
         return Quantiles.of(
-                DoubleStream.of(SHARES)
-                        .mapToObj(share ->
-                                new Quantile(share, times.quantileSeconds(share) * MS_PER_SECOND))
+                DoubleStream.of(QUANTILES)
+                        .mapToObj(quantile ->
+                                new Quantile(quantile, times.quantileSeconds(quantile) * MS_PER_SECOND))
                         .toList());
     }
 
-    private static HistogramSnapshot histogram(Map<ApiKeys, DurationFigures> times) {
+    private static HistogramSnapshot histogram(Map<ApiKeys, DurationStats> times) {
         List<HistogramDataPointSnapshot> points = new ArrayList<>();
         times.forEach((api, total) -> {
-            var ends = new double[total.counts().length];
-            for (int i = 0; i < ends.length; i++) {
-                ends[i] = DurationFigures.endSeconds(i);
+            var upperBounds = new double[total.counts().length];
+            for (int i = 0; i < upperBounds.length; i++) {
+                upperBounds[i] = DurationStats.upperBoundSeconds(i);
             }
             points.add(
                     new HistogramDataPointSnapshot(
-                            ClassicHistogramBuckets.of(ends, total.counts()),
+                            ClassicHistogramBuckets.of(upperBounds, total.counts()),
                             total.sumSeconds(),
                             labels(api.name),
                             Exemplars.EMPTY,

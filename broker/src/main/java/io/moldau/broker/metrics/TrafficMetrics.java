@@ -1,7 +1,7 @@
 package io.moldau.broker.metrics;
 
-import io.moldau.broker.traffic.Traffic;
-import io.moldau.broker.traffic.TrafficFigures;
+import io.moldau.broker.traffic.NodeTraffic;
+import io.moldau.broker.traffic.TrafficStats;
 import java.util.AbstractMap.SimpleImmutableEntry;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,19 +13,19 @@ import java.util.function.ToLongFunction;
 final class TrafficMetrics {
     private static final int TOPICS_MAX = 10_000;
 
-    private final Families into;
-    private final Rows<Map.Entry<String, TrafficFigures>> rows;
+    private final MetricSink sink;
+    private final MetricRows<Map.Entry<String, TrafficStats>> rows;
 
-    private TrafficMetrics(Families into, Rows<Map.Entry<String, TrafficFigures>> rows) {
-        this.into = into;
+    private TrafficMetrics(MetricSink sink, MetricRows<Map.Entry<String, TrafficStats>> rows) {
+        this.sink = sink;
         this.rows = rows;
     }
 
-    static void add(Traffic.Reading traffic, Families into, LeftOut leftOut) {
+    static void add(NodeTraffic.Snapshot traffic, MetricSink sink, SeriesLimit seriesLimit) {
         var entries = new ArrayList<>(traffic.byTopic().entrySet());
         entries.add(new SimpleImmutableEntry<>("", traffic.all()));
-        var rows = Rows.of(entries, TrafficMetrics::labels);
-        new TrafficMetrics(into, leftOut.bounded("topics", rows, TOPICS_MAX + 1)).add();
+        var rows = MetricRows.of(entries, TrafficMetrics::labels);
+        new TrafficMetrics(sink, seriesLimit.limit("topics", rows, TOPICS_MAX + 1)).add();
     }
 
     private static List<String> labels(Map.Entry<String, ?> entry) {
@@ -33,27 +33,27 @@ final class TrafficMetrics {
     }
 
     private void add() {
-        count("messagesin", "Records received from producers", TrafficFigures::recordsIn);
-        count("bytesin", "Bytes received from producers", TrafficFigures::bytesIn);
-        count("bytesout", "Bytes sent to consumers", TrafficFigures::bytesOut);
+        count("messagesin", "Records received from producers", TrafficStats::recordsIn);
+        count("bytesin", "Bytes received from producers", TrafficStats::bytesIn);
+        count("bytesout", "Bytes sent to consumers", TrafficStats::bytesOut);
         count(
                 "totalproducerequests",
                 "Produce requests, counted once per partition",
-                TrafficFigures::appends);
+                TrafficStats::appends);
         count(
                 "failedproducerequests",
-                "Failed produce requests, excluding those sent to a node that is not the leader", TrafficFigures::failedAppends);
+                "Failed produce requests, excluding those sent to a node that is not the leader", TrafficStats::failedAppends);
         count(
                 "totalfetchrequests",
                 "Fetch requests, counted once per partition",
-                TrafficFigures::reads);
+                TrafficStats::reads);
         count(
                 "failedfetchrequests",
-                "Failed fetch requests, excluding those sent to a node that is not the leader", TrafficFigures::failedReads);
+                "Failed fetch requests, excluding those sent to a node that is not the leader", TrafficStats::failedReads);
     }
 
-    private void count(String name, String help, ToLongFunction<TrafficFigures> value) {
-        into.counters(
+    private void count(String name, String help, ToLongFunction<TrafficStats> value) {
+        sink.counters(
                 "kafka_server_brokertopicmetrics_" + name,
                 help,
                 rows,

@@ -5,8 +5,8 @@
 /// `moldau_…` for the rest. Cluster state that several nodes know is reported by only one of them,
 /// so that sums are correct: the partition's leader, the group's coordinator or the controller.
 ///
-/// The package only reads node state, through [NodeFigures], and pushes to an OpenTelemetry
-/// [Collector] if one is configured. `broker.admin` calls it to serve `/metrics`.
+/// The package only reads node state, through [NodeStats], and pushes to an OpenTelemetry
+/// [OtlpCollector] if one is configured. `broker.admin` calls it to serve `/metrics`.
 @NullMarked
 package io.moldau.broker.metrics;
 

@@ -1,7 +1,7 @@
 package io.moldau.broker.net;
 
 import io.moldau.broker.quota.ClientQuotas;
-import io.moldau.env.RareLog;
+import io.moldau.env.RateLimitedLogger;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -12,45 +12,45 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /// Precedes a listener's Netty acceptor. It closes new connections that exceed a limit of
-/// [Admission] or the `connection_creation_rate` of their IP address.
+/// [ConnectionQuotas] or the `connection_creation_rate` of their IP address.
 final class AcceptHandler extends ChannelInboundHandlerAdapter {
     private static final Logger LOGGER = LoggerFactory.getLogger(AcceptHandler.class);
-    private static final RareLog TOO_OFTEN = new RareLog(LOGGER, Level.WARN);
+    private static final RateLimitedLogger RATE_EXCEEDED = new RateLimitedLogger(LOGGER, Level.WARN);
 
-    private static final long KEPT_MS_MAX = 1_000;
-    private static final int KEPT_MAX = 1_000;
+    private static final long CLOSE_DELAY_MS_MAX = 1_000;
+    private static final int DELAYED_CLOSES_MAX = 1_000;
 
-    private final Admission admission;
+    private final ConnectionQuotas connectionQuotas;
     private final ClientQuotas quotas;
     private final ListenerConfig listener;
-    private Admission.Door door;
-    private int kept;
+    private ConnectionQuotas.ListenerQuota listenerQuota;
+    private int delayedCloses;
 
-    AcceptHandler(Admission admission, ClientQuotas quotas, ListenerConfig listener) {
-        this.admission = admission;
+    AcceptHandler(ConnectionQuotas connectionQuotas, ClientQuotas quotas, ListenerConfig listener) {
+        this.connectionQuotas = connectionQuotas;
         this.quotas = quotas;
         this.listener = listener;
     }
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
-        door = admission.door(ctx.channel(), listener);
+        listenerQuota = connectionQuotas.addListener(ctx.channel(), listener);
     }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         var client = (Channel) message;
-        long waitMs =
+        long throttleMs =
                 client.remoteAddress() instanceof InetSocketAddress inet
-                        ? quotas.connect(inet.getAddress())
+                        ? quotas.tryRecordIpConnection(inet.getAddress())
                         : 0;
-        if (waitMs > 0) {
-            turnAway(ctx, client, waitMs);
-        } else if (door.admit(client)) {
+        if (throttleMs > 0) {
+            closeAfterDelay(ctx, client, throttleMs);
+        } else if (listenerQuota.tryAcquire(client)) {
             ctx.fireChannelRead(client);
-            long restMs = quotas.letIn(listener.name());
-            if (restMs > 0) {
-                door.rest(restMs);
+            long acceptDelayMs = quotas.recordAcceptedConnection(listener.name());
+            if (acceptDelayMs > 0) {
+                listenerQuota.throttle(acceptDelayMs);
             }
         } else {
             client.unsafe().closeForcibly();
@@ -59,24 +59,24 @@ final class AcceptHandler extends ChannelInboundHandlerAdapter {
 
     /// Closes the connection after a delay, without a response. A client that is rejected
     /// immediately would reconnect immediately.
-    private void turnAway(ChannelHandlerContext ctx, Channel client, long waitMs) {
-        TOO_OFTEN
+    private void closeAfterDelay(ChannelHandlerContext ctx, Channel client, long throttleMs) {
+        RATE_EXCEEDED
                 .event()
                 .addKeyValue("client", client.remoteAddress())
                 .log("rejected a connection: its IP address exceeds connection_creation_rate");
-        if (kept >= KEPT_MAX) {
+        if (delayedCloses >= DELAYED_CLOSES_MAX) {
             client.unsafe().closeForcibly();
             return;
         }
-        kept++;
+        delayedCloses++;
         var _ =
                 ctx.executor()
                         .schedule(
                                 () -> {
-                                    kept--;
+                                    delayedCloses--;
                                     client.unsafe().closeForcibly();
                                 },
-                                Math.min(waitMs, KEPT_MS_MAX),
+                                Math.min(throttleMs, CLOSE_DELAY_MS_MAX),
                                 TimeUnit.MILLISECONDS);
     }
 }

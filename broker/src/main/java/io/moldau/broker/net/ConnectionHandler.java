@@ -4,7 +4,7 @@ import io.moldau.broker.quota.ClientQuotas;
 import io.moldau.broker.security.ListenerSecurity;
 import io.moldau.broker.shard.WorkTime;
 import io.moldau.broker.traffic.RequestTimes;
-import io.moldau.env.RareLog;
+import io.moldau.env.RateLimitedLogger;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /// Handles the Netty events of one client connection. [FrameReader] splits the input into frames,
-/// [RequestFlow] processes them in order, [AnswerWriter] writes the responses, and [ConnectionEnd]
+/// [RequestPipeline] processes them in order, [ResponseWriter] writes the responses, and [ConnectionShutdown]
 /// closes the connection.
 ///
 /// Every request that arrived completely is processed, in order, even if the client has
@@ -40,7 +40,7 @@ import org.slf4j.event.Level;
 /// Confined to the connection's event loop.
 final class ConnectionHandler extends ChannelInboundHandlerAdapter implements FrameReader.Receiver {
     private static final Logger LOGGER = LoggerFactory.getLogger(ConnectionHandler.class);
-    private static final RareLog FAILURES = new RareLog(LOGGER, Level.ERROR);
+    private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.ERROR);
 
     private final ListenerSecurity security;
     private final RequestDecoder decoder;
@@ -49,16 +49,16 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
     private RequestTimes times = new RequestTimes();
     private final ReadGate gate;
     private final FrameReader frames;
-    private final Activity activity;
+    private final IdleTracker idleTracker;
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
     private ClientQuotas quotas = ClientQuotas.none();
-    private volatile ConnectionInfo connection;
-    private final ClientCounts counts = new ClientCounts();
-    private ChannelHandlerContext ownContext;
-    private ConnectionEnd end;
-    private AnswerWriter answers;
-    private RequestFlow requests;
+    private volatile NettyClientConnection connection;
+    private final ConnectionStats stats = new ConnectionStats();
+    private ChannelHandlerContext handlerContext;
+    private ConnectionShutdown shutdown;
+    private ResponseWriter responses;
+    private RequestPipeline requests;
 
     ConnectionHandler(
             ListenerSecurity security,
@@ -74,7 +74,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
                 new FrameReader(
                         this, gate, budget, security.requestBytesMax(config.requestBytesMax()));
         this.requestBytesMax = config.requestBytesMax();
-        this.activity = new Activity(channel, config.idleMsMax());
+        this.idleTracker = new IdleTracker(channel, config.idleMsMax());
         if (security.tls().isEmpty()) {
             // Encrypted bytes cannot be read directly into the frame's buffer.
             channel.config().setRecvByteBufAllocator(frames.allocator());
@@ -85,14 +85,14 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
     }
 
     /// Sets the client quotas. By default there are none.
-    ConnectionHandler bound(ClientQuotas cluster) {
-        quotas = cluster;
+    ConnectionHandler withQuotas(ClientQuotas clientQuotas) {
+        quotas = clientQuotas;
         return this;
     }
 
     /// Sets the collector of request latencies.
-    ConnectionHandler measured(RequestTimes all) {
-        times = all;
+    ConnectionHandler withRequestTimes(RequestTimes requestTimes) {
+        times = requestTimes;
         return this;
     }
 
@@ -103,15 +103,15 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
     /// Returns a snapshot of the connection; empty until it is initialized. May be called from any
     /// thread.
     Optional<ConnectedClient> client(String id) {
-        return Optional.ofNullable(connection).map(known -> counts.of(id, known));
+        return Optional.ofNullable(connection).map(info -> stats.snapshot(id, info));
     }
 
     /// Handles the completion of the TLS handshake.
-    void onCertificates(SSLSession session) {
+    void onTlsHandshake(SSLSession session) {
         connection
-                .login()
+                .saslAuthenticator()
                 .ifPresentOrElse(
-                        login -> login.onHandshake(session),
+                        authenticator -> authenticator.onTlsHandshake(session),
                         () -> awaitPrincipal(security.principal(session, clientAddress())));
     }
 
@@ -122,7 +122,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
     /// Pauses reading until the principal is built. If that fails, no request is read.
     private void awaitPrincipal(CompletableFuture<KafkaPrincipal> principal) {
         if (principal.state() == Future.State.SUCCESS) {
-            connection.prove(principal.resultNow());
+            connection.setPrincipal(principal.resultNow());
             return;
         }
         frames.pause(ReadGate.NO_PRINCIPAL);
@@ -131,18 +131,18 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
 
     private void onPrincipal(KafkaPrincipal principal, @Nullable Throwable failure) {
         if (failure == null) {
-            connection.prove(principal);
-            frames.goOn(ReadGate.NO_PRINCIPAL, ownContext);
+            connection.setPrincipal(principal);
+            frames.unpause(ReadGate.NO_PRINCIPAL, handlerContext);
         } else {
             var cause = failure instanceof CompletionException ? failure.getCause() : failure;
-            end.refuse("failed to build the principal: " + cause);
+            shutdown.reject("failed to build the principal: " + cause);
         }
     }
 
     /// Handles a successful SASL authentication.
-    private void onKnown(KafkaPrincipal who) {
-        connection.prove(who);
-        frames.allow(requestBytesMax);
+    private void onAuthenticated(KafkaPrincipal principal) {
+        connection.setPrincipal(principal);
+        frames.setFrameBytesMax(requestBytesMax);
     }
 
     /// Returns a future that completes when the channel is closed and all of its requests have
@@ -156,30 +156,30 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
         var channel = context.channel();
         var client = address(channel.remoteAddress());
         var local = address(channel.localAddress());
-        ownContext = context;
+        handlerContext = context;
         connection =
-                new ConnectionInfo(
+                new NettyClientConnection(
                         listener(),
                         channel,
                         client,
                         local,
-                        security.login(client.getAddress(), local.getAddress(), this::onKnown),
-                        () -> end.noMoreInput());
-        end =
-                new ConnectionEnd(
+                        security.newAuthenticator(client.getAddress(), local.getAddress(), this::onAuthenticated),
+                        () -> shutdown.endInput());
+        shutdown =
+                new ConnectionShutdown(
                         context, connection, gate, frames, () -> requests.isDone(), finished);
-        answers = new AnswerWriter(context, connection, end, activity);
+        responses = new ResponseWriter(context, connection, shutdown, idleTracker);
         requests =
-                new RequestFlow(
+                new RequestPipeline(
                         context,
                         connection,
                         decoder,
                         budget,
                         frames,
-                        end,
-                        answers,
+                        shutdown,
+                        responses,
                         quotas,
-                        counts,
+                        stats,
                         times);
         if (security.protocol() == SecurityProtocol.PLAINTEXT) {
             awaitPrincipal(security.principal(clientAddress()));
@@ -195,7 +195,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        activity.watch(requests::isIdle, () -> closeIdle(context));
+        idleTracker.start(requests::isIdle, () -> closeIdle(context));
         context.fireChannelActive();
     }
 
@@ -208,27 +208,27 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        answers.onReadBegun();
+        responses.onReadStart();
         var time = connection.workTime();
-        long begun = WorkTime.begin(time);
+        long startNanos = WorkTime.begin(time);
         frames.onBytes(context, (ByteBuf) message);
-        WorkTime.end(time, begun);
+        WorkTime.end(time, startNanos);
     }
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
-        activity.touch();
-        answers.onReadEnded();
+        idleTracker.recordActivity();
+        responses.onReadComplete();
     }
 
     /// Pauses reading while responses back up, so that a client that stops reading slows only
     /// itself.
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
-        if (end.isGone() || context.channel().isWritable()) {
-            frames.goOn(ReadGate.ANSWERS_PILE_UP, context);
+        if (shutdown.isOutputEnded() || context.channel().isWritable()) {
+            frames.unpause(ReadGate.RESPONSE_BACKLOG, context);
         } else {
-            frames.pause(ReadGate.ANSWERS_PILE_UP);
+            frames.pause(ReadGate.RESPONSE_BACKLOG);
         }
         context.fireChannelWritabilityChanged();
     }
@@ -240,43 +240,43 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
 
     @Override
     public void onBadFrame(String reason) {
-        end.refuse(reason);
+        shutdown.reject(reason);
     }
 
     @Override
     public void onNoMoreFrames() {
-        end.onAllRead();
+        shutdown.onAllRead();
     }
 
-    /// Begins to close the connection when the node shuts down; see [ConnectionEnd#stop()].
+    /// Begins to close the connection when the node shuts down; see [ConnectionShutdown#stop()].
     void stop() {
-        requests.liftPause();
-        end.stop();
+        requests.disableThrottling();
+        shutdown.stop();
     }
 
-    /// Called while other connections are waiting for memory; see [ConnectionEnd#closeIfStalled].
-    void closeIfStalled(long silentMsMax) {
-        requests.letGoOfMemory();
-        end.closeIfStalled(activity, silentMsMax);
+    /// Called while other connections are waiting for memory; see [ConnectionShutdown#closeIfStalled].
+    void closeIfStalled(long idleMsMax) {
+        requests.onMemoryPressure();
+        shutdown.closeIfStalled(idleTracker, idleMsMax);
     }
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof ChannelInputShutdownEvent) {
-            end.noMoreInput();
+            shutdown.endInput();
         } else if (event instanceof ChannelOutputShutdownEvent) {
-            end.noOutput();
-            end.stop(); // The client sees the failure too and will stop sending.
+            shutdown.endOutput();
+            shutdown.stop(); // The client sees the failure too and will stop sending.
         }
-        end.closeIfGone();
+        shutdown.closeIfBothEnded();
         context.fireUserEventTriggered(event);
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        activity.stop();
-        requests.liftPause();
-        end.onClosed();
+        idleTracker.stop();
+        requests.disableThrottling();
+        shutdown.onClosed();
         context.fireChannelInactive();
     }
 
@@ -285,8 +285,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
         // An I/O error means that the client disconnected. The end-of-input event follows.
         if (!(cause instanceof IOException)) {
             FAILURES.event().setCause(cause).log("connection failed");
-            requests.dropPostponed();
-            end.abort();
+            requests.discardPending();
+            shutdown.abort();
         }
     }
 }

@@ -15,14 +15,14 @@ final class FrameAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
     static final int GUESS_BYTES_MIN = 512;
     static final int GUESS_BYTES_MAX = 64 * 1024;
 
-    private final Supplier<@Nullable ByteBuf> halfFrame;
+    private final Supplier<@Nullable ByteBuf> partialFrame;
     private int guessBytes = 2048;
     private boolean readWasSmall;
 
-    /// @param halfFrame supplies the partial frame's buffer if it is writable, otherwise null; the
+    /// @param partialFrame supplies the partial frame's buffer if it is writable, otherwise null; the
     ///     buffer must have no space for bytes of the next frame
-    FrameAllocator(Supplier<@Nullable ByteBuf> halfFrame) {
-        this.halfFrame = halfFrame;
+    FrameAllocator(Supplier<@Nullable ByteBuf> partialFrame) {
+        this.partialFrame = partialFrame;
     }
 
     /// Shrinks the next read, because a large frame is usually followed by another. A small read
@@ -36,7 +36,7 @@ final class FrameAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
         return new FrameHandle();
     }
 
-    private void learnFrom(int attempted, int actual) {
+    private void adjustGuess(int attempted, int actual) {
         if (actual == attempted) {
             guessBytes = Math.min(guessBytes * 4, GUESS_BYTES_MAX);
             readWasSmall = false;
@@ -50,14 +50,14 @@ final class FrameAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
     }
 
     private final class FrameHandle extends MaxMessageHandle {
-        private boolean intoHalfFrame;
+        private boolean intoPartialFrame;
 
         @Override
         public ByteBuf allocate(ByteBufAllocator allocator) {
-            var half = halfFrame.get();
-            intoHalfFrame = half != null;
+            var partial = partialFrame.get();
+            intoPartialFrame = partial != null;
             // The channel releases the buffer if it reads nothing, so it needs its own reference.
-            return intoHalfFrame ? half.retain() : allocator.directBuffer(guessBytes, guessBytes);
+            return intoPartialFrame ? partial.retain() : allocator.directBuffer(guessBytes, guessBytes);
         }
 
         @Override
@@ -67,8 +67,8 @@ final class FrameAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
 
         @Override
         public void lastBytesRead(int bytes) {
-            if (!intoHalfFrame) {
-                learnFrom(attemptedBytesRead(), bytes);
+            if (!intoPartialFrame) {
+                adjustGuess(attemptedBytesRead(), bytes);
             }
             super.lastBytesRead(bytes);
         }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// A frame that arrives in one read is a slice of the read buffer. Any other frame gets its own
 /// buffer once its length is known and the memory budget allows it, and [FrameAllocator] makes the
 /// socket read directly into that buffer. The declared length is not trusted: the buffer starts at
-/// [#UNPROVEN_BYTES] at most and doubles as bytes arrive. After a connection has delivered a large
+/// [#INITIAL_BUFFER_BYTES_MAX] at most and doubles as bytes arrive. After a connection has delivered a large
 /// frame, frames of up to twice that size are allocated in full, so only a producer's first
 /// requests are copied.
 ///
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// of the stream.
 final class FrameReader {
     /// The most that is allocated for a frame on the basis of its declared length alone.
-    static final int UNPROVEN_BYTES = 64 * 1024;
+    static final int INITIAL_BUFFER_BYTES_MAX = 64 * 1024;
 
     /// From this frame size on, an additional small read for the next frame's length costs less
     /// than copying the start of that frame.
@@ -33,18 +33,18 @@ final class FrameReader {
     private final ReadGate gate;
     private final MemoryBudget budget;
     private int frameBytesMax;
-    private final FrameAllocator allocator = new FrameAllocator(this::halfWithRoom);
+    private final FrameAllocator allocator = new FrameAllocator(this::writablePartialFrame);
 
-    private final Deque<ByteBuf> arrived = new ArrayDeque<>(2);
+    private final Deque<ByteBuf> pendingBuffers = new ArrayDeque<>(2);
     private int lengthBytesSeen;
     private int lengthSoFar;
     private int frameBytes = LENGTH_UNKNOWN;
-    private int heldBytes; // Budget reserved for the current frame.
-    private int wantedBytes;
-    private MemoryBudget.@Nullable Leave waiting;
-    private @Nullable ByteBuf half;
-    private int provenBytes = UNPROVEN_BYTES;
-    private boolean cutting;
+    private int reservedBytes; // Budget reserved for the current frame.
+    private int requestedBytes;
+    private MemoryBudget.@Nullable PendingReservation pendingReservation;
+    private @Nullable ByteBuf partial;
+    private int trustedBytes = INITIAL_BUFFER_BYTES_MAX;
+    private boolean parsing;
     private boolean ended;
     private boolean closed;
 
@@ -69,7 +69,7 @@ final class FrameReader {
     }
 
     /// Sets the size limit for subsequent frames.
-    void allow(int bytesMax) {
+    void setFrameBytesMax(int bytesMax) {
         frameBytesMax = bytesMax;
     }
 
@@ -78,28 +78,28 @@ final class FrameReader {
     }
 
     /// Returns true while a buffer is allocated for an incomplete frame.
-    boolean holdsHalfFrame() {
-        return half != null;
+    boolean hasPartialFrame() {
+        return partial != null;
     }
 
-    private @Nullable ByteBuf halfWithRoom() {
-        return half != null && half.isWritable() ? half : null;
+    private @Nullable ByteBuf writablePartialFrame() {
+        return partial != null && partial.isWritable() ? partial : null;
     }
 
     @SuppressWarnings("ReferenceEquality") // Tests for the buffer given to the socket.
     void onBytes(ChannelHandlerContext ctx, ByteBuf bytes) {
         if (closed) {
             bytes.release();
-        } else if (bytes == half) {
+        } else if (bytes == partial) {
             bytes.release(); // Releases only the channel's reference.
-            if (half.writerIndex() == frameBytes) {
-                receiver.onFrame(takeHalf());
-            } else if (!half.isWritable()) {
-                growHalf(ctx);
+            if (partial.writerIndex() == frameBytes) {
+                receiver.onFrame(takePartial());
+            } else if (!partial.isWritable()) {
+                growPartial(ctx);
             }
         } else {
-            arrived.addLast(bytes);
-            cut(ctx);
+            pendingBuffers.addLast(bytes);
+            parsePending(ctx);
         }
         finishIfDone();
     }
@@ -112,16 +112,16 @@ final class FrameReader {
     }
 
     private void finishIfDone() {
-        if (ended && !closed && !cutting && (arrived.isEmpty() || isCutOff())) {
+        if (ended && !closed && !parsing && (pendingBuffers.isEmpty() || isFrameIncomplete())) {
             close();
             receiver.onNoMoreFrames();
         }
     }
 
-    private boolean isCutOff() {
-        long missing = (long) frameBytes - (half == null ? 0 : half.writerIndex());
+    private boolean isFrameIncomplete() {
+        long missing = (long) frameBytes - (partial == null ? 0 : partial.writerIndex());
         return frameBytes != LENGTH_UNKNOWN
-                && missing > arrived.stream().mapToLong(ByteBuf::readableBytes).sum();
+                && missing > pendingBuffers.stream().mapToLong(ByteBuf::readableBytes).sum();
     }
 
     /// Pauses reading for one of the reasons in [ReadGate], until that reason is cleared.
@@ -130,7 +130,7 @@ final class FrameReader {
     }
 
     /// Clears a pause reason, and resumes reading if no other remains.
-    void goOn(int reason, ChannelHandlerContext ctx) {
+    void unpause(int reason, ChannelHandlerContext ctx) {
         if (gate.open(reason)) {
             resume(ctx);
         }
@@ -140,31 +140,31 @@ final class FrameReader {
     /// opens.
     void resume(ChannelHandlerContext ctx) {
         if (!closed) {
-            cut(ctx);
+            parsePending(ctx);
         }
     }
 
-    private void cut(ChannelHandlerContext ctx) {
-        if (cutting) {
+    private void parsePending(ChannelHandlerContext ctx) {
+        if (parsing) {
             return; // Reentrant call: a response opened the gate, and the outer loop continues.
         }
-        cutting = true;
+        parsing = true;
         try {
-            while (!closed && gate.isOpen() && !arrived.isEmpty()) {
-                var bytes = arrived.peekFirst();
+            while (!closed && gate.isOpen() && !pendingBuffers.isEmpty()) {
+                var bytes = pendingBuffers.peekFirst();
                 while (!closed && gate.isOpen() && bytes.isReadable()) {
-                    step(ctx, bytes);
-                    if (ended && isCutOff()) {
+                    parseNext(ctx, bytes);
+                    if (ended && isFrameIncomplete()) {
                         break;
                     }
                 }
                 if (closed || bytes.isReadable()) {
                     break;
                 }
-                arrived.pollFirst().release();
+                pendingBuffers.pollFirst().release();
             }
         } finally {
-            cutting = false;
+            parsing = false;
         }
         finishIfDone();
         if (!closed) {
@@ -172,22 +172,22 @@ final class FrameReader {
         }
     }
 
-    private void step(ChannelHandlerContext ctx, ByteBuf bytes) {
-        if (half != null) {
-            fillHalf(ctx, bytes);
+    private void parseNext(ChannelHandlerContext ctx, ByteBuf bytes) {
+        if (partial != null) {
+            fillPartial(ctx, bytes);
         } else if (frameBytes == LENGTH_UNKNOWN) {
             readLength(bytes);
-        } else if (holds(ctx, Math.min(frameBytes, Math.max(provenBytes, bytes.readableBytes())))) {
+        } else if (reserve(ctx, Math.min(frameBytes, Math.max(trustedBytes, bytes.readableBytes())))) {
             startFrame(ctx.alloc(), bytes);
         }
     }
 
-    private void fillHalf(ChannelHandlerContext ctx, ByteBuf bytes) {
-        if (half.isWritable() || growHalf(ctx)) {
-            half.writeBytes(bytes, Math.min(half.writableBytes(), bytes.readableBytes()));
+    private void fillPartial(ChannelHandlerContext ctx, ByteBuf bytes) {
+        if (partial.isWritable() || growPartial(ctx)) {
+            partial.writeBytes(bytes, Math.min(partial.writableBytes(), bytes.readableBytes()));
         }
-        if (half != null && half.writerIndex() == frameBytes) {
-            receiver.onFrame(takeHalf());
+        if (partial != null && partial.writerIndex() == frameBytes) {
+            receiver.onFrame(takePartial());
         }
     }
 
@@ -195,16 +195,16 @@ final class FrameReader {
     /// [FrameAllocator] continues to use it.
     ///
     /// @return false if the memory is not available; the gate is then closed
-    private boolean growHalf(ChannelHandlerContext ctx) {
-        int bytes = (int) Math.min(frameBytes, 2L * half.capacity());
-        if (!holds(ctx, bytes)) {
+    private boolean growPartial(ChannelHandlerContext ctx) {
+        int bytes = (int) Math.min(frameBytes, 2L * partial.capacity());
+        if (!reserve(ctx, bytes)) {
             return false;
         }
         try {
-            half.capacity(bytes);
+            partial.capacity(bytes);
             return true;
         } catch (OutOfMemoryError e) {
-            refuseForMemory();
+            rejectOutOfMemory();
             return false;
         }
     }
@@ -239,18 +239,18 @@ final class FrameReader {
 
     /// Ensures that the current frame has reserved `bytes` of the budget. If that is not possible
     /// now, pauses reading, queues for the memory and returns false.
-    private boolean holds(ChannelHandlerContext ctx, int bytes) {
-        if (heldBytes >= bytes) {
+    private boolean reserve(ChannelHandlerContext ctx, int bytes) {
+        if (reservedBytes >= bytes) {
             return true;
         }
-        int missing = bytes - heldBytes;
-        if (heldBytes == 0 ? budget.tryTake(missing) : budget.tryTakeMore(missing)) {
-            heldBytes = bytes;
+        int missing = bytes - reservedBytes;
+        if (reservedBytes == 0 ? budget.tryReserve(missing) : budget.tryReserveMore(missing)) {
+            reservedBytes = bytes;
             return true;
         }
         gate.close(ReadGate.NO_MEMORY);
-        wantedBytes = bytes;
-        waiting = budget.await(missing, heldBytes, ctx.executor(), () -> onGranted(ctx));
+        requestedBytes = bytes;
+        pendingReservation = budget.enqueue(missing, reservedBytes, ctx.executor(), () -> onGranted(ctx));
         return false;
     }
 
@@ -258,12 +258,12 @@ final class FrameReader {
         if (closed) {
             return; // close() could not cancel this grant and has already released its bytes.
         }
-        waiting = null;
-        heldBytes = wantedBytes;
-        if (half != null) {
-            growHalf(ctx); // The next socket read uses it, unless bytes are already queued.
+        pendingReservation = null;
+        reservedBytes = requestedBytes;
+        if (partial != null) {
+            growPartial(ctx); // The next socket read uses it, unless bytes are already queued.
         }
-        goOn(ReadGate.NO_MEMORY, ctx);
+        unpause(ReadGate.NO_MEMORY, ctx);
     }
 
     private void startFrame(ByteBufAllocator alloc, ByteBuf bytes) {
@@ -274,33 +274,33 @@ final class FrameReader {
             return;
         }
         try {
-            half = alloc.directBuffer(heldBytes, frameBytes);
+            partial = alloc.directBuffer(reservedBytes, frameBytes);
         } catch (OutOfMemoryError e) {
-            refuseForMemory();
+            rejectOutOfMemory();
             return;
         }
-        half.writeBytes(bytes);
+        partial.writeBytes(bytes);
     }
 
-    private void refuseForMemory() {
+    private void rejectOutOfMemory() {
         receiver.onBadFrame("not enough direct memory for a frame of " + frameBytes + " bytes");
     }
 
-    private ByteBuf takeHalf() {
-        var frame = half;
-        half = null;
+    private ByteBuf takePartial() {
+        var frame = partial;
+        partial = null;
         if (frameBytes >= LARGE_FRAME_BYTES) {
             allocator.expectLargeFrame();
         }
         // Allow for somewhat larger frames, so that they are allocated in full too.
-        provenBytes = (int) Math.max(provenBytes, Math.min(frameBytesMax, 2L * frameBytes));
+        trustedBytes = (int) Math.max(trustedBytes, Math.min(frameBytesMax, 2L * frameBytes));
         endFrame();
         return frame;
     }
 
     private void endFrame() {
         frameBytes = LENGTH_UNKNOWN;
-        heldBytes = 0;
+        reservedBytes = 0;
     }
 
     /// Releases all buffers and reserved memory. Idempotent.
@@ -310,13 +310,13 @@ final class FrameReader {
         }
         closed = true;
         // If the grant is already scheduled on this event loop, its bytes are released here.
-        boolean grantedTooLate = waiting != null && !waiting.leave();
-        budget.giveBack(grantedTooLate ? wantedBytes : heldBytes);
-        if (half != null) {
-            half.release();
-            half = null;
+        boolean grantedTooLate = pendingReservation != null && !pendingReservation.cancel();
+        budget.release(grantedTooLate ? requestedBytes : reservedBytes);
+        if (partial != null) {
+            partial.release();
+            partial = null;
         }
-        arrived.forEach(ByteBuf::release);
-        arrived.clear();
+        pendingBuffers.forEach(ByteBuf::release);
+        pendingBuffers.clear();
     }
 }

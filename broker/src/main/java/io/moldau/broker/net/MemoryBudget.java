@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class MemoryBudget {
     private final long bytesMax;
     private final AtomicLong used = new AtomicLong();
-    private final Deque<Waiter> line = new ArrayDeque<>(); // Guarded by itself.
-    private long heldInLine; // Guarded by the queue's lock.
-    private volatile boolean anyoneWaits;
+    private final Deque<Waiter> waiters = new ArrayDeque<>(); // Guarded by itself.
+    private long heldByWaiters; // Guarded by the queue's lock.
+    private volatile boolean hasWaiters;
 
     MemoryBudget(long bytesMax) {
         this.bytesMax = bytesMax;
@@ -46,22 +46,22 @@ final class MemoryBudget {
     }
 
     /// Reserves `bytes` unless that would exceed the limit or overtake a waiter.
-    boolean tryTake(long bytes) {
-        return !anyoneWaits && take(bytes, 0);
+    boolean tryReserve(long bytes) {
+        return !hasWaiters && reserve(bytes, 0);
     }
 
     /// Reserves `bytes` more for a frame that already holds memory, unless that would exceed the
     /// limit.
-    boolean tryTakeMore(long bytes) {
-        return take(bytes, 0);
+    boolean tryReserveMore(long bytes) {
+        return reserve(bytes, 0);
     }
 
-    /// @param idle the bytes that waiters hold; the limit may be exceeded if no other bytes are
+    /// @param blockedBytes the bytes that waiters hold; the limit may be exceeded if no other bytes are
     ///     reserved
-    private boolean take(long bytes, long idle) {
+    private boolean reserve(long bytes, long blockedBytes) {
         while (true) {
             long before = used.get();
-            if (before != idle && before + bytes > bytesMax) {
+            if (before != blockedBytes && before + bytes > bytesMax) {
                 return false;
             }
             if (used.compareAndSet(before, before + bytes)) {
@@ -75,60 +75,60 @@ final class MemoryBudget {
     /// @param held the bytes that the frame already holds; if positive, it goes to the head of the
     ///     queue
     /// @return a handle that cancels the reservation
-    Leave await(long bytes, long held, Executor loop, Runnable granted) {
+    PendingReservation enqueue(long bytes, long held, Executor loop, Runnable granted) {
         var waiter = new Waiter(bytes, held, loop, granted);
-        synchronized (line) {
+        synchronized (waiters) {
             if (held > 0) {
-                line.addFirst(waiter);
+                waiters.addFirst(waiter);
             } else {
-                line.addLast(waiter);
+                waiters.addLast(waiter);
             }
-            heldInLine += held;
-            anyoneWaits = true;
+            heldByWaiters += held;
+            hasWaiters = true;
         }
         grant(); // The last holder may have released its bytes before this waiter was visible.
-        return () -> leave(waiter);
+        return () -> cancel(waiter);
     }
 
     /// Cancels a queued reservation. Returns true if it was cancelled, and false if it had already
     /// been granted.
     @FunctionalInterface
-    interface Leave {
-        boolean leave();
+    interface PendingReservation {
+        boolean cancel();
     }
 
-    private boolean leave(Waiter waiter) {
-        boolean left;
-        synchronized (line) {
-            left = line.remove(waiter);
-            heldInLine -= left ? waiter.held() : 0;
-            anyoneWaits = !line.isEmpty();
+    private boolean cancel(Waiter waiter) {
+        boolean cancelled;
+        synchronized (waiters) {
+            cancelled = waiters.remove(waiter);
+            heldByWaiters -= cancelled ? waiter.held() : 0;
+            hasWaiters = !waiters.isEmpty();
         }
         grant(); // The next waiter may need less.
-        return left;
+        return cancelled;
     }
 
-    void giveBack(long bytes) {
+    void release(long bytes) {
         used.addAndGet(-bytes);
-        if (anyoneWaits) {
+        if (hasWaiters) {
             grant();
         }
     }
 
     private void grant() {
         List<Waiter> granted = new ArrayList<>(0);
-        synchronized (line) {
-            while (!line.isEmpty() && take(line.peekFirst().bytes(), heldInLine)) {
-                heldInLine -= line.peekFirst().held();
-                granted.add(line.pollFirst());
+        synchronized (waiters) {
+            while (!waiters.isEmpty() && reserve(waiters.peekFirst().bytes(), heldByWaiters)) {
+                heldByWaiters -= waiters.peekFirst().held();
+                granted.add(waiters.pollFirst());
             }
-            anyoneWaits = !line.isEmpty();
+            hasWaiters = !waiters.isEmpty();
         }
         granted.forEach(waiter -> waiter.loop().execute(waiter.granted()));
     }
 
-    boolean anyoneWaits() {
-        return anyoneWaits;
+    boolean hasWaiters() {
+        return hasWaiters;
     }
 
     long usedBytes() {

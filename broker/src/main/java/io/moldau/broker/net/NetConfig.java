@@ -4,7 +4,7 @@ import io.netty.util.internal.PlatformDependent;
 import java.util.List;
 import java.util.Map;
 
-/// The configuration of the [Endpoint]. Values use the units of the corresponding Kafka settings.
+/// The configuration of the [SocketServer]. Values use the units of the corresponding Kafka settings.
 ///
 /// @param networkThreads `num.network.threads`: the number of event loops
 /// @param requestBytesMax `socket.request.max.bytes`: a larger frame closes its connection

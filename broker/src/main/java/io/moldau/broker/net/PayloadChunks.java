@@ -16,14 +16,14 @@ final class PayloadChunks implements ChunkedInput<ByteBuf> {
     private static final int CHUNK_BYTES = 8 * TLS_RECORD_BYTES;
 
     private final PayloadRegion region;
-    private final Runnable onBroken;
+    private final Runnable onReadFailure;
     private long sent;
 
-    /// @param onBroken runs if the file cannot be read; it must close the connection, because the
+    /// @param onReadFailure runs if the file cannot be read; it must close the connection, because the
     ///     client would interpret later bytes as the missing records
-    PayloadChunks(PayloadRegion region, Runnable onBroken) {
+    PayloadChunks(PayloadRegion region, Runnable onReadFailure) {
         this.region = region;
-        this.onBroken = onBroken;
+        this.onReadFailure = onReadFailure;
     }
 
     @Override
@@ -32,16 +32,16 @@ final class PayloadChunks implements ChunkedInput<ByteBuf> {
         var chunk = allocator.directBuffer(bytes, bytes);
         try {
             while (chunk.isWritable()) {
-                long at = region.position() + sent + chunk.writerIndex();
-                if (chunk.writeBytes(region.payload().channel(), at, chunk.writableBytes()) < 0) {
-                    throw new EOFException("unexpected end of file at position " + at);
+                long filePosition = region.position() + sent + chunk.writerIndex();
+                if (chunk.writeBytes(region.payload().channel(), filePosition, chunk.writableBytes()) < 0) {
+                    throw new EOFException("unexpected end of file at position " + filePosition);
                 }
             }
             sent += bytes;
             return chunk;
         } catch (IOException | RuntimeException e) {
             chunk.release();
-            onBroken.run();
+            onReadFailure.run();
             throw e;
         }
     }

@@ -9,16 +9,16 @@ import io.netty.channel.ChannelConfig;
 /// back pressure in the Kafka protocol.
 final class ReadGate {
     /// The client is not reading its responses.
-    static final int ANSWERS_PILE_UP = 1;
+    static final int RESPONSE_BACKLOG = 1;
 
     /// The current frame is waiting for memory.
     static final int NO_MEMORY = 2;
 
     /// Requests that were already read are waiting to start.
-    static final int REQUESTS_PILE_UP = 4;
+    static final int REQUEST_BACKLOG = 4;
 
     /// The client is throttled because it exceeded a quota.
-    static final int OVER_QUOTA = 8;
+    static final int THROTTLED = 8;
 
     /// A plug-in is building the principal of the connection.
     static final int NO_PRINCIPAL = 16;

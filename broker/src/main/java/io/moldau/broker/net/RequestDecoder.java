@@ -1,10 +1,10 @@
 package io.moldau.broker.net;
 
-import io.moldau.broker.api.Connection;
+import io.moldau.broker.api.ClientConnection;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.api.RequestRouter;
-import io.moldau.broker.api.SaslAuthenticateHandler;
+import io.moldau.broker.api.security.SaslAuthenticateHandler;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.nio.ByteBuffer;
@@ -38,7 +38,7 @@ final class RequestDecoder {
 
     /// The result of decoding a frame.
     sealed interface Decoded {
-        record Call(
+        record Request(
                 RequestHandler<ApiMessage, ApiMessage> handler,
                 RequestContext context,
                 ApiMessage request)
@@ -46,13 +46,13 @@ final class RequestDecoder {
 
         /// An ApiVersions request with an unsupported version. Unlike other unsupported requests it
         /// gets a response, from which the client learns the version to use.
-        record UnknownApiVersions(
+        record UnsupportedApiVersions(
                 RequestHandler<ApiMessage, ApiMessage> handler, RequestContext context)
                 implements Decoded {}
 
         /// A malformed, unsupported or disallowed request. As in Kafka, the connection is closed
         /// without a response.
-        record Refused(String reason) implements Decoded {}
+        record Rejected(String reason) implements Decoded {}
     }
 
     /// Returns the handler for the request in `frame` without decoding the request; null if there
@@ -68,51 +68,51 @@ final class RequestDecoder {
         return (RequestHandler<ApiMessage, ApiMessage>) router.handler(apiKey).orElse(null);
     }
 
-    Decoded decode(ByteBuf frame, Connection connection) {
-        var login = connection.login();
-        if (login.isPresent() && login.get().expectsBareToken()) {
-            return bareToken(frame, connection);
+    Decoded decode(ByteBuf frame, ClientConnection connection) {
+        var authenticator = connection.saslAuthenticator();
+        if (authenticator.isPresent() && authenticator.get().expectsRawToken()) {
+            return decodeRawToken(frame, connection);
         }
         if (frame.readableBytes() < KEY_AND_VERSION_BYTES) {
-            return new Decoded.Refused("frame of " + frame.readableBytes() + " bytes is too short for a request header");
+            return new Decoded.Rejected("frame of " + frame.readableBytes() + " bytes is too short for a request header");
         }
         short apiKey = frame.getShort(frame.readerIndex());
         short version = frame.getShort(frame.readerIndex() + Short.BYTES);
         var handler = handler(apiKey);
         if (handler == null) {
-            return new Decoded.Refused("API key " + apiKey + " is not supported");
+            return new Decoded.Rejected("API key " + apiKey + " is not supported");
         }
-        if (login.isPresent() && !login.get().admits(handler.key())) {
-            return new Decoded.Refused(handler.key() + " request requires SASL authentication or re-authentication");
+        if (authenticator.isPresent() && !authenticator.get().accepts(handler.key())) {
+            return new Decoded.Rejected(handler.key() + " request requires SASL authentication or re-authentication");
         }
-        boolean served = version >= handler.minVersion() && version <= handler.maxVersion();
-        if (!served && handler.key() != ApiKeys.API_VERSIONS) {
-            return new Decoded.Refused(handler.key() + " version " + version + " is not supported");
+        boolean supported = version >= handler.minVersion() && version <= handler.maxVersion();
+        if (!supported && handler.key() != ApiKeys.API_VERSIONS) {
+            return new Decoded.Rejected(handler.key() + " version " + version + " is not supported");
         }
         try {
             var bytes = frame.nioBuffer();
-            if (served) {
+            if (supported) {
                 RequestScanner.check(bytes, handler.key(), version, limits);
             }
-            return decode(bytes, handler, version, served, connection);
+            return decode(bytes, handler, version, supported, connection);
         } catch (RequestScanner.LimitExceededException e) {
             // Most responses carry errors per entry only, so none can be built without decoding.
-            return new Decoded.Refused(handler.key() + " request " + e.getMessage());
+            return new Decoded.Rejected(handler.key() + " request " + e.getMessage());
         } catch (RuntimeException e) {
             // The generated readers throw various exceptions: underflow, schema, negative size.
-            return new Decoded.Refused(
+            return new Decoded.Rejected(
                     handler.key() + " version " + version + " request is malformed: " + e);
         }
     }
 
     /// Wraps a raw SASL token, which follows SaslHandshake v0, in a SaslAuthenticate request.
-    private Decoded bareToken(ByteBuf frame, Connection connection) {
+    private Decoded decodeRawToken(ByteBuf frame, ClientConnection connection) {
         var key = ApiKeys.SASL_AUTHENTICATE;
         var handler = Objects.requireNonNull(handler(key.id));
         var context =
-                new RequestContext(key, SaslAuthenticateHandler.BARE_TOKEN, 0, "", connection);
+                new RequestContext(key, SaslAuthenticateHandler.RAW_TOKEN_VERSION, 0, "", connection);
         var token = ByteBufUtil.getBytes(frame);
-        return new Decoded.Call(
+        return new Decoded.Request(
                 handler, context, new SaslAuthenticateRequestData().setAuthBytes(token));
     }
 
@@ -120,8 +120,8 @@ final class RequestDecoder {
             ByteBuffer frame,
             RequestHandler<ApiMessage, ApiMessage> handler,
             short version,
-            boolean served,
-            Connection connection) {
+            boolean supported,
+            ClientConnection connection) {
         var key = handler.key();
         var bytes = new ByteBufferAccessor(frame);
         var header = new RequestHeaderData(bytes, key.requestHeaderVersion(version));
@@ -132,17 +132,17 @@ final class RequestDecoder {
                         header.correlationId(),
                         Objects.requireNonNullElse(header.clientId(), ""),
                         connection);
-        if (!served) {
-            return new Decoded.UnknownApiVersions(handler, context);
+        if (!supported) {
+            return new Decoded.UnsupportedApiVersions(handler, context);
         }
         var request = key.messageType.newRequest();
         request.read(bytes, version);
-        return new Decoded.Call(handler, context, request);
+        return new Decoded.Request(handler, context, request);
     }
 
     /// Returns an empty request that substitutes for the undecoded body of a
-    /// [Decoded.UnknownApiVersions] when the error response is built.
-    static ApiMessage anyApiVersionsRequest() {
+    /// [Decoded.UnsupportedApiVersions] when the error response is built.
+    static ApiMessage emptyApiVersionsRequest() {
         return new ApiVersionsRequestData();
     }
 }

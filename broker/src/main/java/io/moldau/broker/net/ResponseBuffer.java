@@ -24,11 +24,11 @@ final class ResponseBuffer implements Writable {
     static final int OUT_OF_LINE_BYTES_MIN = 32 * 1024;
 
     private final ByteBuf out;
-    private final List<Cut> cuts = new ArrayList<>(0);
+    private final List<Split> splits = new ArrayList<>(0);
     private final List<RecordPayload> copied = new ArrayList<>(0);
     private int bytesOutOfLine;
 
-    private record Cut(int at, BaseRecords records) {}
+    private record Split(int position, BaseRecords records) {}
 
     ResponseBuffer(ByteBuf out) {
         this.out = out;
@@ -42,18 +42,18 @@ final class ResponseBuffer implements Writable {
     /// Returns the messages to write to the channel, in order, and transfers their ownership to the
     /// caller. Called once, after the whole response has been serialized.
     List<Object> parts() {
-        var parts = cuts.isEmpty() ? List.<Object>of(out) : cutParts();
+        var parts = splits.isEmpty() ? List.<Object>of(out) : splitParts();
         copied.forEach(RecordPayload::release);
         return parts;
     }
 
-    private List<Object> cutParts() {
-        List<Object> parts = new ArrayList<>(2 * cuts.size() + 1);
-        for (var cut : cuts) {
-            if (cut.at() > out.readerIndex()) {
-                parts.add(out.readRetainedSlice(cut.at() - out.readerIndex()));
+    private List<Object> splitParts() {
+        List<Object> parts = new ArrayList<>(2 * splits.size() + 1);
+        for (var split : splits) {
+            if (split.position() > out.readerIndex()) {
+                parts.add(out.readRetainedSlice(split.position() - out.readerIndex()));
             }
-            parts.add(asPart(cut.records()));
+            parts.add(asPart(split.records()));
         }
         if (out.isReadable()) {
             parts.add(out);
@@ -79,7 +79,7 @@ final class ResponseBuffer implements Writable {
             case MemoryRecords memory when size < OUT_OF_LINE_BYTES_MIN ->
                     out.writeBytes(memory.buffer());
             case RecordPayload _, MemoryRecords _ -> {
-                cuts.add(new Cut(out.writerIndex(), records));
+                splits.add(new Split(out.writerIndex(), records));
                 bytesOutOfLine += size;
             }
             default -> throw new IllegalArgumentException("unsupported records type: " + records.getClass());
@@ -88,11 +88,11 @@ final class ResponseBuffer implements Writable {
 
     private void copy(RecordPayload payload, int size) {
         out.ensureWritable(size);
-        var room = out.nioBuffer(out.writerIndex(), size);
-        payload.readFully(room);
-        if (room.hasRemaining()) {
+        var target = out.nioBuffer(out.writerIndex(), size);
+        payload.readFully(target);
+        if (target.hasRemaining()) {
             throw new IllegalStateException(
-                    "short read of " + size + " bytes of records: " + room.remaining() + " bytes are missing");
+                    "short read of " + size + " bytes of records: " + target.remaining() + " bytes are missing");
         }
         out.writerIndex(out.writerIndex() + size);
         copied.add(payload);

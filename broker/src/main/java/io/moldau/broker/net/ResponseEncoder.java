@@ -1,7 +1,7 @@
 package io.moldau.broker.net;
 
 import io.moldau.broker.api.RequestContext;
-import io.moldau.broker.api.SaslAuthenticateHandler;
+import io.moldau.broker.api.security.SaslAuthenticateHandler;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.List;
@@ -13,7 +13,7 @@ import org.apache.kafka.common.protocol.ObjectSerializationCache;
 /// Encodes a response as a frame: length, header and body.
 final class ResponseEncoder {
     /// The most space that is preallocated for copied records. The buffer grows if it needs more.
-    private static final int ROOM_FOR_RECORDS_MAX = 128 * 1024;
+    private static final int PREALLOCATED_RECORD_BYTES_MAX = 128 * 1024;
 
     private ResponseEncoder() {}
 
@@ -22,13 +22,13 @@ final class ResponseEncoder {
     /// @return the messages to write to the channel, in order. They take ownership of the
     ///     response's records; if this method throws, the caller still owns them.
     static List<Object> encode(
-            ByteBufAllocator allocator, RequestContext context, short version, ApiMessage answer) {
-        if (version == SaslAuthenticateHandler.BARE_TOKEN) {
-            return List.of(bareToken(allocator, (SaslAuthenticateResponseData) answer));
+            ByteBufAllocator allocator, RequestContext context, short version, ApiMessage response) {
+        if (version == SaslAuthenticateHandler.RAW_TOKEN_VERSION) {
+            return List.of(encodeRawToken(allocator, (SaslAuthenticateResponseData) response));
         }
         var sizes = new MessageSizeAccumulator();
         var cache = new ObjectSerializationCache();
-        answer.addSize(sizes, cache, version);
+        response.addSize(sizes, cache, version);
         boolean taggedHeader = context.apiKey().responseHeaderVersion(version) >= 1;
         int frameBytes = Integer.BYTES + (taggedHeader ? 1 : 0) + sizes.totalSize();
         int recordBytes = sizes.totalSize() - sizes.sizeExcludingZeroCopy();
@@ -38,7 +38,7 @@ final class ResponseEncoder {
                         Integer.BYTES
                                 + frameBytes
                                 - recordBytes
-                                + Math.min(recordBytes, ROOM_FOR_RECORDS_MAX));
+                                + Math.min(recordBytes, PREALLOCATED_RECORD_BYTES_MAX));
         try {
             var buffer = new ResponseBuffer(out);
             buffer.writeInt(frameBytes);
@@ -46,7 +46,7 @@ final class ResponseEncoder {
             if (taggedHeader) {
                 buffer.writeUnsignedVarint(0); // No tagged fields.
             }
-            answer.write(buffer, cache, version);
+            response.write(buffer, cache, version);
             if (buffer.sizeBytes() != Integer.BYTES + frameBytes) {
                 throw new IllegalStateException(
                         "%s response has a computed size of %s bytes, but %s were written"
@@ -62,9 +62,9 @@ final class ResponseEncoder {
         }
     }
 
-    private static ByteBuf bareToken(
-            ByteBufAllocator allocator, SaslAuthenticateResponseData answer) {
-        var token = answer.authBytes();
+    private static ByteBuf encodeRawToken(
+            ByteBufAllocator allocator, SaslAuthenticateResponseData response) {
+        var token = response.authBytes();
         return allocator
                 .directBuffer(Integer.BYTES + token.length)
                 .writeInt(token.length)

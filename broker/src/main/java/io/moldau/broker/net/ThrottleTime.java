@@ -29,10 +29,10 @@ final class ThrottleTime {
         }
     }
 
-    static void tell(ApiMessage answer, long ms) {
+    static void set(ApiMessage response, long ms) {
         try {
-            SETTERS.get(answer.getClass())
-                    .invokeExact(answer, (int) Math.min(ms, Integer.MAX_VALUE));
+            SETTERS.get(response.getClass())
+                    .invokeExact(response, (int) Math.min(ms, Integer.MAX_VALUE));
         } catch (Throwable e) {
             throw new IllegalStateException("failed to set the throttle time of a response", e);
         }

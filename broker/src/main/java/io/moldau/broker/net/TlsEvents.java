@@ -1,6 +1,6 @@
 package io.moldau.broker.net;
 
-import io.moldau.env.RareLog;
+import io.moldau.env.RateLimitedLogger;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
@@ -24,25 +24,25 @@ import org.slf4j.event.Level;
 @SuppressWarnings("FutureReturnValueIgnored") // The result of a close is unused.
 final class TlsEvents extends ChannelInboundHandlerAdapter {
     private static final Logger LOGGER = LoggerFactory.getLogger(TlsEvents.class);
-    private static final RareLog FAILURES = new RareLog(LOGGER, Level.WARN);
+    private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.WARN);
 
     private final String listener;
     private final SslHandler tls;
-    private final Consumer<SSLSession> onAgreed;
+    private final Consumer<SSLSession> onHandshake;
 
-    /// @param onAgreed called once when the handshake succeeds, before the first request is read
-    TlsEvents(String listener, SslHandler tls, Consumer<SSLSession> onAgreed) {
+    /// @param onHandshake called once when the handshake succeeds, before the first request is read
+    TlsEvents(String listener, SslHandler tls, Consumer<SSLSession> onHandshake) {
         this.listener = listener;
         this.tls = tls;
-        this.onAgreed = onAgreed;
+        this.onHandshake = onHandshake;
     }
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         switch (event) {
             case SslHandshakeCompletionEvent handshake when handshake.isSuccess() ->
-                    onAgreed.accept(tls.engine().getSession());
-            case SslHandshakeCompletionEvent handshake -> failed(ctx, handshake.cause());
+                    onHandshake.accept(tls.engine().getSession());
+            case SslHandshakeCompletionEvent handshake -> onFailure(ctx, handshake.cause());
             case SslCloseCompletionEvent close when close.isSuccess() ->
                     ctx.fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
             // Bypass SslHandler, which would wait for seconds to send close_notify to a client that
@@ -55,8 +55,8 @@ final class TlsEvents extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        if (cause instanceof DecoderException && cause.getCause() instanceof SSLException broken) {
-            failed(ctx, broken);
+        if (cause instanceof DecoderException && cause.getCause() instanceof SSLException sslException) {
+            onFailure(ctx, sslException);
         } else {
             ctx.fireExceptionCaught(cause);
         }
@@ -64,9 +64,9 @@ final class TlsEvents extends ChannelInboundHandlerAdapter {
 
     /// Logs a failure and closes the connection. A failed handshake is reported twice, as an event
     /// and as an exception, but is logged once.
-    private void failed(ChannelHandlerContext ctx, Throwable cause) {
-        boolean leftSilently = cause instanceof ClosedChannelException;
-        if (ctx.channel().isOpen() && !leftSilently) {
+    private void onFailure(ChannelHandlerContext ctx, Throwable cause) {
+        boolean disconnected = cause instanceof ClosedChannelException;
+        if (ctx.channel().isOpen() && !disconnected) {
             var client = ctx.channel().remoteAddress();
             var reason = reason(cause);
             FAILURES.event(host(client) + listener + reason)

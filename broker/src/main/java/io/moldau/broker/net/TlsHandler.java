@@ -13,8 +13,8 @@ import javax.net.ssl.SSLEngine;
 /// - A handshake failure after the client has disconnected is ignored. Netty would log a stack
 ///   trace for each.
 final class TlsHandler extends SslHandler {
-    TlsHandler(SSLEngine engine, Executor handshakes) {
-        super(engine, false, handshakes);
+    TlsHandler(SSLEngine engine, Executor handshakeExecutor) {
+        super(engine, false, handshakeExecutor);
         setWrapDataSize(0);
     }
 

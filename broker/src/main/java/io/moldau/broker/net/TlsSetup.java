@@ -1,7 +1,7 @@
 package io.moldau.broker.net;
 
 import io.moldau.broker.security.ListenerTls;
-import io.moldau.env.RareLog;
+import io.moldau.env.RateLimitedLogger;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -21,24 +21,24 @@ import org.slf4j.event.Level;
 /// its output. Those bytes are not decrypted and must not be handled as requests.
 final class TlsSetup extends ChannelInboundHandlerAdapter {
     private static final Logger LOGGER = LoggerFactory.getLogger(TlsSetup.class);
-    private static final RareLog FAILURES = new RareLog(LOGGER, Level.WARN);
+    private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.WARN);
 
     private final Channel channel;
     private final ConnectionHandler handler;
-    private final Executor handshakes;
+    private final Executor handshakeExecutor;
 
-    private TlsSetup(Channel channel, ConnectionHandler handler, Executor handshakes) {
+    private TlsSetup(Channel channel, ConnectionHandler handler, Executor handshakeExecutor) {
         this.channel = channel;
         this.handler = handler;
-        this.handshakes = handshakes;
+        this.handshakeExecutor = handshakeExecutor;
     }
 
     /// Must run on the channel's event loop, before anything is read.
     ///
-    /// @param handshakes runs the tasks of handshakes that involve no plug-in
+    /// @param handshakeExecutor runs the tasks of handshakes that involve no plug-in
     static void begin(
-            Channel channel, ListenerTls tls, ConnectionHandler handler, Executor handshakes) {
-        var setup = new TlsSetup(channel, handler, tls.handshakeExecutor().orElse(handshakes));
+            Channel channel, ListenerTls tls, ConnectionHandler handler, Executor handshakeExecutor) {
+        var setup = new TlsSetup(channel, handler, tls.handshakeExecutor().orElse(handshakeExecutor));
         channel.pipeline().addFirst(setup);
         channel.config().setAutoRead(false);
         var _ =
@@ -55,11 +55,11 @@ final class TlsSetup extends ChannelInboundHandlerAdapter {
                     .log("closing the connection: the SSL engine factory returned no engine");
             var _ = channel.close();
         } else if (channel.isOpen()) {
-            var encryption = new TlsHandler(engine, handshakes);
+            var tlsHandler = new TlsHandler(engine, handshakeExecutor);
             channel.pipeline()
                     .addFirst(
-                            encryption,
-                            new TlsEvents(handler.listener(), encryption, handler::onCertificates),
+                            tlsHandler,
+                            new TlsEvents(handler.listener(), tlsHandler, handler::onTlsHandshake),
                             new PayloadStreamer())
                     .remove(this);
             channel.config().setAutoRead(true);

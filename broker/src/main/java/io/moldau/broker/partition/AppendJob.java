@@ -21,45 +21,45 @@ public final class AppendJob {
 
     /// The result of an unexpected exception. The details are logged.
     private static final AppendResult FAILED =
-            Appends.refused(Errors.UNKNOWN_SERVER_ERROR, "the append failed unexpectedly; see the broker log for details");
+            LeaderAppender.rejected(Errors.UNKNOWN_SERVER_ERROR, "the append failed unexpectedly; see the broker log for details");
 
     private final List<Item> items;
     private final AppendOptions options;
     private final CompletableFuture<List<Item>> result = new CompletableFuture<>();
-    private final AtomicInteger itemsToAnswer;
-    private @Nullable WorkTime time;
+    private final AtomicInteger pendingItems;
+    private @Nullable WorkTime workTime;
 
     /// The records for one partition and the result of appending them. Written by the partition's
     /// shard thread and read by the thread that completes the job.
     public static final class Item {
-        private final Lookup lookup;
+        private final PartitionLookup lookup;
         private final ByteBuffer records;
         private AppendResult result;
         private long logStartOffset = -1;
 
         /// Accessed only on the shard thread.
-        private boolean answered;
+        private boolean completed;
 
         /// @param records a slice of the request's frame, which must not be released until the job
         ///     completes
-        public Item(Lookup lookup, ByteBuffer records) {
+        public Item(PartitionLookup lookup, ByteBuffer records) {
             this.lookup = lookup;
             this.records = records;
         }
 
-        public Lookup lookup() {
+        public PartitionLookup lookup() {
             return lookup;
         }
 
         /// Returns true if the batch header has the transactional flag. The batch is not validated
         /// yet and may be corrupt.
         public boolean isTransactional() {
-            return Transactions.isTransactional(records);
+            return TransactionAppender.isTransactional(records);
         }
 
         /// Returns the producer id and epoch from the unvalidated header of a transactional batch.
         public ProducerEpoch producer() {
-            return Transactions.producerOf(records);
+            return TransactionAppender.producerOf(records);
         }
 
         /// Returns the result of the append, or null if this node does not serve the partition.
@@ -72,21 +72,21 @@ public final class AppendJob {
         }
     }
 
-    /// @param all whether each partition completes only once its records are committed
+    /// @param acksAll whether each partition completes only once its records are committed
     /// @param timeoutMs the maximum time to wait for the commit
-    public AppendJob(List<Item> items, boolean all, int timeoutMs) {
-        this(items, new AppendOptions(all, timeoutMs, false));
+    public AppendJob(List<Item> items, boolean acksAll, int timeoutMs) {
+        this(items, new AppendOptions(acksAll, timeoutMs, false));
     }
 
     public AppendJob(List<Item> items, AppendOptions options) {
         this.items = items;
         this.options = options;
-        this.itemsToAnswer = new AtomicInteger(items.size() + 1);
+        this.pendingItems = new AtomicInteger(items.size() + 1);
     }
 
-    /// Adds the time that the shard threads spend on this job to `counted`, if it is not null.
-    public AppendJob countedBy(@Nullable WorkTime counted) {
-        time = counted;
+    /// Adds the time that the shard threads spend on this job to `requestWorkTime`, if it is not null.
+    public AppendJob withWorkTime(@Nullable WorkTime requestWorkTime) {
+        workTime = requestWorkTime;
         return this;
     }
 
@@ -94,71 +94,71 @@ public final class AppendJob {
     /// appended in the order in which they were sent. The last shard to finish completes the
     /// future.
     public CompletableFuture<List<Item>> start() {
-        var byShard = new ShardGroups<Item>();
+        var byShard = new ItemsByShard<Item>();
         for (var item : items) {
-            if (item.lookup instanceof Lookup.Found found) {
+            if (item.lookup instanceof PartitionLookup.Found found) {
                 byShard.add(found.partition().shard(), item);
             } else {
-                onAnswered();
+                onItemCompleted();
             }
         }
         for (var group : byShard.all()) {
             group.shard().execute(() -> appendOnShard(group.items()));
         }
-        onAnswered();
+        onItemCompleted();
         return result;
     }
 
     private static Partition partitionOf(Item item) {
-        return ((Lookup.Found) item.lookup).partition();
+        return ((PartitionLookup.Found) item.lookup).partition();
     }
 
     private void appendOnShard(List<Item> group) {
-        long begun = WorkTime.begin(time);
+        long startNanos = WorkTime.begin(workTime);
         for (var item : group) {
             var partition = partitionOf(item);
-            boolean done =
+            boolean succeeded =
                     Tasks.runSafely(
                             () ->
                                     partition.append(
                                             item.records,
                                             options,
-                                            answer -> answer(item, partition, answer)),
+                                            appendResult -> completeItem(item, partition, appendResult)),
                             LOGGER,
                             "append failed");
-            if (!done) {
-                answer(item, partition, FAILED);
+            if (!succeeded) {
+                completeItem(item, partition, FAILED);
             }
         }
-        WorkTime.end(time, begun);
+        WorkTime.end(workTime, startNanos);
     }
 
     /// Records the first result of an item. A result that arrives after the append has thrown is
     /// ignored.
-    private void answer(Item item, Partition partition, AppendResult answer) {
-        if (!item.answered) {
-            item.answered = true;
-            item.result = answer;
+    private void completeItem(Item item, Partition partition, AppendResult appendResult) {
+        if (!item.completed) {
+            item.completed = true;
+            item.result = appendResult;
             item.logStartOffset = partition.logStartOffset();
-            count(partition.traffic(), answer);
-            onAnswered();
+            recordMetrics(partition.traffic(), appendResult);
+            onItemCompleted();
         }
     }
 
-    private static void count(TopicTraffic traffic, AppendResult answer) {
-        switch (answer) {
+    private static void recordMetrics(TopicTraffic traffic, AppendResult appendResult) {
+        switch (appendResult) {
             case AppendResult.Appended appended ->
                     traffic.appended(
                             appended.lastOffset() - appended.baseOffset() + 1,
                             appended.sizeBytes());
             case AppendResult.Duplicate _ -> traffic.notAppended(false);
-            case AppendResult.Refused refused ->
-                    traffic.notAppended(refused.error() != Errors.NOT_LEADER_OR_FOLLOWER);
+            case AppendResult.Rejected rejected ->
+                    traffic.notAppended(rejected.error() != Errors.NOT_LEADER_OR_FOLLOWER);
         }
     }
 
-    private void onAnswered() {
-        if (itemsToAnswer.decrementAndGet() == 0) {
+    private void onItemCompleted() {
+        if (pendingItems.decrementAndGet() == 0) {
             result.complete(items);
         }
     }

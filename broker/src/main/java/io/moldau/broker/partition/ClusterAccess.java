@@ -2,7 +2,7 @@ package io.moldau.broker.partition;
 
 import io.grpc.Channel;
 import io.grpc.ServerServiceDefinition;
-import io.moldau.broker.replication.ReplicaCores;
+import io.moldau.broker.replication.ReplicaStateMachineFactory;
 import io.moldau.peer.PeerAddress;
 
 /// Gives replication access to the other nodes. Thread-safe.
@@ -16,7 +16,7 @@ public interface ClusterAccess {
     long nodeEpoch();
 
     /// Returns the factory of the leader and follower state machines.
-    default ReplicaCores cores() {
-        return ReplicaCores.PRODUCTION;
+    default ReplicaStateMachineFactory stateMachineFactory() {
+        return ReplicaStateMachineFactory.PRODUCTION;
     }
 }

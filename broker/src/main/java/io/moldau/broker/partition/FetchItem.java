@@ -17,7 +17,7 @@ public final class FetchItem {
     /// Reports whether another replica can serve an offset, according to the leader.
     @FunctionalInterface
     interface OtherReplicas {
-        boolean have(int node, long offset);
+        boolean canServe(int node, long offset);
     }
 
     private final @Nullable Partition partition;
@@ -27,8 +27,8 @@ public final class FetchItem {
     private volatile boolean changed;
     private boolean keepsFile = true;
     private boolean anyReplica;
-    private boolean committedOnly;
-    private int nearerNode = -1;
+    private boolean readCommitted;
+    private int nearestReplica = -1;
 
     private Errors error = Errors.NONE;
     private int leaderId = -1;
@@ -37,7 +37,7 @@ public final class FetchItem {
     private long lastStableOffset = -1;
     private List<AbortedTransaction> aborted = List.of();
     private long withheldBytes;
-    private int room; // The bytes that can still be added.
+    private int remainingBytes; // The bytes that can still be added.
     private long logStartOffset = -1;
     private int preferredReplica = -1;
     private int divergingEpoch = -1;
@@ -58,17 +58,17 @@ public final class FetchItem {
 
     /// Returns a failed item for a partition that this node cannot serve. It is not submitted to a
     /// shard.
-    public static FetchItem notHere(Lookup.NotHere notHere) {
+    public static FetchItem unavailable(PartitionLookup.Unavailable unavailable) {
         var item = new FetchItem(null, -1, 0, -1);
-        item.error = notHere.error();
-        item.leaderId = notHere.leaderId();
-        item.leaderEpoch = notHere.leaderEpoch();
+        item.error = unavailable.error();
+        item.leaderId = unavailable.leaderId();
+        item.leaderEpoch = unavailable.leaderEpoch();
         return item;
     }
 
     /// Returns a failed item for a topic that the client is not authorized to read.
-    public static FetchItem denied() {
-        return notHere(Lookup.NotHere.because(Errors.TOPIC_AUTHORIZATION_FAILED));
+    public static FetchItem unauthorized() {
+        return unavailable(PartitionLookup.Unavailable.withError(Errors.TOPIC_AUTHORIZATION_FAILED));
     }
 
     Partition partition() {
@@ -82,36 +82,36 @@ public final class FetchItem {
     }
 
     /// Sets the isolation level to `read_committed`.
-    public FetchItem committedOnly() {
-        committedOnly = true;
+    public FetchItem withReadCommitted() {
+        readCommitted = true;
         return this;
     }
 
-    boolean isCommittedOnly() {
-        return committedOnly;
+    boolean isReadCommitted() {
+        return readCommitted;
     }
 
     /// Accounts for `bytes` newly committed bytes, and returns how many more bytes this item can
     /// read. With `read_committed`, bytes are withheld until `stableOffset`, the last stable
     /// offset, advances.
-    int arrived(int bytes, long stableOffset) {
-        long all = withheldBytes + bytes;
-        boolean readable = !committedOnly || stableOffset > Math.max(fetchOffset, lastStableOffset);
-        withheldBytes = readable ? 0 : all;
-        int more = readable ? (int) Math.min(all, room) : 0;
-        room -= more;
+    int onBytesCommitted(int bytes, long stableOffset) {
+        long totalBytes = withheldBytes + bytes;
+        boolean readable = !readCommitted || stableOffset > Math.max(fetchOffset, lastStableOffset);
+        withheldBytes = readable ? 0 : totalBytes;
+        int more = readable ? (int) Math.min(totalBytes, remainingBytes) : 0;
+        remainingBytes -= more;
         return more;
     }
 
     /// Returns true if future records could add to the result.
     boolean canGrow() {
-        return !isUrgent() && room > 0;
+        return !mustRespondNow() && remainingBytes > 0;
     }
 
     /// Sets the in-sync replica that is closer to the consumer. The consumer is redirected to it if
     /// it has the fetch offset.
-    public FetchItem nearerAt(int nodeId) {
-        nearerNode = nodeId;
+    public FetchItem withNearestReplica(int nodeId) {
+        nearestReplica = nodeId;
         return this;
     }
 
@@ -132,13 +132,13 @@ public final class FetchItem {
     /// offset, whereas `OFFSET_NOT_AVAILABLE` sends it to the leader, which is authoritative.
     /// Kafka's followers check the range against their own log (KIP-392).
     ///
-    /// @param follows whether this replica is a follower, whose high watermark may be stale
+    /// @param isFollower whether this replica is a follower, whose high watermark may be stale
     /// @param others reports whether another replica can serve an offset
     void readFrom(
             PartitionLog log,
             long highWatermark,
             PartitionImage leadership,
-            boolean follows,
+            boolean isFollower,
             OtherReplicas others) {
         releaseSlice();
         this.error = Errors.NONE;
@@ -149,31 +149,31 @@ public final class FetchItem {
         this.leaderId = leadership.leader();
         this.leaderEpoch = leadership.leaderEpoch();
         long readable = Math.min(highWatermark, log.logEndOffset());
-        if (follows && (fetchOffset < logStartOffset || fetchOffset > readable)) {
+        if (isFollower && (fetchOffset < logStartOffset || fetchOffset > readable)) {
             error = Errors.OFFSET_NOT_AVAILABLE;
             return;
         }
         if (lastFetchedEpoch >= 0 && fetchOffset >= logStartOffset && diverges(log)) {
             return;
         }
-        if (nearerNode >= 0
+        if (nearestReplica >= 0
                 && fetchOffset >= logStartOffset
                 && fetchOffset <= highWatermark
-                && others.have(nearerNode, fetchOffset)) {
-            preferredReplica = nearerNode;
+                && others.canServe(nearestReplica, fetchOffset)) {
+            preferredReplica = nearestReplica;
             return;
         }
-        lastStableOffset = committedOnly ? log.lastStableOffset(highWatermark) : highWatermark;
+        lastStableOffset = readCommitted ? log.lastStableOffset(highWatermark) : highWatermark;
         try {
             // With a negative limit, not even the one batch that may exceed the limit is returned.
             var read =
                     log.read(fetchOffset, lastStableOffset, Math.max(0, bytesMax), bytesMax >= 0);
             aborted =
-                    committedOnly
+                    readCommitted
                             ? log.transactions().abortedIn(read, lastStableOffset)
                             : List.of();
-            slice = held(read.slice());
-            room = bytesMax < 0 ? 0 : Math.max(1, bytesMax) - sizeBytes();
+            slice = copyIfSmall(read.slice());
+            remainingBytes = bytesMax < 0 ? 0 : Math.max(1, bytesMax) - sizeBytes();
         } catch (OffsetOutOfRangeException e) {
             outOfRange();
         }
@@ -187,11 +187,11 @@ public final class FetchItem {
 
     /// Makes this item copy small slices instead of holding their files open. Must be called before
     /// the item is submitted to a shard.
-    void keepNoFile() {
+    void copySmallSlices() {
         keepsFile = false;
     }
 
-    private FileSlice held(FileSlice read) {
+    private FileSlice copyIfSmall(FileSlice read) {
         boolean copies = !keepsFile && read != null && read.length() <= CopiedSlice.BYTES_MAX;
         return copies ? CopiedSlice.of(read) : read;
     }
@@ -214,22 +214,22 @@ public final class FetchItem {
 
     /// Returns true if the fetch offset is out of range in a replicated partition, which may have
     /// another leader by now.
-    public boolean isRangeInDoubt() {
+    public boolean needsLeadershipCheck() {
         return error == Errors.OFFSET_OUT_OF_RANGE && partition.leadership().replicas().size() > 1;
     }
 
     /// Replaces the out-of-range error with `NOT_LEADER_OR_FOLLOWER`, unless this node is still the
     /// leader in the epoch in which it read the log.
     ///
-    /// @param isNewest whether [Partition#leadership] is known to be up to date
-    public void settleRange(boolean isNewest) {
-        var newest = partition.leadership();
-        if (!isNewest || newest.leaderEpoch() != leaderEpoch) {
-            refuse(Errors.NOT_LEADER_OR_FOLLOWER, newest);
+    /// @param isUpToDate whether [Partition#leadership] is known to be up to date
+    public void confirmOutOfRange(boolean isUpToDate) {
+        var current = partition.leadership();
+        if (!isUpToDate || current.leaderEpoch() != leaderEpoch) {
+            fail(Errors.NOT_LEADER_OR_FOLLOWER, current);
         }
     }
 
-    void refuse(Errors error, PartitionImage leadership) {
+    void fail(Errors error, PartitionImage leadership) {
         releaseSlice();
         this.error = error;
         this.leaderId = leadership.leader();
@@ -241,7 +241,7 @@ public final class FetchItem {
     }
 
     /// Returns true if the result must be returned immediately, regardless of its size.
-    boolean isUrgent() {
+    boolean mustRespondNow() {
         return error != Errors.NONE || divergingEpoch >= 0 || preferredReplica >= 0;
     }
 
@@ -254,9 +254,9 @@ public final class FetchItem {
     }
 
     boolean takeChanged() {
-        boolean was = changed;
+        boolean wasChanged = changed;
         changed = false;
-        return was;
+        return wasChanged;
     }
 
     public Errors error() {
@@ -308,24 +308,24 @@ public final class FetchItem {
     ///
     /// @param isFirst whether the response has no records yet
     public @Nullable FileSlice takeSlice(int bytesLeft, boolean isFirst) {
-        var found = slice;
+        var records = slice;
         slice = null;
-        if (found == null) {
+        if (records == null) {
             return null;
         }
-        int room = isFirst ? Integer.MAX_VALUE : Math.min(bytesLeft, bytesMax);
-        if (found.length() > room && !ShortenedSlice.hasWholeBatch(found, room)) {
-            found.release();
+        int limitBytes = isFirst ? Integer.MAX_VALUE : Math.min(bytesLeft, bytesMax);
+        if (records.length() > limitBytes && !ShortenedSlice.hasWholeBatch(records, limitBytes)) {
+            records.release();
             aborted = List.of();
             return null;
         }
-        var taken = found.length() <= room ? found : new ShortenedSlice(found, room);
+        var taken = records.length() <= limitBytes ? records : new ShortenedSlice(records, limitBytes);
         partition.traffic().sent(taken.length());
         return taken;
     }
 
     /// Records the completed fetch in the topic's metrics.
-    void count() {
+    void recordMetrics() {
         if (partition != null) {
             partition
                     .traffic()

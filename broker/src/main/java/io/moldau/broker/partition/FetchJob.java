@@ -35,40 +35,40 @@ public final class FetchJob implements FetchWaiter {
 
     /// Schedules a task and returns an action that cancels it.
     @FunctionalInterface
-    public interface Alarm {
-        Runnable after(long delayMs, Runnable task);
+    public interface Scheduler {
+        Runnable schedule(long delayMs, Runnable task);
     }
 
     private final List<FetchItem> items;
     private final int minBytes;
     private final long maxWaitMs;
     private final Object owner;
-    private final Alarm alarm;
+    private final Scheduler scheduler;
     private final CompletableFuture<List<FetchItem>> result = new CompletableFuture<>();
     private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.READING);
-    private final AtomicInteger shardsToRead = new AtomicInteger();
-    private final AtomicLong arrivedBytes = new AtomicLong();
-    private volatile Runnable cancelAlarm = () -> {};
-    private @Nullable WorkTime time;
+    private final AtomicInteger pendingShards = new AtomicInteger();
+    private final AtomicLong accumulatedBytes = new AtomicLong();
+    private volatile Runnable cancelTimer = () -> {};
+    private @Nullable WorkTime workTime;
 
     /// @param minBytes the minimum bytes to return before `maxWaitMs` expires
     /// @param maxWaitMs the maximum delay, or 0 to respond immediately
     /// @param owner the connection or session; its next fetch replaces this one
     public FetchJob(
-            List<FetchItem> items, int minBytes, long maxWaitMs, Object owner, Alarm alarm) {
+            List<FetchItem> items, int minBytes, long maxWaitMs, Object owner, Scheduler scheduler) {
         this.items = items;
         this.minBytes = minBytes;
         this.maxWaitMs = maxWaitMs;
         this.owner = owner;
-        this.alarm = alarm;
+        this.scheduler = scheduler;
         if (items.size() > FILES_MAX) {
-            items.forEach(FetchItem::keepNoFile);
+            items.forEach(FetchItem::copySmallSlices);
         }
     }
 
-    /// Adds the time that the shard threads spend on this job to `counted`, if it is not null.
-    public FetchJob countedBy(@Nullable WorkTime counted) {
-        time = counted;
+    /// Adds the time that the shard threads spend on this job to `requestWorkTime`, if it is not null.
+    public FetchJob withWorkTime(@Nullable WorkTime requestWorkTime) {
+        workTime = requestWorkTime;
         return this;
     }
 
@@ -84,14 +84,14 @@ public final class FetchJob implements FetchWaiter {
         wake();
     }
 
-    private void read(List<FetchItem> wanted, boolean mayWait) {
-        var byShard = new ShardGroups<FetchItem>();
-        for (var item : wanted) {
+    private void read(List<FetchItem> toRead, boolean mayWait) {
+        var byShard = new ItemsByShard<FetchItem>();
+        for (var item : toRead) {
             if (item.partition() != null) {
                 byShard.add(item.partition().shard(), item);
             }
         }
-        shardsToRead.set(byShard.all().size() + 1);
+        pendingShards.set(byShard.all().size() + 1);
         for (var group : byShard.all()) {
             group.shard().execute(() -> readOnShard(group.items(), mayWait));
         }
@@ -99,48 +99,48 @@ public final class FetchJob implements FetchWaiter {
     }
 
     private void readOnShard(List<FetchItem> group, boolean mayWait) {
-        long begun = WorkTime.begin(time);
+        long startNanos = WorkTime.begin(workTime);
         for (var item : group) {
             var partition = item.partition();
             if (!Tasks.runSafely(
                     () -> partition.read(item, mayWait ? this : null), LOGGER, "fetch failed")) {
-                item.refuse(Errors.UNKNOWN_SERVER_ERROR, partition.leadership());
+                item.fail(Errors.UNKNOWN_SERVER_ERROR, partition.leadership());
             }
         }
         onShardRead();
-        WorkTime.end(time, begun);
+        WorkTime.end(workTime, startNanos);
     }
 
     private void onShardRead() {
-        if (shardsToRead.decrementAndGet() > 0) {
+        if (pendingShards.decrementAndGet() > 0) {
             return;
         }
-        if (phase.get() == Phase.READING_AGAIN || suffices()) {
+        if (phase.get() == Phase.READING_AGAIN || canComplete()) {
             complete();
             return;
         }
-        cancelAlarm = alarm.after(maxWaitMs, this::wake);
+        cancelTimer = scheduler.schedule(maxWaitMs, this::wake);
         phase.set(Phase.PARKED);
-        if (arrivedBytes.get() >= minBytes) {
+        if (accumulatedBytes.get() >= minBytes) {
             wake();
         }
     }
 
-    private boolean suffices() {
+    private boolean canComplete() {
         if (maxWaitMs <= 0) {
             return true;
         }
         long bytes = 0;
-        boolean asked = false;
+        boolean hasItems = false;
         for (var item : items) {
-            if (item.isUrgent()) {
+            if (item.mustRespondNow()) {
                 return true;
             }
             bytes += item.sizeBytes();
-            asked = true;
+            hasItems = true;
         }
-        arrivedBytes.addAndGet(bytes);
-        return !asked || bytes >= minBytes;
+        accumulatedBytes.addAndGet(bytes);
+        return !hasItems || bytes >= minBytes;
     }
 
     @Override
@@ -151,21 +151,21 @@ public final class FetchJob implements FetchWaiter {
     @Override
     public void onReadable(FetchItem item, int bytes) {
         item.markChanged();
-        if (arrivedBytes.addAndGet(bytes) >= minBytes) {
+        if (accumulatedBytes.addAndGet(bytes) >= minBytes) {
             wake();
         }
     }
 
     private void wake() {
         if (phase.compareAndSet(Phase.PARKED, Phase.READING_AGAIN)) {
-            cancelAlarm.run();
+            cancelTimer.run();
             read(items.stream().filter(FetchItem::takeChanged).toList(), false);
         }
     }
 
     private void complete() {
         phase.set(Phase.DONE);
-        items.forEach(FetchItem::count);
+        items.forEach(FetchItem::recordMetrics);
         if (!result.complete(items)) {
             items.forEach(FetchItem::releaseSlice);
         }

@@ -6,14 +6,14 @@ import io.moldau.broker.replica.Replica;
 import io.moldau.broker.replica.ReplicaContext;
 import io.moldau.broker.replica.ReplicaListener;
 import io.moldau.broker.shard.Shard;
-import io.moldau.broker.storage.LogStore;
+import io.moldau.broker.storage.LogManager;
 import io.moldau.broker.storage.ManagedLog;
 import io.moldau.broker.traffic.TopicTraffic;
 import io.moldau.log.AppendResult;
 import io.moldau.log.LogConfig;
 import io.moldau.log.PartitionLog;
-import io.moldau.log.segment.DamagedLogException;
-import io.moldau.log.segment.LogDamage;
+import io.moldau.log.segment.CorruptLogException;
+import io.moldau.log.segment.LogCorruption;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.DecidedTransaction;
 import io.moldau.metadata.PartitionImage;
@@ -38,30 +38,30 @@ import org.slf4j.LoggerFactory;
 public final class Partition implements ManagedLog {
     private static final Logger LOGGER = LoggerFactory.getLogger(Partition.class);
     private final ReplicaContext context;
-    private final LogStore store;
+    private final LogManager logManager;
     private final TopicTraffic traffic;
     private final Replica replica;
-    private final FetchWaiters fetches = new FetchWaiters();
-    private final Transactions transactions;
-    private final Appends appends;
-    private final Deletions deletions;
-    private final EarlyAppends early;
+    private final DelayedFetches delayedFetches = new DelayedFetches();
+    private final TransactionAppender transactionAppender;
+    private final LeaderAppender appender;
+    private final RecordDeleter recordDeleter;
+    private final AppendsAwaitingLeadership awaitingLeadership;
 
     Partition(
             ReplicaContext context,
-            LogStore store,
+            LogManager logManager,
             TopicTraffic traffic,
             Supplier<LogConfig> config,
             Supplier<ClusterImage> image,
             PartitionView view) {
         this.context = context;
-        this.store = store;
+        this.logManager = logManager;
         this.traffic = traffic;
-        this.replica = new Replica(context, store, config, new Waiters(), view);
-        this.transactions = new Transactions(context, replica, image);
-        this.appends = new Appends(context, replica, transactions);
-        this.deletions = new Deletions(context, replica);
-        this.early = new EarlyAppends(context, replica, this::notLeader);
+        this.replica = new Replica(context, logManager, config, new DelayedRequestNotifier(), view);
+        this.transactionAppender = new TransactionAppender(context, replica, image);
+        this.appender = new LeaderAppender(context, replica, transactionAppender);
+        this.recordDeleter = new RecordDeleter(context, replica);
+        this.awaitingLeadership = new AppendsAwaitingLeadership(context, replica, this::notLeader);
     }
 
     @Override
@@ -97,28 +97,28 @@ public final class Partition implements ManagedLog {
 
     /// Returns true if the log has failed and was not reopened yet. May be called from any thread.
     public boolean isOffline() {
-        return replica.keeper().hasFailed();
+        return replica.logHandle().hasFailed();
     }
 
     /// Applies new metadata. May be called from any thread. The shard applies the change before any
     /// operation that is submitted after this call.
-    void follow(PartitionView next) {
-        replica.onNews(next);
+    void applyMetadata(PartitionView next) {
+        replica.updateView(next);
         if (!awaitsRecovery()) {
-            shard().execute(replica::obey);
+            shard().execute(replica::applyMetadata);
         }
     }
 
     /// May be called from any thread.
     boolean awaitsRecovery() {
-        return store.recovery().awaits(name());
+        return logManager.recovery().isPending(name());
     }
 
     /// Applies the latest metadata, which was deferred during recovery.
     @Override
     public void onRecovered() {
         shard().offer(() -> {
-            replica.obey();
+            replica.applyMetadata();
             maintain();
         });
     }
@@ -127,17 +127,17 @@ public final class Partition implements ManagedLog {
     ///
     /// @throws KafkaStorageException if the log cannot be opened or has failed recently
     public PartitionLog log() {
-        return replica.keeper().log();
+        return replica.logHandle().log();
     }
 
     @Override
     public @Nullable PartitionLog openLog() {
-        return replica.keeper().isOpen() ? log() : null;
+        return replica.logHandle().isOpen() ? log() : null;
     }
 
     /// Returns the log start offset, or -1 while the log is not open. Must run on the shard thread.
     long logStartOffset() {
-        return replica.keeper().logStartOffset();
+        return replica.logHandle().logStartOffset();
     }
 
     /// Returns the offset below which records are committed and readable. Must run on the shard
@@ -149,56 +149,56 @@ public final class Partition implements ManagedLog {
 
     /// Returns true if the high watermark may be reported to consumers. A new leader must first
     /// catch up with what earlier leaders committed. Must run on the shard thread.
-    public boolean knowsItsHighWatermark() {
-        return replica.knowsItsHighWatermark();
+    public boolean isHighWatermarkCurrent() {
+        return replica.isHighWatermarkCurrent();
     }
 
-    /// Appends a producer's batch and passes the result to `reply`. The result is delayed until the
-    /// flush that `flush.messages` requires and, if `all` is set, until the records are committed.
+    /// Appends a producer's batch and passes the result to `callback`. The result is delayed until the
+    /// flush that `flush.messages` requires and, if `acksAll` is set, until the records are committed.
     /// Must run on the shard thread.
     ///
     /// @param records one record batch; its base offset and leader epoch are overwritten in place
-    /// @param all whether to wait until the records are committed
+    /// @param acksAll whether to wait until the records are committed
     /// @param timeoutMs the maximum time to wait for the commit
     public void append(
-            ByteBuffer records, boolean all, int timeoutMs, Consumer<AppendResult> reply) {
-        append(records, new AppendOptions(all, timeoutMs, false), reply);
+            ByteBuffer records, boolean acksAll, int timeoutMs, Consumer<AppendResult> callback) {
+        append(records, new AppendOptions(acksAll, timeoutMs, false), callback);
     }
 
-    void append(ByteBuffer records, AppendOptions options, Consumer<AppendResult> reply) {
-        if (!replica.leads()) {
-            if (!early.take(records, options, reply)) {
-                reply.accept(notLeader());
+    void append(ByteBuffer records, AppendOptions options, Consumer<AppendResult> callback) {
+        if (!replica.isLeader()) {
+            if (!awaitingLeadership.tryHold(records, options, callback)) {
+                callback.accept(notLeader());
             }
             return;
         }
-        appends.append(records, options, reply);
+        appender.append(records, options, callback);
     }
 
-    /// Writes the marker of a transaction if it is missing. Calls `reply` once the marker is
+    /// Writes the marker of a transaction if it is missing. Calls `callback` once the marker is
     /// committed, or with an error if it cannot be committed now. Must run on the shard thread.
-    public void mark(DecidedTransaction decided, Consumer<AppendResult> reply) {
-        if (replica.leads()) {
-            appends.mark(decided, reply);
+    public void writeMarker(DecidedTransaction decided, Consumer<AppendResult> callback) {
+        if (replica.isLeader()) {
+            appender.writeMarker(decided, callback);
         } else {
-            reply.accept(notLeader());
+            callback.accept(notLeader());
         }
     }
 
     /// Ends the transactions that are open in the log but absent from the metadata; see
-    /// [Transactions#endOrphans]. Does not open the log. Must run on the shard thread.
+    /// [TransactionAppender#endOrphans]. Does not open the log. Must run on the shard thread.
     public void endOrphanedTransactions() {
-        if (replica.leads() && replica.keeper().isOpen()) {
-            var _ = ask(_ -> transactions.endOrphans(), 0);
+        if (replica.isLeader() && replica.logHandle().isOpen()) {
+            var _ = query(_ -> transactionAppender.endOrphans(), 0);
         }
     }
 
     /// Returns true if this node is the leader and the log has an open transaction of `producer`.
     /// Must run on the shard thread.
     public boolean hasOpenTransaction(ProducerEpoch producer) {
-        return replica.leads()
+        return replica.isLeader()
                 && !awaitsRecovery()
-                && ask(
+                && query(
                         log ->
                                 log.transactions().openEpochOf(producer.producerId())
                                         == producer.epoch(),
@@ -210,44 +210,44 @@ public final class Partition implements ManagedLog {
     /// @param waiter if not null, is notified of new records when the item has less data than
     ///     requested
     void read(FetchItem item, @Nullable FetchWaiter waiter) {
-        boolean serves = replica.leads() || (item.anyReplica() && replica.follows());
-        if (!serves) {
-            item.refuse(Errors.NOT_LEADER_OR_FOLLOWER, leadership());
+        boolean canServe = replica.isLeader() || (item.anyReplica() && replica.isFollower());
+        if (!canServe) {
+            item.fail(Errors.NOT_LEADER_OR_FOLLOWER, leadership());
             return;
         }
         try {
             item.readFrom(
-                    log(), highWatermark(), leadership(), !replica.leads(), replica::mayReadAt);
+                    log(), highWatermark(), leadership(), !replica.isLeader(), replica::mayReadAt);
         } catch (KafkaStorageException e) {
             LOGGER.atDebug().addKeyValue("partition", this).setCause(e).log("fetch failed: log is unavailable");
-            item.refuse(Errors.KAFKA_STORAGE_ERROR, leadership());
+            item.fail(Errors.KAFKA_STORAGE_ERROR, leadership());
         } catch (RuntimeException e) {
-            replica.keeper().survivesQuestion(e);
+            replica.logHandle().handleQueryFailure(e);
             // If no other replica has the records, the consumer must learn that retrying will not
             // help.
-            boolean forGood = e instanceof DamagedLogException && replica.leads();
-            item.refuse(
-                    forGood ? Errors.CORRUPT_MESSAGE : Errors.KAFKA_STORAGE_ERROR, leadership());
+            boolean isPermanent = e instanceof CorruptLogException && replica.isLeader();
+            item.fail(
+                    isPermanent ? Errors.CORRUPT_MESSAGE : Errors.KAFKA_STORAGE_ERROR, leadership());
         }
         if (waiter != null && waiter.wantsMore(item)) {
-            fetches.add(waiter, item);
+            delayedFetches.add(waiter, item);
         }
     }
 
     /// Returns the handler of DeleteRecords. Must run on the shard thread.
-    public Deletions deletions() {
-        return deletions;
+    public RecordDeleter recordDeleter() {
+        return recordDeleter;
     }
 
     @Override
-    public <T extends @Nullable Object> T ask(Function<PartitionLog, T> question, T onFailure) {
+    public <T extends @Nullable Object> T query(Function<PartitionLog, T> query, T onFailure) {
         try {
-            return question.apply(log());
+            return query.apply(log());
         } catch (KafkaStorageException e) {
             LOGGER.atDebug().addKeyValue("partition", this).setCause(e).log("log query failed: log is unavailable");
             return onFailure;
         } catch (RuntimeException e) {
-            replica.keeper().survivesQuestion(e);
+            replica.logHandle().handleQueryFailure(e);
             return onFailure;
         }
     }
@@ -258,50 +258,50 @@ public final class Partition implements ManagedLog {
         if (awaitsRecovery()) {
             return false;
         }
-        return ask(
+        return query(
                 open -> {
                     long nowMs = context.clock().wallMs();
-                    boolean went = open.maintain(nowMs, highWatermark());
-                    if (went) {
-                        replica.onLogStart();
+                    boolean deletedSegments = open.maintain(nowMs, highWatermark());
+                    if (deletedSegments) {
+                        replica.onLogStartAdvanced();
                     }
                     if (open.flushDue(nowMs)) {
-                        replica.keeper().startFlush();
+                        replica.logHandle().startFlush();
                     }
-                    return went;
+                    return deletedSegments;
                 },
                 false);
     }
 
     @Override
-    public void onDamage(LogDamage damage) {
-        replica.keeper().onDamage(damage, false);
+    public void onCorruption(LogCorruption corruption) {
+        replica.logHandle().onCorruption(corruption, false);
     }
 
     @Override
     public void fail(RuntimeException cause) {
-        replica.keeper().fail(cause);
+        replica.logHandle().fail(cause);
     }
 
-    void forgetDoneWaiters() {
-        fetches.forgetDone();
+    void purgeCompletedFetches() {
+        delayedFetches.purgeCompleted();
     }
 
     /// Applies changed topic configs.
     void reconfigure() {
-        replica.keeper().reconfigure();
+        replica.logHandle().reconfigure();
     }
 
     /// Creates the partition directory, so that a new topic exists on disk before its first record.
     void create() {
-        replica.makeLog();
+        replica.createLog();
     }
 
     /// Deletes the files of a partition that is no longer assigned to this node.
     void delete() {
-        replica.end();
-        refuseWaiting(notLeader());
-        deletions.refuse(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        replica.stop();
+        failDelayedRequests(notLeader());
+        recordDeleter.failAll(Errors.UNKNOWN_TOPIC_OR_PARTITION);
         try {
             replica.delete();
         } catch (KafkaStorageException | UncheckedIOException e) {
@@ -312,83 +312,83 @@ public final class Partition implements ManagedLog {
         }
     }
 
-    /// See [Replica#onDisk]. Must run on the shard thread.
-    void onDisk(DataDir directory) {
-        replica.onDisk(directory);
+    /// See [Replica#onDiskStateChanged]. Must run on the shard thread.
+    void onDiskStateChanged(DataDir directory) {
+        replica.onDiskStateChanged(directory);
     }
 
-    private void refuseWaiting(AppendResult refusal) {
-        appends.refuseAll(refusal);
-        early.refuseAll(refusal);
-        fetches.wakeAll();
+    private void failDelayedRequests(AppendResult errorResult) {
+        appender.failAll(errorResult);
+        awaitingLeadership.failAll(errorResult);
+        delayedFetches.wakeAll();
     }
 
     /// Returns `NOT_LEADER_OR_FOLLOWER`, or a storage error if this node is the elected leader but
     /// its log is unusable.
     private AppendResult notLeader() {
-        return replica.isKeptFromLeading()
-                ? Appends.storageFailure("the log of %s is currently unavailable".formatted(name()))
-                : Appends.refused(
+        return replica.isOfflineLeader()
+                ? LeaderAppender.storageFailure("the log of %s is currently unavailable".formatted(name()))
+                : LeaderAppender.rejected(
                         Errors.NOT_LEADER_OR_FOLLOWER,
                         "node %s is not the leader of %s".formatted(context.nodeId(), name()));
     }
 
     /// Forwards replica events to the delayed requests.
-    private final class Waiters implements ReplicaListener {
+    private final class DelayedRequestNotifier implements ReplicaListener {
         @Override
-        public void onRoleTaken(boolean led) {
-            if (led && !replica.leads()) {
-                early.ledUntilNow();
-                refuseWaiting(notLeader());
-                deletions.refuse(Errors.NOT_LEADER_OR_FOLLOWER);
-            } else if (!led) {
-                fetches.wakeAll(); // They were sent under different leadership.
+        public void onRoleChanged(boolean wasLeader) {
+            if (wasLeader && !replica.isLeader()) {
+                awaitingLeadership.onLeadershipLost();
+                failDelayedRequests(notLeader());
+                recordDeleter.failAll(Errors.NOT_LEADER_OR_FOLLOWER);
+            } else if (!wasLeader) {
+                delayedFetches.wakeAll(); // They were sent under different leadership.
             } else {
-                deletions.onFollowers();
+                recordDeleter.onFollowersChanged();
             }
         }
 
         @Override
-        public void onRoleBegun() {
-            if (replica.leads()) {
-                early.letIn(Partition.this::append);
+        public void onRoleStarted() {
+            if (replica.isLeader()) {
+                awaitingLeadership.appendAll(Partition.this::append);
             }
         }
 
         @Override
-        public void onCommitted(long before, long offset) {
-            long bytes = appends.commitBytes(before, offset);
-            fetches.tell(
+        public void onCommitted(long previousOffset, long offset) {
+            long bytes = appender.commitBytes(previousOffset, offset);
+            delayedFetches.notifyReadable(
                     Math.clamp(bytes, 1, Integer.MAX_VALUE),
-                    fetches.anyCommittedOnly() ? log().lastStableOffset(offset) : offset);
-            appends.onCommitted(offset);
+                    delayedFetches.anyReadCommitted() ? log().lastStableOffset(offset) : offset);
+            appender.onCommitted(offset);
         }
 
         @Override
         public void onFlushed() {
-            appends.onFlushed();
+            appender.onFlushed();
         }
 
         @Override
         public void onBytesAppended(int bytes) {
-            appends.onBytesAppended(bytes);
+            appender.onBytesAppended(bytes);
         }
 
         @Override
-        public void onTooFewInSync() {
-            appends.refuseUncommitted();
+        public void onUnderMinIsr() {
+            appender.failUncommitted();
         }
 
         @Override
-        public void onFollowersMoved() {
-            deletions.onFollowers();
+        public void onFollowersChanged() {
+            recordDeleter.onFollowersChanged();
         }
 
         @Override
-        public void onLogFailed(String why) {
-            appends.onLogFailed();
-            refuseWaiting(Appends.storageFailure(why));
-            deletions.refuse(Errors.KAFKA_STORAGE_ERROR);
+        public void onLogFailed(String reason) {
+            appender.onLogFailed();
+            failDelayedRequests(LeaderAppender.storageFailure(reason));
+            recordDeleter.failAll(Errors.KAFKA_STORAGE_ERROR);
         }
     }
 

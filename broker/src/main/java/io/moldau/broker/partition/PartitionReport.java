@@ -15,16 +15,16 @@ public record PartitionReport(
     /// Returns the reports for all partitions of a topic on this node, in partition order. Each
     /// report is built on the partition's shard thread, which opens the log if necessary.
     ///
-    /// @param checkEveryMs `log.retention.check.interval.ms`
+    /// @param checkIntervalMs `log.retention.check.interval.ms`
     public static CompletableFuture<List<PartitionReport>> of(
-            Partitions partitions, String topic, long checkEveryMs) {
+            ReplicaManager replicaManager, String topic, long checkIntervalMs) {
         var parts = new ArrayList<CompletableFuture<PartitionReport>>();
-        for (var partition : partitions.all()) {
+        for (var partition : replicaManager.all()) {
             if (partition.name().topic().equals(topic)) {
                 Shard shard = partition.shard();
                 parts.add(
                         CompletableFuture.supplyAsync(
-                                () -> of(partitions, partition, checkEveryMs), shard));
+                                () -> of(replicaManager, partition, checkIntervalMs), shard));
             }
         }
         return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
@@ -35,21 +35,21 @@ public record PartitionReport(
                                 .toList());
     }
 
-    private static PartitionReport of(Partitions all, Partition partition, long checkEveryMs) {
-        long nowMs = all.clock().wallMs();
+    private static PartitionReport of(ReplicaManager replicaManager, Partition partition, long checkIntervalMs) {
+        long nowMs = replicaManager.clock().wallMs();
         var segments =
-                partition.ask(
+                partition.query(
                         log ->
                                 LogExplanation.of(
-                                        log.facts(
+                                        log.summary(
                                                 nowMs,
                                                 log.lastStableOffset(partition.highWatermark())),
                                         log.config(),
                                         nowMs,
                                         partition.highWatermark(),
-                                        checkEveryMs),
+                                        checkIntervalMs),
                         List.<SegmentReport>of());
-        boolean leads = partition.leadership().leader() == all.nodeId();
+        boolean leads = partition.leadership().leader() == replicaManager.nodeId();
         return new PartitionReport(partition.name().partition(), leads, nowMs, segments);
     }
 }

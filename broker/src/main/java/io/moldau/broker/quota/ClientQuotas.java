@@ -16,19 +16,19 @@ import org.jspecify.annotations.Nullable;
 public final class ClientQuotas implements ImageListener {
     /// The number of rate limits at which idle ones are evicted. Clients can use arbitrary client
     /// ids.
-    private static final int LIMITS_MAX = 10_000;
+    private static final int EVICTION_THRESHOLD = 10_000;
 
     private static final ClientQuotas NONE =
             new ClientQuotas(Clock.system(), new QuotaWindows(1, 1, 1, 1));
 
     private final Clock clock;
     private final QuotaWindows windows;
-    private final Map<QuotaRules.Share, RateLimit> limits = new ConcurrentHashMap<>();
-    private volatile QuotaRules rules = QuotaRules.NONE;
+    private final Map<QuotaResolver.Scope, RateLimit> limits = new ConcurrentHashMap<>();
+    private volatile QuotaResolver resolver = QuotaResolver.NONE;
     private volatile ClusterImage image = ClusterImage.empty();
     private long nextSweepNanos;
-    private volatile @Nullable RateLimit newcomers;
-    private final Map<String, RateLimit> newcomersByListener = new ConcurrentHashMap<>();
+    private volatile @Nullable RateLimit brokerConnectionRate;
+    private final Map<String, RateLimit> connectionRateByListener = new ConcurrentHashMap<>();
 
     public ClientQuotas(Clock clock, QuotaWindows windows) {
         this.clock = clock;
@@ -42,24 +42,24 @@ public final class ClientQuotas implements ImageListener {
     }
 
     /// Loads the quotas from the initial metadata image.
-    public void start(ClusterImage now) {
-        image = now;
-        rules = new QuotaRules(now.quotas());
+    public void start(ClusterImage initialImage) {
+        image = initialImage;
+        resolver = new QuotaResolver(initialImage.quotas());
     }
 
     @Override
     @SuppressWarnings("ReferenceEquality") // Images share the parts that did not change.
-    public synchronized void published(ClusterImage before, ClusterImage after) {
+    public synchronized void onImageChanged(ClusterImage before, ClusterImage after) {
         image = after;
         if (before.quotas() != after.quotas()) {
-            rules = new QuotaRules(after.quotas());
+            resolver = new QuotaResolver(after.quotas());
         }
     }
 
     /// Returns true if no quota is configured. Callers check this first and skip all quota work if
     /// so.
-    public boolean isOff() {
-        return rules.isEmpty();
+    public boolean isEmpty() {
+        return resolver.isEmpty();
     }
 
     long nowNanos() {
@@ -80,84 +80,84 @@ public final class ClientQuotas implements ImageListener {
     ///
     /// @param last the previous result for the same connection, which is reused if it is still
     ///     valid
-    Allowance allowance(Allowance last, String user, String clientId) {
-        var now = rules;
-        return last.isFor(now, user, clientId)
+    EffectiveQuotas effectiveQuotas(EffectiveQuotas last, String user, String clientId) {
+        var current = resolver;
+        return last.matches(current, user, clientId)
                 ? last
-                : new Allowance(
-                        now,
+                : new EffectiveQuotas(
+                        current,
                         user,
                         clientId,
-                        limit(now.find(QuotaKey.PRODUCER_BYTE_RATE, user, clientId)),
-                        limit(now.find(QuotaKey.CONSUMER_BYTE_RATE, user, clientId)),
-                        limit(now.find(QuotaKey.REQUEST_PERCENTAGE, user, clientId)),
-                        limit(now.find(QuotaKey.CONTROLLER_MUTATION_RATE, user, clientId)));
+                        limit(current.find(QuotaKey.PRODUCER_BYTE_RATE, user, clientId)),
+                        limit(current.find(QuotaKey.CONSUMER_BYTE_RATE, user, clientId)),
+                        limit(current.find(QuotaKey.REQUEST_PERCENTAGE, user, clientId)),
+                        limit(current.find(QuotaKey.CONTROLLER_MUTATION_RATE, user, clientId)));
     }
 
     /// Records a new connection against the `connection_creation_rate` of its IP address, unless
     /// that quota is already exceeded.
     ///
     /// @return 0 if the connection is allowed; otherwise the throttle time in milliseconds
-    public long connect(InetAddress address) {
-        var limit = isOff() ? null : limit(rules.find(address));
-        return limit == null ? 0 : limit.tryUse(1, nowNanos());
+    public long tryRecordIpConnection(InetAddress address) {
+        var limit = isEmpty() ? null : limit(resolver.find(address));
+        return limit == null ? 0 : limit.tryRecord(1, nowNanos());
     }
 
     /// Sets the broker-wide limit on new connections per second.
-    public void limitNewcomers(int perSecond) {
-        newcomers =
+    public void setConnectionCreationRate(int perSecond) {
+        brokerConnectionRate =
                 perSecond == Integer.MAX_VALUE
                         ? null
-                        : new RateLimit(perSecond, windows.savedMs(), nowNanos());
+                        : new RateLimit(perSecond, windows.burstMs(), nowNanos());
     }
 
     /// Sets one listener's limit on new connections per second.
-    public void limitNewcomers(String listener, int perSecond) {
+    public void setConnectionCreationRate(String listener, int perSecond) {
         if (perSecond == Integer.MAX_VALUE) {
-            newcomersByListener.remove(listener);
+            connectionRateByListener.remove(listener);
         } else {
-            newcomersByListener.put(
-                    listener, new RateLimit(perSecond, windows.savedMs(), nowNanos()));
+            connectionRateByListener.put(
+                    listener, new RateLimit(perSecond, windows.burstMs(), nowNanos()));
         }
     }
 
     /// Records an accepted connection against the broker-wide and listener limits.
     ///
     /// @return the time in milliseconds for which the listener should stop accepting connections
-    public long letIn(String listener) {
-        return Math.max(use(newcomers), use(newcomersByListener.get(listener)));
+    public long recordAcceptedConnection(String listener) {
+        return Math.max(recordConnection(brokerConnectionRate), recordConnection(connectionRateByListener.get(listener)));
     }
 
-    private long use(@Nullable RateLimit limit) {
-        return limit == null ? 0 : limit.use(1, nowNanos());
+    private long recordConnection(@Nullable RateLimit limit) {
+        return limit == null ? 0 : limit.record(1, nowNanos());
     }
 
-    private @Nullable RateLimit limit(QuotaRules.@Nullable Share share) {
-        if (share == null) {
+    private @Nullable RateLimit limit(QuotaResolver.@Nullable Scope scope) {
+        if (scope == null) {
             return null;
         }
-        if (limits.size() >= LIMITS_MAX) {
-            forgetRested();
+        if (limits.size() >= EVICTION_THRESHOLD) {
+            evictIdleLimits();
         }
-        long savedMs =
-                share.key() == QuotaKey.CONTROLLER_MUTATION_RATE
-                        ? windows.savedMutationsMs()
-                        : windows.savedMs();
+        long burstMs =
+                scope.key() == QuotaKey.CONTROLLER_MUTATION_RATE
+                        ? windows.mutationBurstMs()
+                        : windows.burstMs();
         return limits.computeIfAbsent(
-                share, _ -> new RateLimit(share.perSecond(), savedMs, nowNanos()));
+                scope, _ -> new RateLimit(scope.perSecond(), burstMs, nowNanos()));
     }
 
-    /// Evicts idle rate limits. It also replaces the [QuotaRules] instance, so that a connection
+    /// Evicts idle rate limits. It also replaces the [QuotaResolver] instance, so that a connection
     /// that still references an evicted limit resolves its quotas again.
-    private synchronized void forgetRested() {
+    private synchronized void evictIdleLimits() {
         long now = nowNanos();
         if (now - nextSweepNanos < 0) {
             return;
         }
         // A sweep visits every rate limit, so it must not run for every new client id.
         nextSweepNanos = now + TimeUnit.MILLISECONDS.toNanos(windows.sizeMs());
-        if (limits.values().removeIf(limit -> limit.isRested(now))) {
-            rules = new QuotaRules(image.quotas());
+        if (limits.values().removeIf(limit -> limit.isFull(now))) {
+            resolver = new QuotaResolver(image.quotas());
         }
     }
 }

@@ -30,17 +30,17 @@ public final class FetchQuota {
         if (limit == null) {
             return Integer.MAX_VALUE;
         }
-        double saved = limit.available(clock.monotonicNanos());
-        if (saved < 0 && !throttled) {
+        double unused = limit.available(clock.monotonicNanos());
+        if (unused < 0 && !throttled) {
             return 0;
         }
-        return (int) Math.max(1, Math.max(0, saved) + limit.amountIn(windowMs));
+        return (int) Math.max(1, Math.max(0, unused) + limit.amountIn(windowMs));
     }
 
     /// Records the bytes of records in a response.
     public void record(long bytes) {
         if (limit != null) {
-            limit.use((double) bytes, clock.monotonicNanos());
+            limit.record((double) bytes, clock.monotonicNanos());
         }
     }
 
@@ -49,7 +49,7 @@ public final class FetchQuota {
         if (limit == null) {
             return 0;
         }
-        long throttleMs = limit.pauseMs(clock.monotonicNanos());
+        long throttleMs = limit.throttleMs(clock.monotonicNanos());
         throttled = throttleMs > 0;
         return throttleMs;
     }

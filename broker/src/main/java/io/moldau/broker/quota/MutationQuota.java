@@ -58,7 +58,7 @@ public final class MutationQuota {
             return true;
         }
         long now = clock.monotonicNanos();
-        if ((strict ? limit.tryUse(partitions, now) : limit.use(partitions, now)) == 0) {
+        if ((strict ? limit.tryRecord(partitions, now) : limit.record(partitions, now)) == 0) {
             return true;
         }
         throttled = true;
@@ -67,6 +67,6 @@ public final class MutationQuota {
 
     /// Returns the throttle time of the response.
     long throttleMs() {
-        return limit == null || !throttled ? 0 : limit.pauseMs(clock.monotonicNanos());
+        return limit == null || !throttled ? 0 : limit.throttleMs(clock.monotonicNanos());
     }
 }

@@ -7,7 +7,7 @@ import java.util.function.ToIntFunction;
 ///
 /// @param mutationNum the number of windows for controller mutations
 public record QuotaWindows(int num, int sizeSeconds, int mutationNum, int mutationSizeSeconds) {
-    private static final int MS = 1000;
+    private static final int MS_PER_SECOND = 1000;
 
     public static QuotaWindows read(ToIntFunction<String> settings) {
         return new QuotaWindows(
@@ -17,15 +17,15 @@ public record QuotaWindows(int num, int sizeSeconds, int mutationNum, int mutati
                 settings.applyAsInt("controller.quota.window.size.seconds"));
     }
 
-    long savedMs() {
+    long burstMs() {
         return Math.max(1, num - 1) * sizeMs();
     }
 
     long sizeMs() {
-        return (long) sizeSeconds * MS;
+        return (long) sizeSeconds * MS_PER_SECOND;
     }
 
-    long savedMutationsMs() {
-        return (long) mutationNum * mutationSizeSeconds * MS;
+    long mutationBurstMs() {
+        return (long) mutationNum * mutationSizeSeconds * MS_PER_SECOND;
     }
 }

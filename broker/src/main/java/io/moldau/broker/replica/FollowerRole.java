@@ -1,10 +1,10 @@
 package io.moldau.broker.replica;
 
-import io.moldau.broker.disk.Room;
+import io.moldau.broker.disk.DiskSpaceLevel;
 import io.moldau.broker.replication.FollowerEffect;
 import io.moldau.broker.replication.FollowerEvent;
 import io.moldau.broker.replication.FollowerReplica;
-import io.moldau.broker.replication.stream.FollowedPartition;
+import io.moldau.broker.replication.stream.FollowerPartition;
 import io.moldau.broker.replication.stream.LeaderStream;
 import io.moldau.broker.shard.Shard;
 import io.moldau.log.AppendMode;
@@ -21,23 +21,23 @@ import org.slf4j.LoggerFactory;
 
 /// The role of a replica whose leader is another node. Feeds events to [FollowerReplica] and
 /// performs its effects.
-final class FollowerRole implements Role, FollowedPartition {
+final class FollowerRole implements ReplicaRole, FollowerPartition {
     private static final Logger LOGGER = LoggerFactory.getLogger(FollowerRole.class);
     private static final int NO_HANDLE = -1;
-    private static final long NOT_TAKEN_MS = 1_000;
+    private static final long APPEND_RETRY_BACKOFF_MS = 1_000;
 
     private final ReplicaContext context;
-    private final LogKeeper keeper;
-    private final HighWatermark highWatermark;
+    private final ReplicaLogHandle logHandle;
+    private final HighWatermarkTracker highWatermark;
     private final RoleOwner owner;
     private final ReplicaListener listener;
     private final int leaderId;
-    private final FollowerReplica core;
+    private final FollowerReplica stateMachine;
     private @Nullable LeaderStream stream;
     private int handle = NO_HANDLE;
     private long expectedOffset;
-    private long acknowledged = -1; // For the current handle.
-    private boolean bounded;
+    private long acknowledgedOffset = -1; // For the current handle.
+    private boolean throttled;
     private boolean ended;
 
     /// The log must be open.
@@ -45,27 +45,27 @@ final class FollowerRole implements Role, FollowedPartition {
     /// @throws org.apache.kafka.common.errors.KafkaStorageException if the log is unavailable
     FollowerRole(
             ReplicaContext context,
-            LogKeeper keeper,
-            HighWatermark highWatermark,
+            ReplicaLogHandle logHandle,
+            HighWatermarkTracker highWatermark,
             RoleOwner owner,
             ReplicaListener listener,
             PartitionImage image) {
         this.context = context;
-        this.keeper = keeper;
+        this.logHandle = logHandle;
         this.highWatermark = highWatermark;
         this.owner = owner;
         this.listener = listener;
         this.leaderId = image.leader();
-        highWatermark.note();
+        highWatermark.storeInLog();
         var peers = context.peers();
-        this.core =
-                peers.cores()
-                        .follower(image, new KeptLog(keeper), peers.settings(), context.nowMs());
+        this.stateMachine =
+                peers.stateMachineFactory()
+                        .follower(image, new ReplicaLogView(logHandle), peers.settings(), context.nowMs());
     }
 
     @Override
-    public void begin(PartitionView view) {
-        bounded = isBounded();
+    public void start(PartitionView view) {
+        throttled = isThrottled();
         context.peers().follow(leaderId, this);
     }
 
@@ -75,11 +75,11 @@ final class FollowerRole implements Role, FollowedPartition {
 
     @Override
     public int leaderEpoch() {
-        return core.leaderEpoch();
+        return stateMachine.leaderEpoch();
     }
 
     @Override
-    public boolean leads() {
+    public boolean isLeader() {
         return false;
     }
 
@@ -107,8 +107,8 @@ final class FollowerRole implements Role, FollowedPartition {
     }
 
     @Override
-    public void onUpdate(LeaderStream from, int itsHandle, Update update, ByteBuffer records) {
-        if (ended || itsHandle != handle || !from.equals(stream)) {
+    public void onUpdate(LeaderStream from, int updateHandle, Update update, ByteBuffer records) {
+        if (ended || updateHandle != handle || !from.equals(stream)) {
             return;
         }
         long session = from.session();
@@ -125,14 +125,14 @@ final class FollowerRole implements Role, FollowedPartition {
                 return;
             }
             case REFUSED -> {
-                onRefused(update.getRefused().getError(), update.getRefused().getLeaderEpoch());
+                onRejected(update.getRefused().getError(), update.getRefused().getLeaderEpoch());
                 return;
             }
             case ANSWER_NOT_SET -> {
                 // The update carries records or only a new high watermark.
             }
         }
-        if (records.hasRemaining() && !follows(update)) {
+        if (records.hasRemaining() && !checkContiguous(update)) {
             return;
         }
         run(
@@ -148,7 +148,7 @@ final class FollowerRole implements Role, FollowedPartition {
     /// Checks that the update starts where the previous one ended, and reopens the partition if it
     /// does not. Record offsets may have gaps after compaction, but the ranges that the leader
     /// sends are contiguous.
-    private boolean follows(Update update) {
+    private boolean checkContiguous(Update update) {
         if (update.getRecordsFrom() == expectedOffset) {
             expectedOffset = update.getRecordsTo();
             return true;
@@ -163,12 +163,12 @@ final class FollowerRole implements Role, FollowedPartition {
     }
 
     @Override
-    public void onMissed(LeaderStream from, int itsHandle, RuntimeException cause) {
+    public void onUpdateFailed(LeaderStream from, int updateHandle, RuntimeException cause) {
         LOGGER.atError()
                 .addKeyValue("partition", context)
                 .setCause(cause)
                 .log("failed to append records from the leader");
-        if (!ended && itsHandle == handle && from.equals(stream)) {
+        if (!ended && updateHandle == handle && from.equals(stream)) {
             reopenSoon();
         }
     }
@@ -177,39 +177,39 @@ final class FollowerRole implements Role, FollowedPartition {
     /// offset.
     private void reopenSoon() {
         closeHandle();
-        fenced(leaderEpoch());
+        backOff(leaderEpoch());
     }
 
-    private void onRefused(int error, int leaderEpoch) {
+    private void onRejected(int error, int leaderEpoch) {
         LOGGER.atDebug()
                 .addKeyValue("partition", context)
                 .addKeyValue("leader", leaderId)
                 .addKeyValue("error", error)
                 .log("leader rejected the follower");
-        fenced(leaderEpoch);
+        backOff(leaderEpoch);
     }
 
-    private void fenced(int leaderEpoch) {
+    private void backOff(int leaderEpoch) {
         run(new FollowerEvent.Fenced(stream.session(), leaderEpoch));
         owner.tickSoon();
     }
 
     @Override
-    public void onPromised() {
+    public void onAckableEndAdvanced() {
         run(FollowerEvent.Appended.EVENT);
     }
 
     @Override
     public void onMetadata(PartitionView view) {
-        bounded = isBounded();
+        throttled = isThrottled();
         run(new FollowerEvent.MetadataChanged(view.image()));
     }
 
-    private boolean isBounded() {
+    private boolean isThrottled() {
         var name = context.name();
         return context.peers()
                 .quotas()
-                .boundsFollower(name.topic(), name.partition(), context.nodeId());
+                .isFollowerThrottled(name.topic(), name.partition(), context.nodeId());
     }
 
     @Override
@@ -219,73 +219,73 @@ final class FollowerRole implements Role, FollowedPartition {
 
     private void run(FollowerEvent event) {
         if (!ended) {
-            keeper.guarded(() -> carryOut(core.step(event, context.nowMs())));
+            logHandle.runGuarded(() -> perform(stateMachine.step(event, context.nowMs())));
         }
     }
 
-    private void carryOut(List<FollowerEffect> effects) {
+    private void perform(List<FollowerEffect> effects) {
         for (var effect : effects) {
             if (!ended) { // A disk failure may have ended the role.
-                carryOut(effect);
+                perform(effect);
             }
         }
     }
 
-    private void carryOut(FollowerEffect effect) {
+    private void perform(FollowerEffect effect) {
         switch (effect) {
             case FollowerEffect.Open open -> open(open);
             case FollowerEffect.Append(var records) -> append(records);
             case FollowerEffect.TruncateTo(var offset)
-                    when offset <= keeper.log().logStartOffset() && hasCommittedFrom(offset) ->
+                    when offset <= logHandle.log().logStartOffset() && hasCommittedFrom(offset) ->
                     setAsideAndStartAt(offset);
-            case FollowerEffect.StartFreshAt(var offset) when hasCommittedFrom(offset) ->
+            case FollowerEffect.TruncateFullyAndStartAt(var offset) when hasCommittedFrom(offset) ->
                     setAsideAndStartAt(offset);
             case FollowerEffect.TruncateTo(var offset) -> {
                 LOGGER.atInfo()
                         .addKeyValue("partition", context)
                         .addKeyValue("offset", offset)
-                        .addKeyValue("logEndOffset", keeper.log().logEndOffset())
+                        .addKeyValue("logEndOffset", logHandle.log().logEndOffset())
                         .log("truncating log to match the leader");
-                keeper.truncateTo(offset);
+                logHandle.truncateTo(offset);
             }
-            case FollowerEffect.StartFreshAt(var offset) -> keeper.startFreshAt(offset);
+            case FollowerEffect.TruncateFullyAndStartAt(var offset) -> logHandle.truncateFullyAndStartAt(offset);
             case FollowerEffect.Acknowledge(var session, var logEndOffset) -> {
                 if (stream != null && session == stream.session() && handle != NO_HANDLE) {
-                    acknowledged = logEndOffset;
-                    keeper.storeLogStart();
+                    acknowledgedOffset = logEndOffset;
+                    logHandle.storeLogStart();
                     acknowledge();
                 }
             }
-            case FollowerEffect.HighWatermark(var offset) -> highWatermark.follow(offset);
-            case FollowerEffect.LogStart(var offset) -> keeper.log().advanceLogStart(offset);
+            case FollowerEffect.HighWatermark(var offset) -> highWatermark.updateAsFollower(offset);
+            case FollowerEffect.LogStart(var offset) -> logHandle.log().advanceLogStart(offset);
         }
     }
 
     private boolean hasCommittedFrom(long offset) {
-        return highWatermark.offset() > Math.max(offset, keeper.log().logStartOffset());
+        return highWatermark.offset() > Math.max(offset, logHandle.log().logStartOffset());
     }
 
     /// Sets the log aside instead of deleting it. The leader has none of its records, for example
     /// because it was elected with an empty disk, so this may be the last copy of committed
     /// records.
     private void setAsideAndStartAt(long offset) {
-        keeper.setAsideAndStartAt(offset, "the leader's log lacks its committed records");
+        logHandle.setAsideAndStartAt(offset, "the leader's log lacks its committed records");
     }
 
     /// Sends the acknowledgement. A follower outside the ISR withholds it until its log start
     /// offset is durable. Otherwise it could join the ISR, become the leader and bring back deleted
     /// records.
     private void acknowledge() {
-        long start = keeper.durableStartOffset();
-        boolean counts = owner.view().image().isr().contains(context.nodeId());
-        if (counts || start >= keeper.logStartOffset()) {
-            stream.acknowledge(shard(), handle, acknowledged, start);
+        long start = logHandle.durableStartOffset();
+        boolean inIsr = owner.view().image().isr().contains(context.nodeId());
+        if (inIsr || start >= logHandle.logStartOffset()) {
+            stream.acknowledge(shard(), handle, acknowledgedOffset, start);
         }
     }
 
     /// Repeats the last acknowledgement after the durable log start offset has advanced.
     void onLogStartStored() {
-        if (stream != null && handle != NO_HANDLE && acknowledged >= 0) {
+        if (stream != null && handle != NO_HANDLE && acknowledgedOffset >= 0) {
             acknowledge();
         }
     }
@@ -295,7 +295,7 @@ final class FollowerRole implements Role, FollowedPartition {
             return;
         }
         closeHandle();
-        acknowledged = -1;
+        acknowledgedOffset = -1;
         handle =
                 stream.open(
                         this,
@@ -308,89 +308,89 @@ final class FollowerRole implements Role, FollowedPartition {
     }
 
     private void append(ByteBuffer records) {
-        if (keeper.room() == Room.CRITICAL) {
-            owner.onFull();
+        if (logHandle.diskSpaceLevel() == DiskSpaceLevel.CRITICAL) {
+            owner.onDiskFull();
             return;
         }
-        long end = keeper.log().logEndOffset();
+        long end = logHandle.log().logEndOffset();
         AppendResult result;
         try {
             result =
-                    keeper.log()
+                    logHandle.log()
                             .append(
                                     records,
                                     AppendMode.REPLICA,
                                     leaderEpoch(),
                                     context.clock().wallMs());
         } catch (UncheckedIOException e) {
-            if (keeper.survives(e)) {
-                countTaken(end);
-                onNotTaken(e);
+            if (logHandle.handleAppendFailure(e)) {
+                onPartialAppend(end);
+                onAppendFailed(e);
             }
             return;
         }
-        if (result instanceof AppendResult.Refused refused) {
-            onFlawed(refused, end);
+        if (result instanceof AppendResult.Rejected rejected) {
+            onInvalidRecords(rejected, end);
             return;
         }
         listener.onBytesAppended(records.remaining());
-        keeper.onAppended(records.remaining());
+        logHandle.onAppended(records.remaining());
         run(FollowerEvent.Appended.EVENT);
-        if (bounded && !owner.view().image().isr().contains(context.nodeId())) {
-            rest(records.remaining());
+        if (throttled && !owner.view().image().isr().contains(context.nodeId())) {
+            throttle(records.remaining());
         }
     }
 
     /// Accounts for batches that were appended before a later batch of the same update failed. They
     /// need the usual flush handling now, because no further append may follow for a long time.
-    private void countTaken(long endBefore) {
-        if (keeper.log().logEndOffset() > endBefore) {
-            keeper.onAppended(0);
+    private void onPartialAppend(long endBefore) {
+        if (logHandle.log().logEndOffset() > endBefore) {
+            logHandle.onAppended(0);
         }
     }
 
     /// Handles records from the leader that fail validation. The batches before the invalid one
     /// were appended. The follower reports the offset, because the leader may not know that its own
     /// copy is corrupt.
-    private void onFlawed(AppendResult.Refused refused, long endBefore) {
-        long end = keeper.log().logEndOffset();
+    private void onInvalidRecords(AppendResult.Rejected rejected, long endBefore) {
+        long end = logHandle.log().logEndOffset();
         LOGGER.atWarn()
                 .addKeyValue("partition", context)
                 .addKeyValue("leader", leaderId)
                 .addKeyValue("offset", end)
-                .addKeyValue("reason", refused.message())
+                .addKeyValue("reason", rejected.message())
                 .log("rejected invalid records from the leader");
-        countTaken(endBefore);
+        onPartialAppend(endBefore);
         if (stream != null && handle != NO_HANDLE) {
-            stream.doubt(shard(), handle, end);
+            stream.reportInvalidRecords(shard(), handle, end);
         }
         reopenSoon();
     }
 
     /// Handles a write that failed for lack of disk space or file descriptors and left the log
     /// intact. The leader resends the records after the follower reopens the partition.
-    private void onNotTaken(UncheckedIOException refusal) {
-        if (keeper.room() == Room.CRITICAL) {
-            owner.onFull();
+    private void onAppendFailed(UncheckedIOException cause) {
+        if (logHandle.diskSpaceLevel() == DiskSpaceLevel.CRITICAL) {
+            owner.onDiskFull();
             return;
         }
         LOGGER.atWarn()
                 .addKeyValue("partition", context)
-                .setCause(refusal)
+                .setCause(cause)
                 .log("failed to append records from the leader");
         closeHandle();
         if (stream != null) {
             run(new FollowerEvent.Fenced(stream.session(), leaderEpoch()));
         }
-        owner.tickIn(NOT_TAKEN_MS);
+        owner.tickIn(APPEND_RETRY_BACKOFF_MS);
     }
 
     /// Pauses replication of this partition if the follower quota is exceeded. Records that are in
     /// flight are dropped and resent later.
-    private void rest(int bytes) {
-        var rate = context.peers().takingRate();
-        rate.spend(bytes, context.nowNanos());
-        long delayMs = rate.delayMs(context.nowNanos());
+    private void throttle(int bytes) {
+        var followerThrottle = context.peers().followerThrottle();
+        followerThrottle.consume(bytes, context.nowNanos());
+        long delayMs = followerThrottle.delayMs(context.nowNanos());
         if (delayMs > 0 && !ended && handle != NO_HANDLE) {
             closeHandle();
             run(new FollowerEvent.Fenced(stream.session(), leaderEpoch()));
@@ -406,7 +406,7 @@ final class FollowerRole implements Role, FollowedPartition {
     }
 
     @Override
-    public void end() {
+    public void stop() {
         ended = true;
         context.peers().unfollow(leaderId, this);
         closeHandle();

@@ -3,11 +3,11 @@ package io.moldau.broker.replica;
 import io.moldau.broker.replication.LeaderEffect;
 import io.moldau.broker.replication.LeaderEvent;
 import io.moldau.broker.replication.LeaderReplica;
-import io.moldau.broker.replication.stream.Cursor;
-import io.moldau.broker.replication.stream.FrameDraft;
+import io.moldau.broker.replication.stream.FollowerCursor;
+import io.moldau.broker.replication.stream.FrameBuilder;
 import io.moldau.log.PartitionLog;
-import io.moldau.log.Remains;
-import io.moldau.metadata.MetadataCommand.ChangeIsr;
+import io.moldau.log.SalvageReader;
+import io.moldau.metadata.MetadataCommand.AlterPartition;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.proto.replication.Update;
@@ -23,25 +23,25 @@ import org.slf4j.event.Level;
 
 /// The role of the leader of a replicated partition, for one leader epoch. Feeds events to
 /// [LeaderReplica] and performs its effects.
-final class LeaderRole implements Role {
+final class LeaderRole implements ReplicaRole {
     private static final Logger LOGGER = LoggerFactory.getLogger(LeaderRole.class);
 
-    private static final long DOUBTED_AGAIN_MS = 1_000;
-    private static final int DOUBTED_BYTES = 256 * 1024;
-    private static final long REPLICAS_AWAITED_MS = 60_000;
-    private static final long AWAITED_AGAIN_MS = 1_000;
+    private static final long VERIFY_INTERVAL_MS = 1_000;
+    private static final int VERIFY_BYTES = 256 * 1024;
+    private static final long REPLICA_WAIT_TIMEOUT_MS = 60_000;
+    private static final long REPLICA_WAIT_RETRY_MS = 1_000;
 
     private final ReplicaContext context;
-    private final LogKeeper keeper;
-    private final HighWatermark highWatermark;
+    private final ReplicaLogHandle logHandle;
+    private final HighWatermarkTracker highWatermark;
     private final RoleOwner owner;
     private final ReplicaListener listener;
-    private final LeaderReplica core;
-    private final List<Cursor> followers = new ArrayList<>(4);
-    private final Map<Cursor, Remains> remains = new HashMap<>(); // Only for a corrupt log.
-    private final long beganAtMs;
-    private long doubtedAtMs;
-    private boolean bounded;
+    private final LeaderReplica stateMachine;
+    private final List<FollowerCursor> followers = new ArrayList<>(4);
+    private final Map<FollowerCursor, SalvageReader> salvageReaders = new HashMap<>(); // Only for a corrupt log.
+    private final long startedAtMs;
+    private long verifiedAtMs;
+    private boolean throttled;
     private boolean ended;
 
     /// Starts the leader epoch in the log, which must be open.
@@ -49,90 +49,90 @@ final class LeaderRole implements Role {
     /// @throws org.apache.kafka.common.errors.KafkaStorageException if the log is unavailable
     LeaderRole(
             ReplicaContext context,
-            LogKeeper keeper,
-            HighWatermark highWatermark,
+            ReplicaLogHandle logHandle,
+            HighWatermarkTracker highWatermark,
             RoleOwner owner,
             ReplicaListener listener,
             PartitionImage image) {
         this.context = context;
-        this.keeper = keeper;
+        this.logHandle = logHandle;
         this.highWatermark = highWatermark;
         this.owner = owner;
         this.listener = listener;
-        var log = keeper.log();
+        var log = logHandle.log();
         log.startEpoch(image.leaderEpoch());
-        highWatermark.note();
+        highWatermark.storeInLog();
         var peers = context.peers();
-        this.core =
-                peers.cores()
+        this.stateMachine =
+                peers.stateMachineFactory()
                         .leader(
                                 context.nodeId(),
                                 image,
-                                new KeptLog(keeper),
+                                new ReplicaLogView(logHandle),
                                 peers.settings(),
                                 context.nowMs());
-        this.beganAtMs = context.nowMs();
-        this.doubtedAtMs = beganAtMs - DOUBTED_AGAIN_MS;
+        this.startedAtMs = context.nowMs();
+        this.verifiedAtMs = startedAtMs - VERIFY_INTERVAL_MS;
     }
 
     @Override
     public int leaderEpoch() {
-        return core.leaderEpoch();
+        return stateMachine.leaderEpoch();
     }
 
     @Override
-    public boolean leads() {
+    public boolean isLeader() {
         return true;
     }
 
     /// Returns true once the high watermark has reached the start of this epoch, and so covers
     /// everything that earlier leaders committed. Until then the latest offset is not reported to
     /// consumers (KIP-207).
-    boolean knowsItsHighWatermark() {
-        return core.highWatermark() >= core.epochStartOffset();
+    boolean isHighWatermarkCurrent() {
+        return stateMachine.highWatermark() >= stateMachine.epochStartOffset();
     }
 
     @Override
-    public void onPromised() {
+    public void onAckableEndAdvanced() {
         run(LeaderEvent.Appended.EVENT);
         push();
     }
 
     /// Schedules a frame for every accepted follower that has not been sent the whole log.
     private void push() {
-        long end = keeper.log().logEndOffset();
+        long end = logHandle.log().logEndOffset();
         for (int i = 0; i < followers.size(); i++) {
             var follower = followers.get(i);
             if (follower.isAccepted() && follower.nextOffset() < end) {
-                follower.ready();
+                follower.scheduleSend();
             }
         }
     }
 
     @Override
-    public void begin(PartitionView view) {
+    public void start(PartitionView view) {
         LOGGER.atDebug()
                 .addKeyValue("partition", context)
                 .addKeyValue("leaderEpoch", leaderEpoch())
-                .addKeyValue("startOffset", core.epochStartOffset())
+                .addKeyValue("startOffset", stateMachine.epochStartOffset())
                 .log("leading");
         onMetadata(view);
     }
 
     @Override
     public void onMetadata(PartitionView view) {
-        bounded =
+        throttled =
                 context.peers()
                         .quotas()
-                        .boundsLeader(
+                        .isLeaderThrottled(
                                 context.name().topic(),
                                 context.name().partition(),
                                 context.nodeId());
         run(new LeaderEvent.MetadataChanged(view.image(), view.nodes(), view.minIsr()));
         if (view.isUnderMinIsr()) {
-            listener.onTooFewInSync();
+            listener.onUnderMinIsr();
         }
-        listener.onFollowersMoved();
+        listener.onFollowersChanged();
     }
 
     @Override
@@ -140,7 +140,7 @@ final class LeaderRole implements Role {
         run(LeaderEvent.Tick.EVENT);
     }
 
-    void onOpened(Cursor follower, int leaderEpoch, long fetchOffset, int lastFetchedEpoch) {
+    void onOpened(FollowerCursor follower, int leaderEpoch, long fetchOffset, int lastFetchedEpoch) {
         followers.removeIf(other -> other.nodeId() == follower.nodeId());
         followers.add(follower);
         run(
@@ -153,30 +153,30 @@ final class LeaderRole implements Role {
                         lastFetchedEpoch));
     }
 
-    void onAcknowledged(Cursor follower, long logEndOffset) {
+    void onAcknowledged(FollowerCursor follower, long logEndOffset) {
         run(
                 new LeaderEvent.Acknowledged(
                         follower.nodeId(),
                         follower.session(),
                         logEndOffset,
                         follower.logStartOffset()));
-        listener.onFollowersMoved();
+        listener.onFollowersChanged();
     }
 
     /// Verifies the local log after a follower has reported invalid records at `offset`, because
     /// the leader does not verify checksums when it reads records for replication. The check runs
     /// at most once a second, since a follower with faulty memory may report indefinitely.
-    void onDoubted(Cursor follower, long offset) {
+    void onInvalidRecordsReported(FollowerCursor follower, long offset) {
         long nowMs = context.nowMs();
-        var known = keeper.damage();
-        boolean isKnown = known != null && known.fromOffset() <= offset;
-        if (isKnown || nowMs - doubtedAtMs < DOUBTED_AGAIN_MS) {
+        var knownCorruption = logHandle.corruption();
+        boolean isKnown = knownCorruption != null && knownCorruption.fromOffset() <= offset;
+        if (isKnown || nowMs - verifiedAtMs < VERIFY_INTERVAL_MS) {
             return;
         }
-        doubtedAtMs = nowMs;
-        var damage = keeper.log().damageNear(offset, DOUBTED_BYTES);
-        if (damage != null) {
-            keeper.onDamage(damage, false);
+        verifiedAtMs = nowMs;
+        var corruption = logHandle.log().findCorruptionNear(offset, VERIFY_BYTES);
+        if (corruption != null) {
+            logHandle.onCorruption(corruption, false);
             return;
         }
         LOGGER.atWarn()
@@ -188,19 +188,19 @@ final class LeaderRole implements Role {
 
     /// See [Replica#mayReadAt].
     boolean mayReadAt(int node, long offset) {
-        return core.isWithin(node, offset);
+        return stateMachine.canServeOffset(node, offset);
     }
 
     /// See [Replica#lowWatermark].
     long lowWatermark() {
-        long least = keeper.durableStartOffset();
+        long minimum = logHandle.durableStartOffset();
         for (int node : owner.view().image().replicas()) {
             // Any electable replica that still has the records would bring them back.
-            if (node != context.nodeId() && core.mayBeElected(node)) {
-                least = Math.min(least, logStartOf(node));
+            if (node != context.nodeId() && stateMachine.mayBeElected(node)) {
+                minimum = Math.min(minimum, logStartOf(node));
             }
         }
-        return least;
+        return minimum;
     }
 
     private long logStartOf(int node) {
@@ -212,24 +212,24 @@ final class LeaderRole implements Role {
         return -1;
     }
 
-    void onLost(Cursor follower) {
+    void onDisconnected(FollowerCursor follower) {
         followers.remove(follower);
-        remains.remove(follower);
-        run(new LeaderEvent.FollowerLost(follower.nodeId(), follower.session()));
+        salvageReaders.remove(follower);
+        run(new LeaderEvent.FollowerDisconnected(follower.nodeId(), follower.session()));
     }
 
     /// Propagates a new log start offset to the followers.
-    void onLogStart() {
-        followers.forEach(Cursor::readySoon);
+    void onLogStartAdvanced() {
+        followers.forEach(FollowerCursor::scheduleDelayedSend);
     }
 
     private void run(LeaderEvent event) {
-        for (var effect : core.step(event, context.nowMs())) {
-            carryOut(effect);
+        for (var effect : stateMachine.step(event, context.nowMs())) {
+            perform(effect);
         }
     }
 
-    private void carryOut(LeaderEffect effect) {
+    private void perform(LeaderEffect effect) {
         switch (effect) {
             case LeaderEffect.Accept(var node, var session, var fromOffset) -> {
                 var follower = follower(node, session);
@@ -243,21 +243,21 @@ final class LeaderRole implements Role {
                     follower.diverge(epoch, endOffset);
                 }
             }
-            case LeaderEffect.Refuse(var node, var session, var why, var epoch) -> {
+            case LeaderEffect.Reject(var node, var session, var error, var epoch) -> {
                 var follower = follower(node, session);
                 if (follower != null) {
-                    follower.refuse(why, epoch);
+                    follower.reject(error, epoch);
                 }
             }
             case LeaderEffect.HighWatermark(var offset) -> {
                 highWatermark.raise(offset, leaderEpoch());
-                followers.forEach(Cursor::readySoon);
+                followers.forEach(FollowerCursor::scheduleDelayedSend);
             }
             case LeaderEffect.ProposeIsr proposal -> propose(proposal);
         }
     }
 
-    private @Nullable Cursor follower(int node, long session) {
+    private @Nullable FollowerCursor follower(int node, long session) {
         for (var follower : followers) {
             if (follower.nodeId() == node && follower.session() == session) {
                 return follower;
@@ -276,7 +276,7 @@ final class LeaderRole implements Role {
                 .addKeyValue("isr", proposal.isr())
                 .log("proposing ISR change");
         var command =
-                new ChangeIsr(
+                new AlterPartition(
                         context.topicId(),
                         context.name().partition(),
                         proposal.leaderEpoch(),
@@ -285,14 +285,14 @@ final class LeaderRole implements Role {
         long id = proposal.proposalId();
         var _ =
                 context.peers()
-                        .changeIsr(command)
+                        .alterPartition(command)
                         .whenComplete((outcome, failure) ->
-                                context.shard().offer(() -> onDecided(id, outcome, failure)));
+                                context.shard().offer(() -> onProposalResult(id, outcome, failure)));
     }
 
     /// Handles the result of an ISR proposal. For an accepted proposal, the updated metadata
     /// arrives before the result.
-    private void onDecided(long proposalId, Outcome outcome, Throwable failure) {
+    private void onProposalResult(long proposalId, Outcome outcome, Throwable failure) {
         boolean accepted = failure == null && outcome instanceof Outcome.Accepted;
         if (ended) {
             return;
@@ -304,135 +304,135 @@ final class LeaderRole implements Role {
                     .log("ISR change failed");
             owner.tickSoon();
         }
-        keeper.guarded(() -> run(new LeaderEvent.IsrDecided(proposalId, accepted)));
+        logHandle.runGuarded(() -> run(new LeaderEvent.IsrProposalResult(proposalId, accepted)));
     }
 
-    /// See [io.moldau.broker.replication.stream.LedPartition#fill].
-    void fill(Cursor follower, FrameDraft frame) {
-        var log = keeper.log();
+    /// See [io.moldau.broker.replication.stream.LeaderPartition#fill].
+    void fill(FollowerCursor follower, FrameBuilder frame) {
+        var log = logHandle.log();
         long end = log.logEndOffset();
         long start = log.logStartOffset();
-        if (follower.isAccepted() && isForgotten(log, follower.nextOffset())) {
+        if (follower.isAccepted() && isDeleted(log, follower.nextOffset())) {
             // Retention has deleted the follower's next offset, so the follower must truncate fully
             // and restart.
-            follower.refuse(Errors.OFFSET_OUT_OF_RANGE, leaderEpoch());
-        } else if (follower.isAccepted() && follower.nextOffset() < end && mayPass(follower)) {
-            if (keeper.damage() == null
+            follower.reject(Errors.OFFSET_OUT_OF_RANGE, leaderEpoch());
+        } else if (follower.isAccepted() && follower.nextOffset() < end && checkThrottle(follower)) {
+            if (logHandle.corruption() == null
                     ? fill(follower, frame, log)
-                    : fillWithRemains(follower, frame, log)) {
+                    : fillFromCorruptLog(follower, frame, log)) {
                 return;
             }
         }
-        if (follower.isNews(core.highWatermark(), start)) {
-            frame.add(follower.news(leaderEpoch(), core.highWatermark(), start, end));
+        if (follower.hasUpdate(stateMachine.highWatermark(), start)) {
+            frame.add(follower.nextUpdate(leaderEpoch(), stateMachine.highWatermark(), start, end));
         }
     }
 
-    private static boolean isForgotten(PartitionLog log, long offset) {
+    private static boolean isDeleted(PartitionLog log, long offset) {
         long start = log.logStartOffset();
         return offset < start && offset < log.batchStart(start);
     }
 
     /// Adds the follower's next records to the frame. Returns false if there are none.
-    private boolean fill(Cursor follower, FrameDraft frame, PartitionLog log) {
+    private boolean fill(FollowerCursor follower, FrameBuilder frame, PartitionLog log) {
         long from = follower.nextOffset();
         var batches = log.readWhole(from, bytesFor(follower, frame));
         if (batches == null) {
             return false;
         }
-        var news = newsWithRecords(follower, log, batches.nextOffset());
-        frame.add(news, batches, read -> log.checkRead(read, batches, from));
+        var update = updateWithRecords(follower, log, batches.nextOffset());
+        frame.add(update, batches, read -> log.validateRead(read, batches, from));
         onFilled(follower, log, batches.nextOffset(), batches.sizeBytes());
         return true;
     }
 
-    private Update.Builder newsWithRecords(Cursor follower, PartitionLog log, long to) {
-        return follower.news(
+    private Update.Builder updateWithRecords(FollowerCursor follower, PartitionLog log, long to) {
+        return follower.nextUpdate(
                         leaderEpoch(),
-                        core.highWatermark(),
+                        stateMachine.highWatermark(),
                         log.logStartOffset(),
                         log.logEndOffset())
                 .setRecordsFrom(follower.nextOffset())
                 .setRecordsTo(to);
     }
 
-    private void onFilled(Cursor follower, PartitionLog log, long nextOffset, int bytes) {
+    private void onFilled(FollowerCursor follower, PartitionLog log, long nextOffset, int bytes) {
         follower.sentUpTo(nextOffset);
-        if (isBounded(follower)) {
-            context.peers().sendingRate().spend(bytes, context.nowNanos());
+        if (isThrottled(follower)) {
+            context.peers().leaderThrottle().consume(bytes, context.nowNanos());
         }
         if (nextOffset < log.logEndOffset()) {
-            follower.ready();
+            follower.scheduleSend();
         }
     }
 
     /// Sends the intact records of a corrupt log. This node leads despite the corruption because no
     /// other replica could, and resigns once another replica is in sync. Returns false if there was
     /// nothing to send.
-    private boolean fillWithRemains(Cursor follower, FrameDraft frame, PartitionLog log) {
+    private boolean fillFromCorruptLog(FollowerCursor follower, FrameBuilder frame, PartitionLog log) {
         long from = follower.nextOffset();
-        var piece =
-                remains.computeIfAbsent(follower, _ -> log.remains())
-                        .from(from, bytesFor(follower, frame));
-        var whole = piece.whole();
-        if (whole != null) {
-            frame.add(newsWithRecords(follower, log, piece.nextOffset()), whole, _ -> {});
-            onFilled(follower, log, piece.nextOffset(), whole.sizeBytes());
+        var chunk =
+                salvageReaders.computeIfAbsent(follower, _ -> log.salvageReader())
+                        .read(from, bytesFor(follower, frame));
+        var intact = chunk.whole();
+        if (intact != null) {
+            frame.add(updateWithRecords(follower, log, chunk.nextOffset()), intact, _ -> {});
+            onFilled(follower, log, chunk.nextOffset(), intact.sizeBytes());
             return true;
         }
-        if (mayBeHadElsewhere(follower)) {
-            context.shard().schedule(AWAITED_AGAIN_MS, follower::ready);
+        if (mayExistOnOtherReplica(follower)) {
+            context.shard().schedule(REPLICA_WAIT_RETRY_MS, follower::scheduleSend);
             return false;
         }
         LOGGER.atWarn()
                 .addKeyValue("partition", context)
                 .addKeyValue("follower", follower.nodeId())
                 .addKeyValue("fromOffset", from)
-                .addKeyValue("toOffset", piece.nextOffset())
+                .addKeyValue("toOffset", chunk.nextOffset())
                 .log("follower skips corrupt records that no other available replica has");
-        frame.add(newsWithRecords(follower, log, piece.nextOffset()), piece.substitute());
-        onFilled(follower, log, piece.nextOffset(), 0);
+        frame.add(updateWithRecords(follower, log, chunk.nextOffset()), chunk.substitute());
+        onFilled(follower, log, chunk.nextOffset(), 0);
         return true;
     }
 
     /// Returns true if another replica may have the records that are corrupt here. A follower that
     /// has them becomes the leader as soon as it is in sync, so nothing is lost. Disconnected
     /// replicas are awaited only for a limited time.
-    private boolean mayBeHadElsewhere(Cursor follower) {
-        long damaged = Math.max(follower.nextOffset(), keeper.damage().fromOffset());
-        long known = 1 + followers.stream().filter(Cursor::isAccepted).count();
-        boolean isSomebodyAway = known < owner.view().image().replicas().size();
-        return (isSomebodyAway && context.nowMs() - beganAtMs < REPLICAS_AWAITED_MS)
-                || followers.stream().anyMatch(other -> other.nextOffset() > damaged);
+    private boolean mayExistOnOtherReplica(FollowerCursor follower) {
+        long corruptOffset = Math.max(follower.nextOffset(), logHandle.corruption().fromOffset());
+        long connectedReplicas = 1 + followers.stream().filter(FollowerCursor::isAccepted).count();
+        boolean isReplicaMissing = connectedReplicas < owner.view().image().replicas().size();
+        return (isReplicaMissing && context.nowMs() - startedAtMs < REPLICA_WAIT_TIMEOUT_MS)
+                || followers.stream().anyMatch(other -> other.nextOffset() > corruptOffset);
     }
 
-    private boolean isBounded(Cursor follower) {
-        return bounded && !owner.view().image().isr().contains(follower.nodeId());
+    private boolean isThrottled(FollowerCursor follower) {
+        return throttled && !owner.view().image().isr().contains(follower.nodeId());
     }
 
-    private int bytesFor(Cursor follower, FrameDraft frame) {
-        int room = Math.max(1, frame.room());
-        return isBounded(follower)
-                ? Math.min(room, context.peers().sendingRate().pieceBytes())
-                : room;
+    private int bytesFor(FollowerCursor follower, FrameBuilder frame) {
+        int remainingBytes = Math.max(1, frame.remainingBytes());
+        return isThrottled(follower)
+                ? Math.min(remainingBytes, context.peers().leaderThrottle().chunkBytes())
+                : remainingBytes;
     }
 
     /// Returns true if the throttle allows sending to the follower now. Otherwise schedules another
     /// attempt for when it does.
-    private boolean mayPass(Cursor follower) {
+    private boolean checkThrottle(FollowerCursor follower) {
         long delayMs =
-                isBounded(follower) ? context.peers().sendingRate().delayMs(context.nowNanos()) : 0;
+                isThrottled(follower) ? context.peers().leaderThrottle().delayMs(context.nowNanos()) : 0;
         if (delayMs > 0) {
-            context.shard().schedule(delayMs, follower::ready);
+            context.shard().schedule(delayMs, follower::scheduleSend);
         }
         return delayMs == 0;
     }
 
     @Override
-    public void end() {
+    public void stop() {
         ended = true;
         followers.forEach(follower ->
-                follower.refuse(Errors.NOT_LEADER_OR_FOLLOWER, owner.view().image().leaderEpoch()));
+                follower.reject(Errors.NOT_LEADER_OR_FOLLOWER, owner.view().image().leaderEpoch()));
         followers.clear();
     }
 }

@@ -1,8 +1,8 @@
 package io.moldau.broker.replica;
 
 import io.moldau.broker.disk.DataDir;
-import io.moldau.broker.disk.Room;
-import io.moldau.env.DiskTrouble;
+import io.moldau.broker.disk.DiskSpaceLevel;
+import io.moldau.env.DiskErrorType;
 import io.moldau.log.LogConfig;
 import io.moldau.log.PartitionLog;
 import java.io.UncheckedIOException;
@@ -22,21 +22,21 @@ public interface LogProvider {
     /// Opens a log on a background thread, so that [#open] does not block on the disk. Disk errors
     /// are left for [#open] to report.
     ///
-    /// @param isWanted checked just before opening: whether the replica is still assigned to this
+    /// @param isAssigned checked just before opening: whether the replica is still assigned to this
     ///     node
     /// @param done runs afterwards, normally on the background thread
-    void openAhead(
+    void openAsync(
             TopicPartition name,
             Uuid topicId,
             LogConfig config,
-            BooleanSupplier isWanted,
+            BooleanSupplier isAssigned,
             Runnable done);
 
     /// Returns the data directory of the log, or null before its first use.
     @Nullable DataDir directoryOf(TopicPartition name);
 
     /// Returns the free space level of the log's disk.
-    Room room(TopicPartition name);
+    DiskSpaceLevel diskSpaceLevel(TopicPartition name);
 
     /// Returns the executor for tasks that block on the log's disk, which must not run on a shard
     /// thread.
@@ -53,10 +53,10 @@ public interface LogProvider {
 
     /// Classifies a disk error of the log. If the disk seems to have failed or to be full, triggers
     /// a check of the data directory.
-    DiskTrouble onRefused(TopicPartition name, Throwable refusal);
+    DiskErrorType onDiskError(TopicPartition name, Throwable error);
 
     /// Records that corruption was detected in a log.
-    void onDamage();
+    void onCorruption();
 
     /// Records that a corrupt log was truncated in order to be replicated again.
     void onRepaired();
@@ -72,5 +72,5 @@ public interface LogProvider {
 
     /// Unregisters a log that is no longer assigned to this node, whether or not its files could be
     /// deleted.
-    void forget(TopicPartition name);
+    void unregister(TopicPartition name);
 }

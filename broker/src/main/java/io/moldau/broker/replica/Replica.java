@@ -1,14 +1,14 @@
 package io.moldau.broker.replica;
 
 import io.moldau.broker.disk.DataDir;
-import io.moldau.broker.replication.stream.LedPartition;
+import io.moldau.broker.replication.stream.LeaderPartition;
 import io.moldau.env.Invariant;
 import io.moldau.log.AppendMode;
 import io.moldau.log.AppendResult;
 import io.moldau.log.LogConfig;
 import io.moldau.log.PartitionLog;
-import io.moldau.log.batch.EndMarker;
-import io.moldau.log.segment.LogDamage;
+import io.moldau.log.batch.TxnEndMarker;
+import io.moldau.log.segment.LogCorruption;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -20,181 +20,181 @@ import org.apache.kafka.common.errors.KafkaStorageException;
 public final class Replica {
     private final ReplicaContext context;
     private final ReplicaListener listener;
-    private final LogKeeper keeper;
-    private final HighWatermark highWatermark;
-    private final RoleKeeper roles;
+    private final ReplicaLogHandle logHandle;
+    private final HighWatermarkTracker highWatermark;
+    private final RoleManager roleManager;
 
     /// @param config supplies the current log config
     /// @param view the initial metadata
     public Replica(
             ReplicaContext context,
-            LogProvider store,
+            LogProvider logProvider,
             Supplier<LogConfig> config,
             ReplicaListener listener,
             PartitionView view) {
         this.context = context;
         this.listener = listener;
-        this.keeper = new LogKeeper(context, store, config, new LogEvents());
-        this.highWatermark = new HighWatermark(keeper, listener);
-        this.roles = new RoleKeeper(context, keeper, highWatermark, listener, view);
+        this.logHandle = new ReplicaLogHandle(context, logProvider, config, new LogEvents());
+        this.highWatermark = new HighWatermarkTracker(logHandle, listener);
+        this.roleManager = new RoleManager(context, logHandle, highWatermark, listener, view);
     }
 
-    public LogKeeper keeper() {
-        return keeper;
+    public ReplicaLogHandle logHandle() {
+        return logHandle;
     }
 
     /// Returns true if this replica is the active leader, which accepts appends and serves all
     /// reads.
-    public boolean leads() {
-        return roles.role().leads();
+    public boolean isLeader() {
+        return roleManager.role().isLeader();
     }
 
     /// Returns true if this replica is an active follower.
-    public boolean follows() {
-        return roles.role() instanceof FollowerRole;
+    public boolean isFollower() {
+        return roleManager.role() instanceof FollowerRole;
     }
 
     /// Returns the partition's leader epoch as of this replica's current role.
     public int leaderEpoch() {
-        return roles.role().leaderEpoch();
+        return roleManager.role().leaderEpoch();
     }
 
     /// Returns the latest metadata. May be called from any thread.
     public PartitionView view() {
-        return roles.view();
+        return roleManager.view();
     }
 
     /// Returns the entry point for followers' streams. May be called from any thread.
-    public LedPartition leaderSide() {
-        return roles.leaderSide();
+    public LeaderPartition followerRequests() {
+        return roleManager.followerRequests();
     }
 
     /// Returns the offset below which records are committed and readable.
     ///
     /// @throws KafkaStorageException if the log cannot be opened
     public long highWatermark() {
-        keeper.log();
+        logHandle.log();
         return highWatermark.offset();
     }
 
     /// Returns true if the high watermark may be reported to consumers. A new leader must first
     /// catch up with what earlier leaders committed.
-    public boolean knowsItsHighWatermark() {
-        return !(roles.role() instanceof LeaderRole leader) || leader.knowsItsHighWatermark();
+    public boolean isHighWatermarkCurrent() {
+        return !(roleManager.role() instanceof LeaderRole leader) || leader.isHighWatermarkCurrent();
     }
 
     /// Appends a client's records. This replica must be the leader.
     ///
     /// @throws KafkaStorageException if the log cannot be opened
-    /// @throws UncheckedIOException on a disk error; see [LogKeeper#survives]
+    /// @throws UncheckedIOException on a disk error; see [ReplicaLogHandle#handleAppendFailure]
     public AppendResult append(ByteBuffer records, AppendMode mode) {
         long nowMs = context.clock().wallMs();
-        return noted(keeper.log().append(records, mode, leaderEpoch(), nowMs));
+        return afterAppend(logHandle.log().append(records, mode, leaderEpoch(), nowMs));
     }
 
     /// Appends a transaction marker. This replica must be the leader.
     ///
     /// @throws KafkaStorageException see [#append]
     /// @throws UncheckedIOException see [#append]
-    public AppendResult appendMarker(EndMarker marker) {
+    public AppendResult appendMarker(TxnEndMarker marker) {
         long nowMs = context.clock().wallMs();
-        return noted(keeper.log().appendMarker(marker, leaderEpoch(), nowMs));
+        return afterAppend(logHandle.log().appendMarker(marker, leaderEpoch(), nowMs));
     }
 
-    private AppendResult noted(AppendResult result) {
+    private AppendResult afterAppend(AppendResult result) {
         if (result instanceof AppendResult.Appended appended) {
             listener.onBytesAppended(appended.sizeBytes());
-            keeper.onAppended(appended.sizeBytes());
-            roles.role().onPromised();
+            logHandle.onAppended(appended.sizeBytes());
+            roleManager.role().onAckableEndAdvanced();
         }
         return result;
     }
 
     /// Creates the log directory asynchronously, so that a new topic exists on disk before its
     /// first record.
-    public void makeLog() {
-        var _ = keeper.isAwaited();
+    public void createLog() {
+        var _ = logHandle.isOpeningAsync();
     }
 
     /// Checkpoints a new log start offset and, on the leader, propagates it to the followers.
-    public void onLogStart() {
+    public void onLogStartAdvanced() {
         Invariant.check(
-                keeper.logStartOffset() <= highWatermark.offset(),
+                logHandle.logStartOffset() <= highWatermark.offset(),
                 "log start offset %s exceeds high watermark %s",
-                keeper.logStartOffset(),
+                logHandle.logStartOffset(),
                 highWatermark.offset());
-        keeper.storeLogStart();
-        if (roles.role() instanceof LeaderRole leader) {
-            leader.onLogStart();
+        logHandle.storeLogStart();
+        if (roleManager.role() instanceof LeaderRole leader) {
+            leader.onLogStartAdvanced();
         }
     }
 
     /// Returns true if this replica is the leader and may redirect a consumer to `node`, because
     /// that node can serve `offset`.
     public boolean mayReadAt(int node, long offset) {
-        return roles.role() instanceof LeaderRole leader && leader.mayReadAt(node, offset);
+        return roleManager.role() instanceof LeaderRole leader && leader.mayReadAt(node, offset);
     }
 
     /// Returns the lowest durable log start offset of all replicas in the ISR or ELR. None of them
     /// has records below it, even after a crash. Returns -1 while one of them has not reported its
     /// offset.
     public long lowWatermark() {
-        return roles.role() instanceof LeaderRole leader
+        return roleManager.role() instanceof LeaderRole leader
                 ? leader.lowWatermark()
-                : keeper.durableStartOffset();
+                : logHandle.durableStartOffset();
     }
 
     /// Returns true if the next metadata update may make this node the leader, or if the latest one
     /// did and the shard has not applied it yet.
-    public boolean mayLeadSoon() {
+    public boolean mayBecomeLeader() {
         var image = view().image();
-        boolean named = image.leader() == context.nodeId();
-        boolean heard = leaderEpoch() >= image.leaderEpoch();
-        return !roles.isEnded() && !(named && heard);
+        boolean isElected = image.leader() == context.nodeId();
+        boolean isApplied = leaderEpoch() >= image.leaderEpoch();
+        return !roleManager.isStopped() && !(isElected && isApplied);
     }
 
     /// Returns true if this node is the elected leader but is offline because of its disk.
-    public boolean isKeptFromLeading() {
+    public boolean isOfflineLeader() {
         return view().image().leader() == context.nodeId()
-                && roles.role() instanceof Role.Offline
-                && context.peers().knowThisNode()
-                && !roles.isEnded();
+                && roleManager.role() instanceof ReplicaRole.Offline
+                && context.peers().isNodeRegistered()
+                && !roleManager.isStopped();
     }
 
-    /// Stores new metadata, which [#obey()] applies later. May be called from any thread.
-    public void onNews(PartitionView next) {
-        roles.onNews(next);
+    /// Stores new metadata, which [#applyMetadata()] applies later. May be called from any thread.
+    public void updateView(PartitionView next) {
+        roleManager.updateView(next);
     }
 
     /// Transitions to the role that the latest metadata assigns.
-    public void obey() {
-        keeper.guarded(roles::take);
+    public void applyMetadata() {
+        logHandle.runGuarded(roleManager::applyMetadata);
     }
 
     /// Runs the periodic checks.
     public void tick() {
-        roles.tick();
+        roleManager.tick();
     }
 
     /// Called when the other nodes have become available.
-    public void meetPeers() {
-        roles.meetPeers();
+    public void onPeersAvailable() {
+        roleManager.onPeersAvailable();
     }
 
     /// Called when the replica's data directory has gone online or offline, or its free space level
     /// has changed.
-    public void onDisk(DataDir directory) {
+    public void onDiskStateChanged(DataDir directory) {
         if (directory.isOnline()) {
-            keeper.onDiskBack();
-            roles.onRoom(keeper.room());
-        } else if (!keeper.hasFailed()) {
-            keeper.fail(new UncheckedIOException(new IOException(directory.problem())));
+            logHandle.onDiskOnline();
+            roleManager.onDiskSpaceLevel(logHandle.diskSpaceLevel());
+        } else if (!logHandle.hasFailed()) {
+            logHandle.fail(new UncheckedIOException(new IOException(directory.problem())));
         }
     }
 
     /// Stops a replica that is no longer assigned to this node. Its files remain until [#delete].
-    public void end() {
-        roles.end();
+    public void stop() {
+        roleManager.stop();
     }
 
     /// Deletes the replica's files.
@@ -202,48 +202,48 @@ public final class Replica {
     /// @throws KafkaStorageException if the log cannot be opened
     /// @throws UncheckedIOException on a disk error
     public void delete() {
-        keeper.delete();
+        logHandle.delete();
     }
 
-    private final class LogEvents implements LogKeeper.Owner {
+    private final class LogEvents implements ReplicaLogHandle.Listener {
         @Override
-        public void onAwaited() {
-            roles.onLogAwaited();
+        public void onAsyncOpenFinished() {
+            roleManager.onAsyncOpenFinished();
         }
 
         @Override
         public void onOpened(PartitionLog log) {
-            log.standAlone(roles.standsAlone());
-            highWatermark.onOpened(log, roles.role() instanceof Role.Lone);
-            keeper.mendEpochs(roles.newestEpoch());
+            log.setOnlyCopy(roleManager.isLastCopy());
+            highWatermark.onOpened(log, roleManager.role() instanceof ReplicaRole.SoleReplica);
+            logHandle.repairEpochCache(roleManager.latestEpoch());
         }
 
         @Override
         public void onFlushed() {
             listener.onFlushed();
-            roles.role().onPromised();
+            roleManager.role().onAckableEndAdvanced();
         }
 
         @Override
         public void onLogStartStored() {
-            if (roles.role() instanceof FollowerRole follower) {
+            if (roleManager.role() instanceof FollowerRole follower) {
                 follower.onLogStartStored();
             } else {
-                listener.onFollowersMoved();
+                listener.onFollowersChanged();
             }
         }
 
         @Override
-        public void onDamaged(LogDamage damage, boolean cut) {
-            roles.onLogDamaged();
+        public void onCorrupted(LogCorruption corruption, boolean truncated) {
+            roleManager.onLogCorrupted();
         }
 
         @Override
-        public void onFailed(RuntimeException cause, boolean lost) {
+        public void onFailed(RuntimeException cause, boolean mayHaveLostRecords) {
             // Notify before the role ends, or delayed requests would get NOT_LEADER_OR_FOLLOWER
             // instead of the cause.
             listener.onLogFailed(cause.getMessage());
-            roles.onLogFailed(lost);
+            roleManager.onLogFailed(mayHaveLostRecords);
         }
     }
 

@@ -17,9 +17,9 @@ public record ReplicaContext(
         Uuid topicId,
         Shard shard,
         Clock clock,
-        Supplier<Peers> others) {
-    public Peers peers() {
-        return others.get();
+        Supplier<ReplicationPeers> peersSupplier) {
+    public ReplicationPeers peers() {
+        return peersSupplier.get();
     }
 
     public long nowNanos() {

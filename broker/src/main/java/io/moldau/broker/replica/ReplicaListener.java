@@ -5,28 +5,28 @@ package io.moldau.broker.replica;
 public interface ReplicaListener {
     /// Called when the replica has a new role, before that role starts.
     ///
-    /// @param led whether the replica was the leader in its previous role
-    void onRoleTaken(boolean led);
+    /// @param wasLeader whether the replica was the leader in its previous role
+    void onRoleChanged(boolean wasLeader);
 
     /// Called when the new role has started and can serve requests.
-    void onRoleBegun();
+    void onRoleStarted();
 
-    /// Called when the high watermark has advanced from `before` to `offset`.
-    void onCommitted(long before, long offset);
+    /// Called when the high watermark has advanced from `previousOffset` to `offset`.
+    void onCommitted(long previousOffset, long offset);
 
-    /// Called when the records below [LogKeeper#promisedEnd()] have become durable.
+    /// Called when the records below [ReplicaLogHandle#ackableEndOffset()] have become durable.
     void onFlushed();
 
     /// Called when uncommitted bytes were appended by a client or replicated from the leader.
     void onBytesAppended(int bytes);
 
     /// Called when the ISR is smaller than `min.insync.replicas`.
-    void onTooFewInSync();
+    void onUnderMinIsr();
 
     /// Called when a follower's log end offset or log start offset may have advanced, or a follower
     /// may have left the ISR or ELR.
-    void onFollowersMoved();
+    void onFollowersChanged();
 
     /// Called when the log has failed, just before the role ends.
-    void onLogFailed(String why);
+    void onLogFailed(String reason);
 }

@@ -22,16 +22,16 @@ public record ReplicationQuotas(
     private static final String FOLLOWER = "follower.replication.throttled.replicas";
 
     /// Returns true if `nodeId` is throttled as the leader of the partition.
-    boolean boundsLeader(String topic, int partition, int nodeId) {
-        return names(overridesOf.apply(topic).get(LEADER), partition, nodeId);
+    boolean isLeaderThrottled(String topic, int partition, int nodeId) {
+        return isListed(overridesOf.apply(topic).get(LEADER), partition, nodeId);
     }
 
     /// Returns true if `nodeId` is throttled as a follower of the partition.
-    boolean boundsFollower(String topic, int partition, int nodeId) {
-        return names(overridesOf.apply(topic).get(FOLLOWER), partition, nodeId);
+    boolean isFollowerThrottled(String topic, int partition, int nodeId) {
+        return isListed(overridesOf.apply(topic).get(FOLLOWER), partition, nodeId);
     }
 
-    private static boolean names(String replicas, int partition, int nodeId) {
+    private static boolean isListed(String replicas, int partition, int nodeId) {
         if (replicas == null || replicas.isBlank()) {
             return false;
         }

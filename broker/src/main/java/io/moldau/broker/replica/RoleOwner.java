@@ -5,12 +5,12 @@ interface RoleOwner {
     /// Returns the latest metadata, which the role may not have received yet.
     PartitionView view();
 
-    /// Schedules a [Role#tick] soon, so that the state machine can retry after its backoff.
+    /// Schedules a [ReplicaRole#tick] soon, so that the state machine can retry after its backoff.
     void tickSoon();
 
-    /// Schedules a [Role#tick] after at least `delayMs`.
+    /// Schedules a [ReplicaRole#tick] after at least `delayMs`.
     void tickIn(long delayMs);
 
     /// Reports that the disk has no space for more records from the leader.
-    void onFull();
+    void onDiskFull();
 }

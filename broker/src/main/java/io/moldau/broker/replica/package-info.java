@@ -6,7 +6,7 @@
 /// the high watermark.
 ///
 /// It uses the log, the replication state machines and streams, and shards. Everything else is
-/// behind four types: [LogProvider] for log storage, [Peers] for the other nodes and metadata
+/// behind four types: [LogProvider] for log storage, [ReplicationPeers] for the other nodes and metadata
 /// commands, [PartitionView] for the metadata, and [ReplicaListener] for delayed client requests.
 /// `broker.partition` calls it on the partition's shard thread.
 @NullMarked

@@ -17,7 +17,7 @@ public sealed interface FollowerEffect {
     record TruncateTo(long offset) implements FollowerEffect {}
 
     /// Removes all records and restarts the log at `offset`.
-    record StartFreshAt(long offset) implements FollowerEffect {}
+    record TruncateFullyAndStartAt(long offset) implements FollowerEffect {}
 
     /// Reports to the leader the offset below which records are as durable as the topic requires.
     record Acknowledge(long session, long logEndOffset) implements FollowerEffect {}

@@ -11,18 +11,18 @@ final class FollowerProgress {
     private boolean accepted;
     private long logEndOffset = UNKNOWN;
     private long logStartOffset = UNKNOWN;
-    private long openedAt = UNKNOWN;
+    private long openOffset = UNKNOWN;
     private boolean inIsr;
     private boolean maybeInIsr;
 
-    private long caughtUpMs;
+    private long lastCaughtUpMs;
     private long markOffset;
     private long markMs;
 
-    /// @param caughtUpMs the time at which the follower is assumed to have last been caught up
-    FollowerProgress(int node, long caughtUpMs) {
+    /// @param lastCaughtUpMs the time at which the follower is assumed to have last been caught up
+    FollowerProgress(int node, long lastCaughtUpMs) {
         this.node = node;
-        this.caughtUpMs = caughtUpMs;
+        this.lastCaughtUpMs = lastCaughtUpMs;
         this.markOffset = Long.MAX_VALUE;
     }
 
@@ -59,8 +59,8 @@ final class FollowerProgress {
 
     /// Returns true if the follower's log ends below `committed`. For an ISR member, this means
     /// that its disk has lost records that it had acknowledged.
-    boolean hasLost(long committed) {
-        return accepted && Math.max(openedAt, logEndOffset) < committed;
+    boolean isMissingCommitted(long committed) {
+        return accepted && Math.max(openOffset, logEndOffset) < committed;
     }
 
     void onMembership(boolean isMember) {
@@ -84,10 +84,10 @@ final class FollowerProgress {
 
     void onAccepted(long fetchOffset) {
         accepted = true;
-        openedAt = fetchOffset;
+        openOffset = fetchOffset;
     }
 
-    void onLost() {
+    void onDisconnected() {
         session = NO_SESSION;
         accepted = false;
     }
@@ -104,26 +104,26 @@ final class FollowerProgress {
     void onAcknowledged(long offset, long leaderEnd, long nowMs) {
         logEndOffset = Math.max(logEndOffset, offset);
         if (logEndOffset >= leaderEnd) {
-            caughtUpMs = nowMs;
+            lastCaughtUpMs = nowMs;
             markOffset = Long.MAX_VALUE;
         } else if (logEndOffset >= markOffset) {
             // The follower has reached what was the leader's log end offset at the time of the
             // mark. Under steady load, it never reaches the current one.
-            caughtUpMs = Math.max(caughtUpMs, markMs);
+            lastCaughtUpMs = Math.max(lastCaughtUpMs, markMs);
             mark(leaderEnd, nowMs);
         } else if (markOffset == Long.MAX_VALUE) {
             mark(leaderEnd, nowMs);
         }
     }
 
-    void startsAt(long offset) {
+    void updateLogStartOffset(long offset) {
         logStartOffset = offset;
     }
 
     /// Called when the leader's log has grown. `endBefore` is its previous log end offset.
     void onLeaderAppended(long endBefore, long nowMs) {
         if (accepted && logEndOffset >= endBefore) {
-            caughtUpMs = nowMs;
+            lastCaughtUpMs = nowMs;
         }
     }
 
@@ -132,11 +132,11 @@ final class FollowerProgress {
         markMs = nowMs;
     }
 
-    boolean isBehindSince(long leaderEnd, long lagTimeMaxMs, long nowMs) {
+    boolean isLagging(long leaderEnd, long lagTimeMaxMs, long nowMs) {
         if (accepted && logEndOffset >= leaderEnd) {
-            caughtUpMs = nowMs;
+            lastCaughtUpMs = nowMs;
             return false;
         }
-        return nowMs - caughtUpMs > lagTimeMaxMs;
+        return nowMs - lastCaughtUpMs > lagTimeMaxMs;
     }
 }

@@ -7,7 +7,7 @@ import io.moldau.broker.replication.FollowerEffect.Append;
 import io.moldau.broker.replication.FollowerEffect.HighWatermark;
 import io.moldau.broker.replication.FollowerEffect.LogStart;
 import io.moldau.broker.replication.FollowerEffect.Open;
-import io.moldau.broker.replication.FollowerEffect.StartFreshAt;
+import io.moldau.broker.replication.FollowerEffect.TruncateFullyAndStartAt;
 import io.moldau.broker.replication.FollowerEffect.TruncateTo;
 import io.moldau.broker.replication.FollowerEvent.Accepted;
 import io.moldau.broker.replication.FollowerEvent.Appended;
@@ -32,32 +32,32 @@ import java.util.List;
 ///
 /// See KIP-101, KIP-279 and KIP-320.
 public class FollowerReplica {
-    private static final List<FollowerEffect> NOTHING = List.of();
+    private static final List<FollowerEffect> NO_EFFECTS = List.of();
     private static final long NO_SESSION = -1;
 
     private enum State {
         /// There is no stream to the leader.
-        ALONE,
+        DISCONNECTED,
         /// An open request is in flight.
         OPENING,
         /// The leader has accepted the open request and sends records.
         FOLLOWING,
         /// The open request was rejected and will be retried.
-        REFUSED
+        REJECTED
     }
 
     final ReplicaLog log;
     private final ReplicationSettings settings;
     private int leader = PartitionImage.NO_LEADER;
     private int leaderEpoch;
-    private State state = State.ALONE;
+    private State state = State.DISCONNECTED;
     private long session = NO_SESSION;
     private long stateSinceMs;
 
     private long leaderHighWatermark;
     private long leaderLogStart;
     private long leaderEndOffset = -1;
-    private long acknowledged;
+    private long acknowledgedOffset;
     private long highWatermark;
 
     public FollowerReplica(
@@ -74,37 +74,37 @@ public class FollowerReplica {
     public List<FollowerEffect> step(FollowerEvent event, long nowMs) {
         return switch (event) {
             case Received received -> onReceived(received);
-            case Appended() -> caughtUpTo(log.logEndOffset());
+            case Appended() -> advanceOffsets(log.logEndOffset());
             case MetadataChanged(var image) -> onMetadata(image, nowMs);
             case Connected(var newSession) -> onConnected(newSession, nowMs);
-            case Disconnected(var old) -> onDisconnected(old, nowMs);
-            case Accepted(var in, var from) when isAnswer(in) -> onAccepted(from, nowMs);
-            case Diverged diverged when isAnswer(diverged.session()) -> onDiverged(diverged, nowMs);
-            case Accepted _, Diverged _ -> NOTHING;
-            case Fenced(var in, _) -> onFenced(in, nowMs);
+            case Disconnected(var closedSession) -> onDisconnected(closedSession, nowMs);
+            case Accepted(var eventSession, var from) when isExpectedResponse(eventSession) -> onAccepted(from, nowMs);
+            case Diverged diverged when isExpectedResponse(diverged.session()) -> onDiverged(diverged, nowMs);
+            case Accepted _, Diverged _ -> NO_EFFECTS;
+            case Fenced(var eventSession, _) -> onFenced(eventSession, nowMs);
             case Tick() -> onTick(nowMs);
         };
     }
 
-    private boolean isAnswer(long inSession) {
-        return state == State.OPENING && isCurrent(inSession);
+    private boolean isExpectedResponse(long eventSession) {
+        return state == State.OPENING && isCurrent(eventSession);
     }
 
-    boolean isCurrent(long inSession) {
-        return inSession == session;
+    boolean isCurrent(long eventSession) {
+        return eventSession == session;
     }
 
     private List<FollowerEffect> onMetadata(PartitionImage image, long nowMs) {
         if (image.leaderEpoch() <= leaderEpoch) {
-            return state == State.REFUSED ? open(nowMs) : NOTHING;
+            return state == State.REJECTED ? open(nowMs) : NO_EFFECTS;
         }
         leaderEpoch = image.leaderEpoch();
         if (image.leader() != leader) {
             leader = image.leader();
-            to(State.ALONE, nowMs); // The stream leads to the previous leader.
+            transitionTo(State.DISCONNECTED, nowMs); // The stream leads to the previous leader.
             session = NO_SESSION;
         }
-        return session == NO_SESSION ? NOTHING : open(nowMs);
+        return session == NO_SESSION ? NO_EFFECTS : open(nowMs);
     }
 
     private List<FollowerEffect> onConnected(long newSession, long nowMs) {
@@ -112,12 +112,12 @@ public class FollowerReplica {
         return open(nowMs);
     }
 
-    private List<FollowerEffect> onDisconnected(long old, long nowMs) {
-        if (old == session) {
+    private List<FollowerEffect> onDisconnected(long closedSession, long nowMs) {
+        if (closedSession == session) {
             session = NO_SESSION;
-            to(State.ALONE, nowMs);
+            transitionTo(State.DISCONNECTED, nowMs);
         }
-        return NOTHING;
+        return NO_EFFECTS;
     }
 
     private List<FollowerEffect> open(long nowMs) {
@@ -125,27 +125,27 @@ public class FollowerReplica {
     }
 
     private Open openAt(long fetchOffset, long nowMs) {
-        to(State.OPENING, nowMs);
+        transitionTo(State.OPENING, nowMs);
         // Do not use the log's latest epoch: if this node was the leader in an epoch without
         // appends, the log has that epoch but no record of it.
         return new Open(session, leaderEpoch, fetchOffset, log.epochBefore(fetchOffset));
     }
 
     private List<FollowerEffect> onAccepted(long fromOffset, long nowMs) {
-        to(State.FOLLOWING, nowMs);
+        transitionTo(State.FOLLOWING, nowMs);
         // Offsets from a previous leader do not apply to a log that may have been truncated since.
         leaderHighWatermark = 0;
         leaderLogStart = 0;
         leaderEndOffset = -1;
         if (fromOffset <= log.logEndOffset()) {
-            acknowledged = promisedEndOffset();
-            return List.of(new Acknowledge(session, acknowledged));
+            acknowledgedOffset = ackableEndOffset();
+            return List.of(new Acknowledge(session, acknowledgedOffset));
         }
         // The leader's log starts after the end of this log.
         highWatermark = fromOffset;
-        acknowledged = fromOffset;
+        acknowledgedOffset = fromOffset;
         return List.of(
-                new StartFreshAt(fromOffset),
+                new TruncateFullyAndStartAt(fromOffset),
                 new HighWatermark(fromOffset),
                 new Acknowledge(session, fromOffset));
     }
@@ -153,9 +153,9 @@ public class FollowerReplica {
     private List<FollowerEffect> onDiverged(Diverged event, long nowMs) {
         if (event.epoch() < 0) {
             highWatermark = event.endOffset();
-            to(State.OPENING, nowMs);
+            transitionTo(State.OPENING, nowMs);
             return List.of(
-                    new StartFreshAt(event.endOffset()),
+                    new TruncateFullyAndStartAt(event.endOffset()),
                     new HighWatermark(event.endOffset()),
                     new Open(session, leaderEpoch, event.endOffset(), -1));
         }
@@ -165,8 +165,8 @@ public class FollowerReplica {
         long target =
                 log.batchStart(Math.min(truncationOffset(event.epoch(), event.endOffset()), end));
         if (target >= end) {
-            to(State.REFUSED, nowMs); // The leader may respond differently to a retry.
-            return NOTHING;
+            transitionTo(State.REJECTED, nowMs); // The leader may respond differently to a retry.
+            return NO_EFFECTS;
         }
         var effects = new ArrayList<FollowerEffect>(3);
         effects.add(new TruncateTo(target));
@@ -174,11 +174,11 @@ public class FollowerReplica {
             highWatermark = target;
             effects.add(new HighWatermark(target));
         }
-        effects.add(reopened(target, nowMs));
+        effects.add(reopenAfterTruncation(target, nowMs));
         return effects;
     }
 
-    Open reopened(long target, long nowMs) {
+    Open reopenAfterTruncation(long target, long nowMs) {
         return openAt(target, nowMs);
     }
 
@@ -186,51 +186,51 @@ public class FollowerReplica {
     /// leader has neither the local records of later epochs nor the local records of that epoch
     /// beyond `endOffset`.
     long truncationOffset(int epoch, long endOffset) {
-        var here = log.endOffsetFor(epoch);
-        return here.endOffset() < 0 ? endOffset : Math.min(endOffset, here.endOffset());
+        var localEnd = log.endOffsetFor(epoch);
+        return localEnd.endOffset() < 0 ? endOffset : Math.min(endOffset, localEnd.endOffset());
     }
 
     private List<FollowerEffect> onReceived(Received event) {
         if (state != State.FOLLOWING
                 || !isCurrent(event.session())
                 || event.leaderEpoch() != leaderEpoch) {
-            return NOTHING;
+            return NO_EFFECTS;
         }
         leaderHighWatermark = event.highWatermark();
         leaderLogStart = event.logStartOffset();
         leaderEndOffset = event.leaderEndOffset();
         return event.records().hasRemaining()
                 ? List.of(new Append(event.records()))
-                : caughtUpTo(log.logEndOffset());
+                : advanceOffsets(log.logEndOffset());
     }
 
     /// Returns the effects for offsets that have advanced since the last call. Most calls without
     /// records return none.
-    private List<FollowerEffect> caughtUpTo(long logEndOffset) {
+    private List<FollowerEffect> advanceOffsets(long logEndOffset) {
         if (state != State.FOLLOWING) {
-            return NOTHING;
+            return NO_EFFECTS;
         }
-        long promised = promisedEndOffset();
+        long ackable = ackableEndOffset();
         long committed = Math.min(leaderHighWatermark, logEndOffset);
         // Never delete uncommitted records, whatever the leader's log start offset is.
         long start = Math.min(leaderLogStart, Math.max(committed, highWatermark));
-        boolean acknowledges = promised > acknowledged;
+        boolean acknowledges = ackable > acknowledgedOffset;
         boolean commits = committed > highWatermark;
-        boolean forgets = start > log.logStartOffset();
-        if (!acknowledges && !commits && !forgets) {
-            return NOTHING;
+        boolean advancesLogStart = start > log.logStartOffset();
+        if (!acknowledges && !commits && !advancesLogStart) {
+            return NO_EFFECTS;
         }
-        acknowledged = Math.max(acknowledged, promised);
+        acknowledgedOffset = Math.max(acknowledgedOffset, ackable);
         highWatermark = Math.max(highWatermark, committed);
-        if (!commits && !forgets) {
-            return List.of(new Acknowledge(session, promised));
+        if (!commits && !advancesLogStart) {
+            return List.of(new Acknowledge(session, ackable));
         }
         var effects = new ArrayList<FollowerEffect>(3);
-        if (forgets) {
+        if (advancesLogStart) {
             effects.add(new LogStart(start));
         }
-        if (acknowledges || forgets) { // The ack also reports the log start offset.
-            effects.add(new Acknowledge(session, promised));
+        if (acknowledges || advancesLogStart) { // The ack also reports the log start offset.
+            effects.add(new Acknowledge(session, ackable));
         }
         if (commits) {
             effects.add(new HighWatermark(highWatermark));
@@ -240,34 +240,34 @@ public class FollowerReplica {
 
     /// Returns the offset to acknowledge. The leader commits based on it, so it must not exceed the
     /// log end offset.
-    private long promisedEndOffset() {
-        long promised = log.promisedEndOffset();
+    private long ackableEndOffset() {
+        long ackable = log.ackableEndOffset();
         check(
-                promised <= log.logEndOffset(),
+                ackable <= log.logEndOffset(),
                 "ackable end offset %s exceeds log end offset %s",
-                promised,
+                ackable,
                 log.logEndOffset());
-        return promised;
+        return ackable;
     }
 
-    private List<FollowerEffect> onFenced(long inSession, long nowMs) {
-        if (inSession == session && state != State.ALONE) {
-            to(State.REFUSED, nowMs);
+    private List<FollowerEffect> onFenced(long eventSession, long nowMs) {
+        if (eventSession == session && state != State.DISCONNECTED) {
+            transitionTo(State.REJECTED, nowMs);
         }
-        return NOTHING;
+        return NO_EFFECTS;
     }
 
     private List<FollowerEffect> onTick(long nowMs) {
         boolean due =
                 switch (state) {
-                    case REFUSED -> nowMs - stateSinceMs >= settings.retryMs();
-                    case OPENING -> nowMs - stateSinceMs >= settings.answerTimeoutMs();
-                    case ALONE, FOLLOWING -> false;
+                    case REJECTED -> nowMs - stateSinceMs >= settings.retryBackoffMs();
+                    case OPENING -> nowMs - stateSinceMs >= settings.requestTimeoutMs();
+                    case DISCONNECTED, FOLLOWING -> false;
                 };
-        return due ? open(nowMs) : NOTHING;
+        return due ? open(nowMs) : NO_EFFECTS;
     }
 
-    private void to(State next, long nowMs) {
+    private void transitionTo(State next, long nowMs) {
         state = next;
         stateSinceMs = nowMs;
     }

@@ -20,13 +20,13 @@ public sealed interface LeaderEffect {
     /// Rejects the follower's open request, or stops sending to it.
     ///
     /// @param leaderEpoch the leader epoch known to this node
-    record Refuse(int node, long session, Errors why, int leaderEpoch) implements LeaderEffect {}
+    record Reject(int node, long session, Errors error, int leaderEpoch) implements LeaderEffect {}
 
     /// Advances the high watermark. It never decreases.
     record HighWatermark(long offset) implements LeaderEffect {}
 
     /// Submits an ISR change to the quorum. The caller reports every outcome with
-    /// [LeaderEvent.IsrDecided].
+    /// [LeaderEvent.IsrProposalResult].
     record ProposeIsr(long proposalId, int leaderEpoch, int partitionEpoch, List<IsrMember> isr)
             implements LeaderEffect {}
 }

@@ -31,7 +31,7 @@ public sealed interface LeaderEvent {
             implements LeaderEvent {}
 
     /// The follower closed the partition, or its stream was disconnected.
-    record FollowerLost(int node, long session) implements LeaderEvent {}
+    record FollowerDisconnected(int node, long session) implements LeaderEvent {}
 
     /// The metadata of the partition, the nodes or the topic's config has changed. All three values
     /// come from the same image.
@@ -43,7 +43,7 @@ public sealed interface LeaderEvent {
     /// The result of an ISR proposal.
     ///
     /// @param accepted false if the proposal was rejected or its outcome is unknown
-    record IsrDecided(long proposalId, boolean accepted) implements LeaderEvent {}
+    record IsrProposalResult(long proposalId, boolean accepted) implements LeaderEvent {}
 
     /// A periodic event that drives lag checks, timeouts and retries.
     record Tick() implements LeaderEvent {

@@ -5,13 +5,13 @@ import static io.moldau.env.Invariant.check;
 import io.moldau.broker.replication.LeaderEffect.Accept;
 import io.moldau.broker.replication.LeaderEffect.HighWatermark;
 import io.moldau.broker.replication.LeaderEffect.ProposeIsr;
-import io.moldau.broker.replication.LeaderEffect.Refuse;
+import io.moldau.broker.replication.LeaderEffect.Reject;
 import io.moldau.broker.replication.LeaderEffect.Truncate;
 import io.moldau.broker.replication.LeaderEvent.Acknowledged;
 import io.moldau.broker.replication.LeaderEvent.Appended;
-import io.moldau.broker.replication.LeaderEvent.FollowerLost;
+import io.moldau.broker.replication.LeaderEvent.FollowerDisconnected;
 import io.moldau.broker.replication.LeaderEvent.FollowerOpened;
-import io.moldau.broker.replication.LeaderEvent.IsrDecided;
+import io.moldau.broker.replication.LeaderEvent.IsrProposalResult;
 import io.moldau.broker.replication.LeaderEvent.MetadataChanged;
 import io.moldau.broker.replication.LeaderEvent.Tick;
 import io.moldau.log.EpochEnd;
@@ -33,20 +33,20 @@ import org.jspecify.annotations.Nullable;
 ///
 /// See KIP-101, KIP-279 and KIP-320 (leader epochs) and KIP-966 (`min.insync.replicas`).
 public class LeaderReplica {
-    private static final List<LeaderEffect> NOTHING = List.of();
+    private static final List<LeaderEffect> NO_EFFECTS = List.of();
 
     final ReplicaLog log;
     private final int nodeId;
     private final int leaderEpoch;
     private final long epochStartOffset;
     private final ReplicationSettings settings;
-    private final long sinceMs;
-    private final IsrKeeper isr;
+    private final long epochStartMs;
+    private final IsrTracker isrTracker;
 
     private FollowerProgress[] followers = {};
     private long highWatermark;
     private long lastEndOffset;
-    private boolean over;
+    private boolean resigned;
 
     public LeaderReplica(
             int nodeId,
@@ -62,30 +62,30 @@ public class LeaderReplica {
         this.nodeId = nodeId;
         this.log = log;
         this.settings = settings;
-        this.sinceMs = nowMs;
+        this.epochStartMs = nowMs;
         leaderEpoch = image.leaderEpoch();
         epochStartOffset = Math.max(0, log.endOffsetFor(leaderEpoch - 1).endOffset());
         highWatermark = log.highWatermark();
         lastEndOffset = log.logEndOffset();
-        isr = new IsrKeeper(nodeId, settings, image);
+        isrTracker = new IsrTracker(nodeId, settings, image);
         followers = followersOf(image, new ArrayList<>());
     }
 
     /// Handles one event. The caller performs the effects in order.
     public List<LeaderEffect> step(LeaderEvent event, long nowMs) {
-        if (over) {
+        if (resigned) {
             return event instanceof FollowerOpened opened
-                    ? List.of(refused(opened, Errors.NOT_LEADER_OR_FOLLOWER))
-                    : NOTHING;
+                    ? List.of(reject(opened, Errors.NOT_LEADER_OR_FOLLOWER))
+                    : NO_EFFECTS;
         }
         return switch (event) {
             case Appended() -> onAppended(nowMs);
             case Acknowledged acknowledged -> onAcknowledged(acknowledged, nowMs);
             case FollowerOpened opened -> onOpened(opened, nowMs);
-            case FollowerLost(var node, var session) -> onLost(node, session);
+            case FollowerDisconnected(var node, var session) -> onDisconnected(node, session);
             case MetadataChanged changed -> onMetadata(changed, nowMs);
-            case IsrDecided(var id, var accepted) -> onDecided(id, accepted, nowMs);
-            case Tick() -> moved(proposal(nowMs));
+            case IsrProposalResult(var id, var accepted) -> onProposalResult(id, accepted, nowMs);
+            case Tick() -> withHighWatermark(maybeProposeIsr(nowMs));
         };
     }
 
@@ -94,18 +94,18 @@ public class LeaderReplica {
             follower.onLeaderAppended(lastEndOffset, nowMs);
         }
         lastEndOffset = log.logEndOffset();
-        return moved(null);
+        return withHighWatermark(null);
     }
 
     private List<LeaderEffect> onAcknowledged(Acknowledged event, long nowMs) {
         var follower = follower(event.node());
         if (follower == null || !isCurrent(follower, event.session())) {
-            return NOTHING;
+            return NO_EFFECTS;
         }
         long end = log.logEndOffset();
-        follower.startsAt(event.logStartOffset());
+        follower.updateLogStartOffset(event.logStartOffset());
         follower.onAcknowledged(Math.min(event.logEndOffset(), end), end, nowMs);
-        return moved(follower.maybeInIsr() ? null : proposal(nowMs));
+        return withHighWatermark(follower.maybeInIsr() ? null : maybeProposeIsr(nowMs));
     }
 
     /// Returns true if `session` is the follower's accepted session. Acknowledgements from an
@@ -115,9 +115,9 @@ public class LeaderReplica {
     }
 
     private List<LeaderEffect> onOpened(FollowerOpened event, long nowMs) {
-        if (!isOfThisEpoch(event)) {
+        if (!hasCurrentEpoch(event)) {
             return List.of(
-                    refused(
+                    reject(
                             event,
                             event.leaderEpoch() < leaderEpoch
                                     ? Errors.FENCED_LEADER_EPOCH
@@ -125,17 +125,17 @@ public class LeaderReplica {
         }
         var follower = follower(event.node());
         if (follower == null) {
-            return List.of(refused(event, Errors.REPLICA_NOT_AVAILABLE));
+            return List.of(reject(event, Errors.REPLICA_NOT_AVAILABLE));
         }
-        if (event.nodeEpoch() < follower.nodeEpoch() || isr.isStale(event)) {
-            return List.of(refused(event, Errors.STALE_BROKER_EPOCH));
+        if (event.nodeEpoch() < follower.nodeEpoch() || isrTracker.isStale(event)) {
+            return List.of(reject(event, Errors.STALE_BROKER_EPOCH));
         }
         follower.onOpened(event.nodeEpoch(), event.session());
         var divergence =
                 divergence(
                         event.fetchOffset(),
                         event.lastFetchedEpoch(),
-                        follower.maybeInIsr() || isr.isInElr(event.node()));
+                        follower.maybeInIsr() || isrTracker.isInElr(event.node()));
         if (divergence != null) {
             return List.of(
                     new Truncate(
@@ -155,7 +155,7 @@ public class LeaderReplica {
                 log.logEndOffset());
         follower.onAccepted(from);
         var accept = new Accept(event.node(), event.session(), from);
-        return moved(accept, follower.hasLost(highWatermark) ? proposal(nowMs) : null);
+        return withHighWatermark(accept, follower.isMissingCommitted(highWatermark) ? maybeProposeIsr(nowMs) : null);
     }
 
     /// Returns the base offset of the batch that contains the log start offset. Replication copies
@@ -164,7 +164,7 @@ public class LeaderReplica {
         return log.batchStart(log.logStartOffset());
     }
 
-    boolean isOfThisEpoch(FollowerOpened event) {
+    boolean hasCurrentEpoch(FollowerOpened event) {
         return event.leaderEpoch() == leaderEpoch;
     }
 
@@ -191,108 +191,108 @@ public class LeaderReplica {
         if (lastFetchedEpoch < 0) {
             return fetchOffset > end
                     ? new EpochEnd(log.latestEpoch(), end)
-                    : emptyLogAt(fetchOffset);
+                    : emptyLogDivergence(fetchOffset);
         }
-        var here = log.endOffsetFor(lastFetchedEpoch);
-        if (here.endOffset() < 0) {
+        var localEnd = log.endOffsetFor(lastFetchedEpoch);
+        if (localEnd.endOffset() < 0) {
             return new EpochEnd(log.latestEpoch(), end);
         }
-        boolean comparable = here.endOffset() > start || lastFetchedEpoch == log.latestEpoch();
+        boolean comparable = localEnd.endOffset() > start || lastFetchedEpoch == log.latestEpoch();
         if (start > 0 && !comparable && !mayBeElected) {
             return new EpochEnd(-1, firstBatchOffset());
         }
-        return here.epoch() < lastFetchedEpoch || here.endOffset() < fetchOffset ? here : null;
+        return localEnd.epoch() < lastFetchedEpoch || localEnd.endOffset() < fetchOffset ? localEnd : null;
     }
 
     /// Checks the position of an empty follower log. If it is inside a batch, the follower could
     /// not append that batch, so it must restart at the batch's base offset.
-    private @Nullable EpochEnd emptyLogAt(long offset) {
+    private @Nullable EpochEnd emptyLogDivergence(long offset) {
         long first = log.batchStart(offset);
         return first < offset ? new EpochEnd(-1, first) : null;
     }
 
-    private Refuse refused(FollowerOpened event, Errors why) {
-        return new Refuse(event.node(), event.session(), why, leaderEpoch);
+    private Reject reject(FollowerOpened event, Errors error) {
+        return new Reject(event.node(), event.session(), error, leaderEpoch);
     }
 
-    private List<LeaderEffect> onLost(int node, long session) {
+    private List<LeaderEffect> onDisconnected(int node, long session) {
         var follower = follower(node);
         if (follower != null && follower.session() == session) {
-            follower.onLost();
+            follower.onDisconnected();
         }
-        return NOTHING;
+        return NO_EFFECTS;
     }
 
     private List<LeaderEffect> onMetadata(MetadataChanged event, long nowMs) {
         var image = event.image();
         if (image.leaderEpoch() < leaderEpoch) {
-            return NOTHING;
+            return NO_EFFECTS;
         }
         if (image.leaderEpoch() > leaderEpoch || image.leader() != nodeId) {
-            over = true;
-            return NOTHING;
+            resigned = true;
+            return NO_EFFECTS;
         }
         var effects = new ArrayList<LeaderEffect>(2);
-        isr.nodes(event.nodes(), event.minIsr());
-        if (isr.onImage(image)) {
+        isrTracker.updateNodes(event.nodes(), event.minIsr());
+        if (isrTracker.onImage(image)) {
             followers = followersOf(image, effects);
         }
-        addMoves(effects, proposal(nowMs));
+        addProposalAndHighWatermark(effects, maybeProposeIsr(nowMs));
         return effects;
     }
 
     /// Builds the follower list for a new image. Existing followers keep their progress, and
     /// removed replicas get a rejection.
     private FollowerProgress[] followersOf(PartitionImage image, List<LeaderEffect> effects) {
-        var present = new ArrayList<FollowerProgress>();
+        var current = new ArrayList<FollowerProgress>();
         for (int node : image.replicas()) {
             if (node != nodeId) {
-                var known = follower(node);
+                var existing = follower(node);
                 boolean isMember = image.isr().contains(node);
-                var follower = known != null ? known : newFollower(node, isMember);
+                var follower = existing != null ? existing : newFollower(node, isMember);
                 follower.onMembership(isMember);
-                present.add(follower);
+                current.add(follower);
             }
         }
         for (var follower : followers) {
-            if (!present.contains(follower) && follower.session() != FollowerProgress.NO_SESSION) {
+            if (!current.contains(follower) && follower.session() != FollowerProgress.NO_SESSION) {
                 effects.add(
-                        new Refuse(
+                        new Reject(
                                 follower.node,
                                 follower.session(),
                                 Errors.REPLICA_NOT_AVAILABLE,
                                 leaderEpoch));
             }
         }
-        return present.toArray(FollowerProgress[]::new);
+        return current.toArray(FollowerProgress[]::new);
     }
 
     /// A follower that is in the ISR at the start of the epoch gets the full lag time to connect.
     private FollowerProgress newFollower(int node, boolean isMember) {
         return new FollowerProgress(
-                node, isMember ? sinceMs : sinceMs - settings.lagTimeMaxMs() - 1);
+                node, isMember ? epochStartMs : epochStartMs - settings.lagTimeMaxMs() - 1);
     }
 
-    private List<LeaderEffect> onDecided(long proposalId, boolean accepted, long nowMs) {
-        isr.onDecided(proposalId, accepted, nowMs);
-        return moved(proposal(nowMs));
+    private List<LeaderEffect> onProposalResult(long proposalId, boolean accepted, long nowMs) {
+        isrTracker.onProposalResult(proposalId, accepted, nowMs);
+        return withHighWatermark(maybeProposeIsr(nowMs));
     }
 
-    private @Nullable ProposeIsr proposal(long nowMs) {
-        return isr.proposal(this, followers, nowMs);
+    private @Nullable ProposeIsr maybeProposeIsr(long nowMs) {
+        return isrTracker.maybePropose(this, followers, nowMs);
     }
 
     boolean staysInSync(FollowerProgress follower, long nowMs) {
-        return !follower.hasLost(highWatermark) && keepsUp(follower, nowMs);
+        return !follower.isMissingCommitted(highWatermark) && keepsUp(follower, nowMs);
     }
 
     boolean keepsUp(FollowerProgress follower, long nowMs) {
-        return !follower.isBehindSince(log.logEndOffset(), settings.lagTimeMaxMs(), nowMs);
+        return !follower.isLagging(log.logEndOffset(), settings.lagTimeMaxMs(), nowMs);
     }
 
     /// Returns true if the follower's progress belongs to the incarnation with `nodeEpoch`. A
     /// restarted node may have lost records that its previous incarnation acknowledged (KIP-903).
-    boolean isInThatLife(FollowerProgress follower, long nodeEpoch) {
+    boolean isSameIncarnation(FollowerProgress follower, long nodeEpoch) {
         return follower.nodeEpoch() == nodeEpoch;
     }
 
@@ -307,32 +307,32 @@ public class LeaderReplica {
                 && follower.logStartOffset() >= log.logStartOffset();
     }
 
-    private List<LeaderEffect> moved(@Nullable ProposeIsr proposal) {
-        boolean raised = raise();
+    private List<LeaderEffect> withHighWatermark(@Nullable ProposeIsr proposal) {
+        boolean raised = maybeIncrementHighWatermark();
         if (!raised) {
-            return proposal == null ? NOTHING : List.of(proposal);
+            return proposal == null ? NO_EFFECTS : List.of(proposal);
         }
         var watermark = new HighWatermark(highWatermark);
         return proposal == null ? List.of(watermark) : List.of(proposal, watermark);
     }
 
-    private List<LeaderEffect> moved(Accept accept, @Nullable ProposeIsr proposal) {
+    private List<LeaderEffect> withHighWatermark(Accept accept, @Nullable ProposeIsr proposal) {
         var effects = new ArrayList<LeaderEffect>(3);
         effects.add(accept);
-        addMoves(effects, proposal);
+        addProposalAndHighWatermark(effects, proposal);
         return effects;
     }
 
-    private void addMoves(List<LeaderEffect> effects, @Nullable ProposeIsr proposal) {
+    private void addProposalAndHighWatermark(List<LeaderEffect> effects, @Nullable ProposeIsr proposal) {
         if (proposal != null) {
             effects.add(proposal);
         }
-        if (raise()) {
+        if (maybeIncrementHighWatermark()) {
             effects.add(new HighWatermark(highWatermark));
         }
     }
 
-    private boolean raise() {
+    private boolean maybeIncrementHighWatermark() {
         long committed = committedOffset();
         if (committed <= highWatermark) {
             return false;
@@ -343,31 +343,31 @@ public class LeaderReplica {
 
     /// Returns the offset below which every replica that could succeed this leader has all records.
     private long committedOffset() {
-        if (!hasEnoughInSync()) {
+        if (!hasMinIsr()) {
             return highWatermark;
         }
-        long least = log.promisedEndOffset();
+        long minimum = log.ackableEndOffset();
         for (var follower : followers) {
-            if (mustHave(follower)) {
-                least = Math.min(least, follower.logEndOffset());
+            if (isRequiredForCommit(follower)) {
+                minimum = Math.min(minimum, follower.logEndOffset());
             }
         }
-        return least;
+        return minimum;
     }
 
     /// Returns true if the ISR is large enough to commit. Below `min.insync.replicas`, the leader
     /// could otherwise commit a record that the ELR members, which remain electable, do not have.
-    boolean hasEnoughInSync() {
-        return isr.hasEnough();
+    boolean hasMinIsr() {
+        return isrTracker.hasMinIsr();
     }
 
-    boolean mustHave(FollowerProgress follower) {
+    boolean isRequiredForCommit(FollowerProgress follower) {
         return follower.maybeInIsr();
     }
 
     /// Returns true if `offset` is within the log range that the node last reported. Retention may
     /// have deleted more there than on the leader.
-    public boolean isWithin(int node, long offset) {
+    public boolean canServeOffset(int node, long offset) {
         var follower = follower(node);
         return follower != null
                 && follower.logStartOffset() != FollowerProgress.UNKNOWN
@@ -379,7 +379,7 @@ public class LeaderReplica {
     /// ELR.
     public boolean mayBeElected(int node) {
         var follower = follower(node);
-        return (follower != null && follower.maybeInIsr()) || isr.isInElr(node);
+        return (follower != null && follower.maybeInIsr()) || isrTracker.isInElr(node);
     }
 
     private @Nullable FollowerProgress follower(int node) {
@@ -405,12 +405,12 @@ public class LeaderReplica {
     }
 
     /// Returns true once the metadata has a different leader or a newer leader epoch.
-    public boolean isOver() {
-        return over;
+    public boolean hasResigned() {
+        return resigned;
     }
 
     /// Returns true if the ISR is large enough for `acks=all`.
     public boolean canCommit() {
-        return isr.hasEnough();
+        return isrTracker.hasMinIsr();
     }
 }

@@ -15,7 +15,7 @@ public interface ReplicaLog {
 
     /// Returns the offset below which records are as durable as the topic requires. This is the log
     /// end offset, unless the topic requires a flush that has not completed yet.
-    long promisedEndOffset();
+    long ackableEndOffset();
 
     /// Returns the last stored high watermark, which may come from an earlier process. It never
     /// exceeds the log end offset.

@@ -4,14 +4,14 @@ package io.moldau.broker.replication;
 ///
 /// @param lagTimeMaxMs a follower that has not been caught up for this long is removed from the ISR
 ///     (`replica.lag.time.max.ms`)
-/// @param retryMs the backoff before a rejected ISR proposal or open request is retried
-/// @param answerTimeoutMs the time to wait for a response before the request is retried
-/// @param earlyWaitMs the maximum time to hold a request from a client that learned of a new leader
+/// @param retryBackoffMs the backoff before a rejected ISR proposal or open request is retried
+/// @param requestTimeoutMs the time to wait for a response before the request is retried
+/// @param leadershipWaitMs the maximum time to hold a request from a client that learned of a new leader
 ///     before this node did
 /// @param tickMs the interval at which leaders check for lagging followers; the check is local and
 ///     sends nothing
 public record ReplicationSettings(
-        long lagTimeMaxMs, long retryMs, long answerTimeoutMs, long earlyWaitMs, long tickMs) {
+        long lagTimeMaxMs, long retryBackoffMs, long requestTimeoutMs, long leadershipWaitMs, long tickMs) {
     /// Uses Kafka's default lag time and delays too short for users to notice. The leadership wait
     /// covers, with a margin, how far nodes lag each other in applying metadata on a busy machine.
     public static final ReplicationSettings DEFAULT =
@@ -19,11 +19,11 @@ public record ReplicationSettings(
 
     public ReplicationSettings withLagTimeMaxMs(long newLagTimeMaxMs) {
         return new ReplicationSettings(
-                newLagTimeMaxMs, retryMs, answerTimeoutMs, earlyWaitMs, tickMs);
+                newLagTimeMaxMs, retryBackoffMs, requestTimeoutMs, leadershipWaitMs, tickMs);
     }
 
-    public ReplicationSettings withEarlyWaitMs(long newEarlyWaitMs) {
+    public ReplicationSettings withLeadershipWaitMs(long newLeadershipWaitMs) {
         return new ReplicationSettings(
-                lagTimeMaxMs, retryMs, answerTimeoutMs, newEarlyWaitMs, tickMs);
+                lagTimeMaxMs, retryBackoffMs, requestTimeoutMs, newLeadershipWaitMs, tickMs);
     }
 }

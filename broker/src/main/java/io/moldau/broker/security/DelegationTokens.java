@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Source: KIP-48.
 public final class DelegationTokens {
-    private static final String HMAC = "HmacSHA512";
+    private static final String HMAC_ALGORITHM = "HmacSHA512";
     private static final int ITERATIONS = 4096;
 
     private final Optional<SecretKeySpec> secret;
@@ -37,16 +37,16 @@ public final class DelegationTokens {
 
     /// Caches SCRAM credentials by token and mechanism, because deriving one takes milliseconds. An
     /// entry is garbage collected with its token.
-    private final Map<TokenImage, Map<String, ScramCredential>> salted =
+    private final Map<TokenImage, Map<String, ScramCredential>> credentialCache =
             Collections.synchronizedMap(new WeakHashMap<>());
 
     /// A valid token and its SCRAM credential.
-    record Login(TokenImage token, ScramCredential credential) {}
+    record TokenCredential(TokenImage token, ScramCredential credential) {}
 
     /// @param secret the value of `delegation.token.secret.key`; empty if tokens are disabled
     public DelegationTokens(Optional<String> secret, Supplier<ClusterImage> image, Clock clock) {
         this.secret =
-                secret.map(text -> new SecretKeySpec(text.getBytes(StandardCharsets.UTF_8), HMAC));
+                secret.map(text -> new SecretKeySpec(text.getBytes(StandardCharsets.UTF_8), HMAC_ALGORITHM));
         this.image = image;
         this.clock = clock;
     }
@@ -56,42 +56,42 @@ public final class DelegationTokens {
         return new DelegationTokens(Optional.empty(), ClusterImage::empty, Clock.system());
     }
 
-    public boolean areServed() {
+    public boolean isEnabled() {
         return secret.isPresent();
     }
 
     /// Computes the HMAC of a token, which is the client's password.
-    public byte[] key(String tokenId) {
+    public byte[] hmac(String tokenId) {
         try {
-            var mac = Mac.getInstance(HMAC);
+            var mac = Mac.getInstance(HMAC_ALGORITHM);
             mac.init(secret.orElseThrow());
             return mac.doFinal(tokenId.getBytes(StandardCharsets.UTF_8));
         } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException("failed to initialize " + HMAC, impossible);
+            throw new IllegalStateException("failed to initialize " + HMAC_ALGORITHM, impossible);
         }
     }
 
     /// Returns the token with this HMAC, even if it has expired, or null if there is none.
-    public @Nullable TokenImage withKey(byte[] key) {
+    public @Nullable TokenImage findByHmac(byte[] hmac) {
         return image.get().tokens().values().stream()
-                .filter(token -> MessageDigest.isEqual(key(token.id()), key))
+                .filter(token -> MessageDigest.isEqual(hmac(token.id()), hmac))
                 .findFirst()
                 .orElse(null);
     }
 
     /// @throws TokenRefusal if tokens are disabled, or the token is unknown or has expired
-    Login login(String mechanism, String tokenId) throws TokenRefusal {
-        if (!areServed()) {
-            throw new TokenRefusal("delegation.token.secret.key is not set on this node");
+    TokenCredential findCredential(String mechanism, String tokenId) throws TokenAuthenticationException {
+        if (!isEnabled()) {
+            throw new TokenAuthenticationException("delegation.token.secret.key is not set on this node");
         }
         var token = image.get().tokens().get(tokenId);
         if (token == null || token.hasExpired(clock.wallMs())) {
-            throw new TokenRefusal("the delegation token is unknown or has expired");
+            throw new TokenAuthenticationException("the delegation token is unknown or has expired");
         }
-        return new Login(token, credential(mechanism, token));
+        return new TokenCredential(token, credential(mechanism, token));
     }
 
-    private static ScramCredential salt(String mechanism, String password) {
+    private static ScramCredential deriveCredential(String mechanism, String password) {
         try {
             return new ScramFormatter(ScramMechanism.forMechanismName(mechanism))
                     .generateCredential(password, ITERATIONS);
@@ -101,9 +101,9 @@ public final class DelegationTokens {
     }
 
     private ScramCredential credential(String mechanism, TokenImage token) {
-        return salted.computeIfAbsent(token, _ -> new ConcurrentHashMap<>())
+        return credentialCache.computeIfAbsent(token, _ -> new ConcurrentHashMap<>())
                 .computeIfAbsent(
                         mechanism,
-                        _ -> salt(mechanism, Base64.getEncoder().encodeToString(key(token.id()))));
+                        _ -> deriveCredential(mechanism, Base64.getEncoder().encodeToString(hmac(token.id()))));
     }
 }

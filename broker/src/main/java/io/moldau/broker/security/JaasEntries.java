@@ -68,7 +68,7 @@ final class JaasEntries {
     /// The entries whose login module is neither Kafka's nor the JDK's Kerberos module.
     static List<AppConfigurationEntry> custom(List<AppConfigurationEntry> entries) {
         return withoutKafkaModules(entries).stream()
-                .filter(entry -> !entry.getLoginModuleName().equals(Kerberos.MODULE))
+                .filter(entry -> !entry.getLoginModuleName().equals(KerberosMechanism.MODULE))
                 .toList();
     }
 

@@ -132,8 +132,8 @@ final class ListenerContext {
     }
 
     /// Creates the executor for one plug-in of this listener.
-    PluginCalls newCalls() {
-        return new PluginCalls(
+    AuthenticationPluginExecutor newExecutor() {
+        return new AuthenticationPluginExecutor(
                 plugins.loader(), (Long) settings.get("authentication.plugin.timeout.ms"));
     }
 }

@@ -8,16 +8,16 @@ import java.util.Optional;
 ///
 /// @param settings the security settings, with Kafka's names and value types
 record ListenerSasl(
-        List<ServerMechanism> mechanisms, Principals principals, Map<String, Object> settings) {
+        List<ServerMechanism> mechanisms, ListenerPrincipalBuilder principals, Map<String, Object> settings) {
     List<String> names() {
         return mechanisms.stream().map(ServerMechanism::name).toList();
     }
 
     Optional<ServerMechanism> mechanism(String name) {
-        return mechanisms.stream().filter(offered -> offered.name().equals(name)).findFirst();
+        return mechanisms.stream().filter(enabled -> enabled.name().equals(name)).findFirst();
     }
 
-    int refusalDelayMs() {
+    int failedAuthenticationDelayMs() {
         return (Integer) settings.get("connection.failed.authentication.delay.ms");
     }
 
@@ -27,7 +27,7 @@ record ListenerSasl(
 
     /// @return 0 if sessions do not expire
     long reauthMs(String mechanism) {
-        var own = settings.get(ListenerContext.prefix(mechanism) + "connections.max.reauth.ms");
-        return (Long) (own == null ? settings.get("connections.max.reauth.ms") : own);
+        var override = settings.get(ListenerContext.prefix(mechanism) + "connections.max.reauth.ms");
+        return (Long) (override == null ? settings.get("connections.max.reauth.ms") : override);
     }
 }

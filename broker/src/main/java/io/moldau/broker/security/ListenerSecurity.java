@@ -28,7 +28,7 @@ public final class ListenerSecurity {
     private final SecurityProtocol protocol;
     private final Optional<ListenerTls> tls;
     private final Optional<ListenerSasl> sasl;
-    private final Principals principals;
+    private final ListenerPrincipalBuilder principals;
     private final Clock clock;
     private Supplier<ListenerSecurity> latest = () -> this;
 
@@ -37,7 +37,7 @@ public final class ListenerSecurity {
             SecurityProtocol protocol,
             Optional<ListenerTls> tls,
             Optional<ListenerSasl> sasl,
-            Principals principals,
+            ListenerPrincipalBuilder principals,
             Clock clock) {
         this.listener = listener;
         this.protocol = protocol;
@@ -54,7 +54,7 @@ public final class ListenerSecurity {
                 SecurityProtocol.PLAINTEXT,
                 Optional.empty(),
                 Optional.empty(),
-                Principals.DEFAULT,
+                ListenerPrincipalBuilder.DEFAULT,
                 Clock.system());
     }
 
@@ -80,16 +80,16 @@ public final class ListenerSecurity {
         var context = new ListenerContext(spec, config);
         var protocol = spec.securityProtocol();
         var enabled = mechanisms(context, protocol);
-        var principals = Principals.of(context, hasKerberos(enabled));
+        var principals = ListenerPrincipalBuilder.of(context, hasKerberos(enabled));
         var mechanisms = new ArrayList<ServerMechanism>();
         Optional<ListenerTls> tls = Optional.empty();
         try {
-            for (var wanted : enabled) {
+            for (var mechanismConfig : enabled) {
                 mechanisms.add(
                         current.sasl
-                                .flatMap(sasl -> sasl.mechanism(wanted.name()))
-                                .filter(mechanism -> mechanism.matches(wanted))
-                                .orElseGet(() -> new ServerMechanism(wanted, users, tokens)));
+                                .flatMap(sasl -> sasl.mechanism(mechanismConfig.name()))
+                                .filter(mechanism -> mechanism.matches(mechanismConfig))
+                                .orElseGet(() -> new ServerMechanism(mechanismConfig, users, tokens)));
             }
             if (encrypts(protocol)) {
                 tls =
@@ -105,7 +105,7 @@ public final class ListenerSecurity {
         var sasl =
                 Optional.of(new ListenerSasl(mechanisms, principals, context.settings()))
                         .filter(_ -> !enabled.isEmpty());
-        sasl.filter(_ -> !hasKerberos(enabled)).ifPresent(offered -> logNoKerberos(spec, offered));
+        sasl.filter(_ -> !hasKerberos(enabled)).ifPresent(listenerSasl -> logNoKerberos(spec, listenerSasl));
         return new ListenerSecurity(spec.name(), protocol, tls, sasl, principals, clock);
     }
 
@@ -119,7 +119,7 @@ public final class ListenerSecurity {
     public static List<String> validate(ListenerSpec spec, BrokerConfig config) {
         var context = new ListenerContext(spec, config);
         var enabled = mechanisms(context, spec.securityProtocol());
-        var _ = Principals.byRules(context, hasKerberos(enabled));
+        var _ = ListenerPrincipalBuilder.byRules(context, hasKerberos(enabled));
         if (encrypts(spec.securityProtocol()) && !ListenerTls.hasCustomFactory(context)) {
             new ListenerTls(context, Clock.system()).close();
         }
@@ -144,12 +144,12 @@ public final class ListenerSecurity {
     }
 
     private static boolean hasKerberos(List<MechanismConfig> enabled) {
-        return enabled.stream().anyMatch(mechanism -> mechanism.name().equals(Kerberos.MECHANISM));
+        return enabled.stream().anyMatch(mechanism -> mechanism.name().equals(KerberosMechanism.MECHANISM));
     }
 
     private static void logNoKerberos(ListenerSpec spec, ListenerSasl sasl) {
-        var named = (List<?>) sasl.settings().get("sasl.enabled.mechanisms");
-        if (named.contains(Kerberos.MECHANISM)) {
+        var configured = (List<?>) sasl.settings().get("sasl.enabled.mechanisms");
+        if (configured.contains(KerberosMechanism.MECHANISM)) {
             LOGGER.atInfo()
                     .addKeyValue("listener", spec.name())
                     .addKeyValue("offered", sasl.names())
@@ -170,8 +170,8 @@ public final class ListenerSecurity {
     }
 
     /// Makes re-authentication use the configuration that is current at that time.
-    ListenerSecurity replacedBy(Supplier<ListenerSecurity> later) {
-        latest = later;
+    ListenerSecurity replacedBy(Supplier<ListenerSecurity> latestSupplier) {
+        latest = latestSupplier;
         return this;
     }
 
@@ -189,25 +189,25 @@ public final class ListenerSecurity {
 
     /// The size limit of a request before authentication.
     ///
-    /// @param served the limit after authentication
-    public int requestBytesMax(int served) {
-        return sasl.map(asked -> Math.min(served, asked.requestBytesMax())).orElse(served);
+    /// @param authenticatedBytesMax the limit after authentication
+    public int requestBytesMax(int authenticatedBytesMax) {
+        return sasl.map(listenerSasl -> Math.min(authenticatedBytesMax, listenerSasl.requestBytesMax())).orElse(authenticatedBytesMax);
     }
 
     /// Creates the SASL authenticator of a new connection; empty on a listener without SASL.
     ///
     /// @param local the address that the client connected to
-    /// @param onKnown called after each successful authentication
-    public Optional<SaslLogin> login(
-            InetAddress client, InetAddress local, Consumer<KafkaPrincipal> onKnown) {
-        return sasl.map(asked ->
-                new SaslLogin(
-                        () -> latest.get().sasl.orElse(asked),
+    /// @param onAuthenticated called after each successful authentication
+    public Optional<SaslAuthenticator> newAuthenticator(
+            InetAddress client, InetAddress local, Consumer<KafkaPrincipal> onAuthenticated) {
+        return sasl.map(listenerSasl ->
+                new SaslAuthenticator(
+                        () -> latest.get().sasl.orElse(listenerSasl),
                         local,
                         (server, session) ->
                                 new SaslAuthenticationContext(
                                         server, protocol, client, listener, session),
-                        onKnown,
+                        onAuthenticated,
                         clock));
     }
 

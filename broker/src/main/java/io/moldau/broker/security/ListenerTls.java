@@ -41,10 +41,10 @@ public final class ListenerTls implements AutoCloseable {
     private record Loaded(SslEngineFactory factory, List<X509Certificate> certificates) {}
 
     private final ListenerContext listener;
-    private final PluginCalls calls;
+    private final AuthenticationPluginExecutor executor;
     private final Clock clock;
-    private final TermAlarm alarm = new TermAlarm("replace the listener's key store file");
-    private Map<Path, FileTime> seen;
+    private final CertificateExpiryWarning expiryWarning = new CertificateExpiryWarning("replace the listener's key store file");
+    private Map<Path, FileTime> lastFileTimes;
     private boolean invalid;
     private boolean closed;
     private volatile Loaded loaded;
@@ -53,7 +53,7 @@ public final class ListenerTls implements AutoCloseable {
     ListenerTls(ListenerContext listener, Clock clock) {
         this.listener = listener;
         this.clock = clock;
-        calls = listener.newCalls();
+        executor = listener.newExecutor();
         if (!usesPlugins()
                 && Stream.of("ssl.keystore.location", "ssl.keystore.key")
                         .noneMatch(listener.settings()::containsKey)) {
@@ -61,7 +61,7 @@ public final class ListenerTls implements AutoCloseable {
                     "Listener %s uses TLS but has no certificate: set ssl.keystore.location."
                             .formatted(listener.name()));
         }
-        seen = fileTimes();
+        lastFileTimes = fileTimes();
         loaded = load();
     }
 
@@ -78,7 +78,7 @@ public final class ListenerTls implements AutoCloseable {
     private Loaded load() {
         var files = FILES.stream().filter(listener.settings()::containsKey).map(this::describe);
         var sources = String.join(" and ", files.toList());
-        return calls.configure(
+        return executor.configure(
                 "Listener %s cannot enable TLS%s"
                         .formatted(
                                 listener.name(),
@@ -120,7 +120,7 @@ public final class ListenerTls implements AutoCloseable {
     /// complete.
     public CompletableFuture<SSLEngine> engine(InetSocketAddress client) {
         return usesPlugins()
-                ? calls.call(() -> createEngine(client))
+                ? executor.call(() -> createEngine(client))
                 : CompletableFuture.completedFuture(createEngine(client));
     }
 
@@ -130,7 +130,7 @@ public final class ListenerTls implements AutoCloseable {
 
     /// The threads for the tasks of a handshake, if these call a plug-in's key or trust manager.
     public Optional<Executor> handshakeExecutor() {
-        return usesPlugins() ? Optional.of(calls) : Optional.empty();
+        return usesPlugins() ? Optional.of(executor) : Optional.empty();
     }
 
     /// Whether this instance can serve `changed` too.
@@ -168,34 +168,34 @@ public final class ListenerTls implements AutoCloseable {
 
     /// Reloads the files if they have changed, and warns if a certificate is about to expire. Must
     /// not run on a network thread.
-    void lookAgain() {
+    void refresh() {
         reloadIfChanged();
-        term().ifPresent(alarm::look);
+        validity().ifPresent(expiryWarning::check);
     }
 
     /// Returns the validity of the certificate that expires first; empty if a plug-in does not
     /// expose its certificates.
-    Optional<CertificateTerm> term() {
+    Optional<CertificateValidity> validity() {
         return loaded.certificates().stream()
                 .map(certificate -> certificate.getNotAfter().toInstant().toEpochMilli())
                 .min(Long::compare)
-                .map(endMs -> Math.floorDiv(endMs - clock.wallMs(), TimeUnit.DAYS.toMillis(1)))
-                .map(daysLeft -> new CertificateTerm(listener.name(), daysLeft));
+                .map(expiryMs -> Math.floorDiv(expiryMs - clock.wallMs(), TimeUnit.DAYS.toMillis(1)))
+                .map(daysLeft -> new CertificateValidity(listener.name(), daysLeft));
     }
 
     private void reloadIfChanged() {
-        var now = fileTimes();
-        boolean changed = !now.equals(seen);
+        var currentFileTimes = fileTimes();
+        boolean changed = !currentFileTimes.equals(lastFileTimes);
         if (!changed && !invalid) {
             return;
         }
-        seen = now;
+        lastFileTimes = currentFileTimes;
         try {
             release(replaceWith(loadReplacement()));
             invalid = false;
             LOGGER.atInfo()
                     .addKeyValue("listener", listener.name())
-                    .addKeyValue("files", now.keySet())
+                    .addKeyValue("files", currentFileTimes.keySet())
                     .log("reloaded certificates");
         } catch (InvalidSettingException failure) {
             // A partly written file may have the same modification time once it is complete.
@@ -240,8 +240,8 @@ public final class ListenerTls implements AutoCloseable {
                 try {
                     var path = Path.of(file);
                     times.put(path, Files.getLastModifiedTime(path));
-                } catch (IOException gone) {
-                    LOGGER.atDebug().setCause(gone).log("certificate file is missing");
+                } catch (IOException missing) {
+                    LOGGER.atDebug().setCause(missing).log("certificate file is missing");
                 }
             }
         }
@@ -257,7 +257,7 @@ public final class ListenerTls implements AutoCloseable {
     /// Kafka's own factory holds no resources, and a network thread may still be using it.
     private void release(Loaded unused) {
         if (hasCustomFactory(listener)) {
-            calls.close(unused.factory());
+            executor.close(unused.factory());
         }
     }
 }

@@ -25,20 +25,20 @@ record MechanismConfig(ListenerContext listener, String name, List<AppConfigurat
     ///
     /// @throws InvalidSettingException if one of them is misconfigured
     static List<MechanismConfig> enabled(ListenerContext listener) {
-        var offered = new ArrayList<MechanismConfig>();
+        var enabled = new ArrayList<MechanismConfig>();
         for (var name : (List<?>) listener.settings().get("sasl.enabled.mechanisms")) {
             var mechanism = read(listener, (String) name);
-            if (!name.equals(Kerberos.MECHANISM) || Kerberos.isConfigured(mechanism)) {
-                offered.add(mechanism);
+            if (!name.equals(KerberosMechanism.MECHANISM) || KerberosMechanism.isConfigured(mechanism)) {
+                enabled.add(mechanism);
             }
         }
-        if (offered.isEmpty()) {
+        if (enabled.isEmpty()) {
             // Kafka's default is GSSAPI alone, which no client could use without a keytab.
             ScramMechanism.mechanismNames().stream()
                     .sorted()
-                    .forEach(name -> offered.add(read(listener, name)));
+                    .forEach(name -> enabled.add(read(listener, name)));
         }
-        return offered;
+        return enabled;
     }
 
     private static MechanismConfig read(ListenerContext listener, String name) {
@@ -63,7 +63,7 @@ record MechanismConfig(ListenerContext listener, String name, List<AppConfigurat
 
     boolean isBuiltIn() {
         return ScramMechanism.isScram(name)
-                || List.of(PLAIN, OAuthTokens.MECHANISM, Kerberos.MECHANISM).contains(name);
+                || List.of(PLAIN, OAuthTokens.MECHANISM, KerberosMechanism.MECHANISM).contains(name);
     }
 
     /// The full key of a setting for this listener and mechanism.
@@ -91,7 +91,7 @@ record MechanismConfig(ListenerContext listener, String name, List<AppConfigurat
         return List.of(
                 Optional.of(name),
                 Optional.ofNullable(configs.get(prefixed(JaasEntries.SETTING))),
-                Optional.ofNullable(configs.get(Kerberos.SERVICE))
-                        .filter(_ -> name.equals(Kerberos.MECHANISM)));
+                Optional.ofNullable(configs.get(KerberosMechanism.SERVICE))
+                        .filter(_ -> name.equals(KerberosMechanism.MECHANISM)));
     }
 }

@@ -160,7 +160,7 @@ final class OAuthTokens {
     }
 
     /// With a JWKS URL, a JWT without a signature is rejected before any plug-in sees it.
-    static AuthenticateCallbackHandler guard(
+    static AuthenticateCallbackHandler requireSignature(
             MechanismConfig config, AuthenticateCallbackHandler handler) {
         return jwksUrl(config).isEmpty() ? handler : new SignatureRequired(handler);
     }

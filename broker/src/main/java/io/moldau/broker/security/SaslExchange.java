@@ -29,7 +29,7 @@ final class SaslExchange {
             Optional<Long> expiryMs) {}
 
     private final ServerMechanism mechanism;
-    private final Principals principals;
+    private final ListenerPrincipalBuilder principals;
     private final InetAddress local;
     private final Function<SaslServer, AuthenticationContext> contexts;
     private final Optional<KafkaPrincipal> previous;
@@ -38,7 +38,7 @@ final class SaslExchange {
     /// @param previous the principal of the connection, if this is a re-authentication
     SaslExchange(
             ServerMechanism mechanism,
-            Principals principals,
+            ListenerPrincipalBuilder principals,
             InetAddress local,
             Function<SaslServer, AuthenticationContext> contexts,
             Optional<KafkaPrincipal> previous) {
@@ -55,9 +55,9 @@ final class SaslExchange {
 
     /// Never blocks. If nothing that may block is involved, the result is already complete.
     CompletableFuture<Step> evaluate(byte[] token) {
-        var calls = mechanism.calls().or(principals::calls);
-        if (calls.isPresent()) {
-            return calls.get().call(() -> step(token));
+        var executor = mechanism.executor().or(principals::executor);
+        if (executor.isPresent()) {
+            return executor.get().call(() -> step(token));
         }
         try {
             return CompletableFuture.completedFuture(step(token));

@@ -38,14 +38,14 @@ final class ScramServer implements SaslServer {
     /// The state of the exchange after the server-first message.
     ///
     /// @param token the delegation token; null if the client authenticates as a user
-    /// @param text the server-first message as it was sent
+    /// @param serverFirst the server-first message as it was sent
     private record Challenge(
-            ClientFirstMessage asked,
+            ClientFirstMessage clientFirst,
             String name,
             @Nullable TokenImage token,
             ScramCredential credential,
             String nonce,
-            String text) {}
+            String serverFirst) {}
 
     ScramServer(ScramMechanism mechanism, ScramUsers users, DelegationTokens tokens) {
         this.mechanism = mechanism;
@@ -62,62 +62,62 @@ final class ScramServer implements SaslServer {
     public byte[] evaluateResponse(byte[] response) throws SaslException {
         if (challenge == null) {
             challenge = challenge(new ClientFirstMessage(response));
-            return ScramFormatter.toBytes(challenge.text());
+            return ScramFormatter.toBytes(challenge.serverFirst());
         }
-        var signature = signature(challenge, new ClientFinalMessage(response));
+        var signature = verifyProof(challenge, new ClientFinalMessage(response));
         complete = true;
         return ScramFormatter.toBytes("v=" + base64(signature));
     }
 
-    private Challenge challenge(ClientFirstMessage asked) throws SaslException {
-        var user = ScramFormatter.username(asked.saslName());
-        if (!asked.authorizationId().isEmpty() && !asked.authorizationId().equals(user)) {
+    private Challenge challenge(ClientFirstMessage clientFirst) throws SaslException {
+        var user = ScramFormatter.username(clientFirst.saslName());
+        if (!clientFirst.authorizationId().isEmpty() && !clientFirst.authorizationId().equals(user)) {
             throw new SaslException("the authorization id does not match the user name");
         }
-        var login =
-                asked.extensions().tokenAuthenticated()
-                        ? tokens.login(mechanism.mechanismName(), user)
+        var tokenCredential =
+                clientFirst.extensions().tokenAuthenticated()
+                        ? tokens.findCredential(mechanism.mechanismName(), user)
                         : null;
         var credential =
-                login == null ? users.find(mechanism.mechanismName(), user) : login.credential();
+                tokenCredential == null ? users.find(mechanism.mechanismName(), user) : tokenCredential.credential();
         if (credential == null) {
             throw new SaslException("unknown user");
         }
-        var nonce = asked.nonce() + formatter.secureRandomString();
-        var text =
+        var nonce = clientFirst.nonce() + formatter.secureRandomString();
+        var serverFirst =
                 "r=%s,s=%s,i=%s"
                         .formatted(nonce, base64(credential.salt()), credential.iterations());
         return new Challenge(
-                asked, user, login == null ? null : login.token(), credential, nonce, text);
+                clientFirst, user, tokenCredential == null ? null : tokenCredential.token(), credential, nonce, serverFirst);
     }
 
     /// Verifies the client's proof.
     ///
     /// @return the server signature, which proves that the server has the user's credential
-    private byte[] signature(Challenge asked, ClientFinalMessage answer) throws SaslException {
-        if (!answer.nonce().endsWith(asked.nonce())) {
+    private byte[] verifyProof(Challenge sent, ClientFinalMessage clientFinal) throws SaslException {
+        if (!clientFinal.nonce().endsWith(sent.nonce())) {
             throw new SaslException("the nonce does not match this exchange");
         }
-        var said =
+        var authMessage =
                 ScramFormatter.toBytes(
                         ScramFormatter.authMessage(
-                                asked.asked().clientFirstMessageBare(),
-                                asked.text(),
-                                answer.clientFinalMessageWithoutProof()));
-        var credential = asked.credential();
+                                sent.clientFirst().clientFirstMessageBare(),
+                                sent.serverFirst(),
+                                clientFinal.clientFinalMessageWithoutProof()));
+        var credential = sent.credential();
         try {
             var clientKey =
                     ScramFormatter.xor(
-                            formatter.hmac(credential.storedKey(), said), answer.proof());
+                            formatter.hmac(credential.storedKey(), authMessage), clientFinal.proof());
             if (!MessageDigest.isEqual(formatter.hash(clientKey), credential.storedKey())) {
-                throw asked.token() == null
+                throw sent.token() == null
                         ? new SaslException("wrong password")
-                        : new TokenRefusal(
+                        : new TokenAuthenticationException(
                                 "the delegation token HMAC does not match; check that delegation.token.secret.key is the same on every node");
             }
-            return formatter.hmac(credential.serverKey(), said);
-        } catch (InvalidKeyException damaged) {
-            throw new SaslException("the stored credential is invalid", damaged);
+            return formatter.hmac(credential.serverKey(), authMessage);
+        } catch (InvalidKeyException invalidKey) {
+            throw new SaslException("the stored credential is invalid", invalidKey);
         }
     }
 

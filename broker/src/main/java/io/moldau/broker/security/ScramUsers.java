@@ -17,17 +17,17 @@ public interface ScramUsers {
     static ScramUsers of(Supplier<ClusterImage> image) {
         return (mechanism, name) -> {
             var user = image.get().user(name);
-            var known =
+            var credential =
                     user == null
                             ? null
                             : user.credentials().get(ScramMechanism.fromMechanismName(mechanism));
-            return known == null
+            return credential == null
                     ? null
                     : new ScramCredential(
-                            known.salt().toByteArray(),
-                            known.storedKey().toByteArray(),
-                            known.serverKey().toByteArray(),
-                            known.iterations());
+                            credential.salt().toByteArray(),
+                            credential.storedKey().toByteArray(),
+                            credential.serverKey().toByteArray(),
+                            credential.iterations());
         };
     }
 }

@@ -45,7 +45,7 @@ public final class SecurityProviders {
         if (INSTALLED.contains(type)) {
             return;
         }
-        new PluginCalls(plugins.loader(), 0)
+        new AuthenticationPluginExecutor(plugins.loader(), 0)
                 .configure(
                         "%s names %s, which failed".formatted(SETTING, name),
                         () -> {

@@ -47,25 +47,25 @@ final class ServerMechanism implements AutoCloseable {
 
     /// Creates the server of one authentication.
     @FunctionalInterface
-    interface Servers {
+    interface ServerFactory {
         /// @param local the address that the client connected to
         SaslServer create(InetAddress local) throws SaslException, NoSuchAlgorithmException;
     }
 
     private final MechanismConfig config;
-    private final PluginCalls calls;
+    private final AuthenticationPluginExecutor executor;
     private final Deque<AutoCloseable> plugins = new ConcurrentLinkedDeque<>();
-    private final Servers servers;
+    private final ServerFactory serverFactory;
     private final boolean mayBlock;
 
     /// @throws InvalidSettingException if a plug-in or the login fails
     ServerMechanism(MechanismConfig config, ScramUsers users, DelegationTokens tokens) {
         this.config = config;
-        calls = config.listener().newCalls();
+        executor = config.listener().newExecutor();
         var failed =
                 "Listener %s cannot enable %s".formatted(config.listener().name(), config.name());
         try {
-            servers = calls.configure(failed, () -> open(users, tokens));
+            serverFactory = executor.configure(failed, () -> open(users, tokens));
         } catch (InvalidSettingException invalid) {
             close();
             throw invalid;
@@ -76,18 +76,18 @@ final class ServerMechanism implements AutoCloseable {
         mayBlock = !inMemory || config.handlerClass().isPresent() || mayHaveCustomServer();
     }
 
-    private Servers open(ScramUsers users, DelegationTokens tokens) throws Exception {
+    private ServerFactory open(ScramUsers users, DelegationTokens tokens) throws Exception {
         var name = config.name();
-        if (name.equals(Kerberos.MECHANISM)) {
-            var subject = login(Kerberos.acceptorEntries(config.jaas()));
-            return Kerberos.servers(config, subject, customHandler().orElse(Kerberos::authorize));
+        if (name.equals(KerberosMechanism.MECHANISM)) {
+            var subject = login(KerberosMechanism.acceptorEntries(config.jaas()));
+            return KerberosMechanism.serverFactory(config, subject, customHandler().orElse(KerberosMechanism::authorize));
         }
         var custom = JaasEntries.custom(config.jaas());
         // A login module registers the provider of its mechanism, so it comes first.
         var subject = custom.isEmpty() ? new Subject() : login(custom);
         var factory = mayHaveCustomServer() ? customFactory() : Optional.<SaslServerFactory>empty();
         if (factory.isPresent()) {
-            return customServers(factory.get(), subject);
+            return customServerFactory(factory.get(), subject);
         }
         if (ScramMechanism.isScram(name)) {
             return scram(ScramMechanism.forMechanismName(name), users, tokens);
@@ -103,7 +103,7 @@ final class ServerMechanism implements AutoCloseable {
                 : _ -> new OAuthBearerSaslServer(handler);
     }
 
-    private Servers scram(ScramMechanism mechanism, ScramUsers users, DelegationTokens tokens) {
+    private ServerFactory scram(ScramMechanism mechanism, ScramUsers users, DelegationTokens tokens) {
         if (config.handlerClass().isPresent()) {
             var handler = handler();
             var configs = config.configs();
@@ -142,7 +142,7 @@ final class ServerMechanism implements AutoCloseable {
                 .findFirst();
     }
 
-    private Servers customServers(SaslServerFactory factory, Subject subject) {
+    private ServerFactory customServerFactory(SaslServerFactory factory, Subject subject) {
         var handler = handler();
         var configs = config.configs();
         return local ->
@@ -160,7 +160,7 @@ final class ServerMechanism implements AutoCloseable {
     private CallbackHandler handler() {
         return switch (config.name()) {
             case OAuthTokens.MECHANISM ->
-                    configured(OAuthTokens.guard(config, OAuthTokens.createHandler(config)));
+                    configured(OAuthTokens.requireSignature(config, OAuthTokens.createHandler(config)));
             case MechanismConfig.PLAIN ->
                     customHandler().orElseGet(() -> configured(new PlainServerCallbackHandler()));
             default -> customHandler().orElseGet(() -> configured(new SaslServerCallbackHandler()));
@@ -232,18 +232,18 @@ final class ServerMechanism implements AutoCloseable {
     }
 
     /// The threads on which its servers must be created and called; empty if they never block.
-    Optional<PluginCalls> calls() {
-        return mayBlock ? Optional.of(calls) : Optional.empty();
+    Optional<AuthenticationPluginExecutor> executor() {
+        return mayBlock ? Optional.of(executor) : Optional.empty();
     }
 
     SaslServer createServer(InetAddress local) throws SaslException, NoSuchAlgorithmException {
-        return servers.create(local);
+        return serverFactory.create(local);
     }
 
     @Override
     public void close() {
         for (var plugin = plugins.poll(); plugin != null; plugin = plugins.poll()) {
-            calls.close(plugin);
+            executor.close(plugin);
         }
     }
 }

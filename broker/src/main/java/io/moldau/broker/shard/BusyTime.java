@@ -14,16 +14,16 @@ final class BusyTime {
         startNanos = nowNanos;
     }
 
-    void works(long nowNanos) {
+    void onBusy(long nowNanos) {
         state = ~(nowNanos - startNanos - state);
     }
 
-    void waits(long nowNanos) {
+    void onIdle(long nowNanos) {
         state = nanos(nowNanos);
     }
 
     long nanos(long nowNanos) {
-        long seen = state;
-        return seen >= 0 ? seen : nowNanos - startNanos - ~seen;
+        long current = state;
+        return current >= 0 ? current : nowNanos - startNanos - ~current;
     }
 }

@@ -35,8 +35,8 @@ public final class Shard implements Executor, AutoCloseable {
     private final Clock clock;
     private final Thread thread;
     private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-    private final ConcurrentLinkedQueue<Runnable> looks = new ConcurrentLinkedQueue<>();
-    private final PriorityQueue<Timer> timers = new PriorityQueue<>();
+    private final ConcurrentLinkedQueue<Runnable> queries = new ConcurrentLinkedQueue<>();
+    private final PriorityQueue<ShardTimer> timers = new PriorityQueue<>();
     private final AtomicLong timerSequence = new AtomicLong();
     private final BusyTime busy;
     private volatile boolean parked;
@@ -51,7 +51,7 @@ public final class Shard implements Executor, AutoCloseable {
     }
 
     void start() {
-        busy.works(clock.monotonicNanos());
+        busy.onBusy(clock.monotonicNanos());
         thread.start();
     }
 
@@ -76,8 +76,8 @@ public final class Shard implements Executor, AutoCloseable {
 
     /// Like [#execute], for read-only tasks. They alternate with ordinary tasks instead of queueing
     /// after them, so that an overloaded node can still report its state.
-    public void look(Runnable task) {
-        add(task, looks);
+    public void executeQuery(Runnable task) {
+        add(task, queries);
     }
 
     private void add(Runnable task, Queue<Runnable> queue) {
@@ -107,9 +107,9 @@ public final class Shard implements Executor, AutoCloseable {
     }
 
     /// Runs `task` on the shard after `delayMs`. Thread-safe.
-    public Timer schedule(long delayMs, Runnable task) {
+    public ShardTimer schedule(long delayMs, Runnable task) {
         long dueNanos = clock.monotonicNanos() + TimeUnit.MILLISECONDS.toNanos(delayMs);
-        var timer = new Timer(dueNanos, timerSequence.getAndIncrement(), task);
+        var timer = new ShardTimer(dueNanos, timerSequence.getAndIncrement(), task);
         if (inShard()) {
             timers.add(timer);
         } else {
@@ -120,9 +120,9 @@ public final class Shard implements Executor, AutoCloseable {
 
     /// Runs `task` repeatedly with a fixed delay, starting one delay from now, even if it throws.
     ///
-    /// @param pauseMs evaluated before each delay; a negative value stops the repetition
-    public void repeat(LongSupplier pauseMs, Runnable task) {
-        long delayMs = pauseMs.getAsLong();
+    /// @param delaySupplier evaluated before each delay; a negative value stops the repetition
+    public void repeat(LongSupplier delaySupplier, Runnable task) {
+        long delayMs = delaySupplier.getAsLong();
         if (delayMs >= 0) {
             var _ =
                     schedule(
@@ -131,7 +131,7 @@ public final class Shard implements Executor, AutoCloseable {
                                 try {
                                     task.run();
                                 } finally {
-                                    repeat(pauseMs, task);
+                                    repeat(delaySupplier, task);
                                 }
                             });
         }
@@ -170,11 +170,11 @@ public final class Shard implements Executor, AutoCloseable {
     private boolean runTasks() {
         for (int i = 0; i < TASKS_PER_ROUND; i++) {
             // Alternate between the queues, so that neither starves the other.
-            var task = i % 2 == 0 ? next(looks, tasks) : next(tasks, looks);
+            var task = i % 2 == 0 ? next(queries, tasks) : next(tasks, queries);
             if (task == null) {
                 return i > 0;
             }
-            perform(task);
+            runInline(task);
         }
         return true;
     }
@@ -185,12 +185,12 @@ public final class Shard implements Executor, AutoCloseable {
     }
 
     private boolean isIdle() {
-        return tasks.isEmpty() && looks.isEmpty();
+        return tasks.isEmpty() && queries.isEmpty();
     }
 
     /// Runs `task` on the calling thread, with the shard's exception handling: exceptions are
     /// logged, or propagate if the shard is driven by [#runDue()].
-    public void perform(Runnable task) {
+    public void runInline(Runnable task) {
         if (driven) {
             task.run();
         } else {
@@ -207,7 +207,7 @@ public final class Shard implements Executor, AutoCloseable {
             timers.poll();
             var task = timer.take();
             if (task != null) {
-                perform(task);
+                runInline(task);
                 worked = true;
             }
         }
@@ -222,13 +222,13 @@ public final class Shard implements Executor, AutoCloseable {
         if (isIdle() && !closing) {
             var next = timers.peek();
             long nowNanos = clock.monotonicNanos();
-            busy.waits(nowNanos);
+            busy.onIdle(nowNanos);
             if (next == null) {
                 LockSupport.park(this);
             } else {
                 LockSupport.parkNanos(this, Math.max(1, next.dueNanos() - nowNanos));
             }
-            busy.works(clock.monotonicNanos());
+            busy.onBusy(clock.monotonicNanos());
         }
         parked = false;
     }

@@ -13,9 +13,9 @@ public final class WorkTime {
         return time == null ? 0 : System.nanoTime();
     }
 
-    public static void end(@Nullable WorkTime time, long begunNanos) {
+    public static void end(@Nullable WorkTime time, long startNanos) {
         if (time != null) {
-            time.nanos.addAndGet(System.nanoTime() - begunNanos);
+            time.nanos.addAndGet(System.nanoTime() - startNanos);
         }
     }
 

@@ -44,8 +44,8 @@ public final class AssignedReplicas implements AutoCloseable {
 
     private final Set<Id> replicas = ConcurrentHashMap.newKeySet();
     private final @Nullable Path file;
-    private final SharedWrite writes =
-            new SharedWrite(
+    private final CoalescedWrite writes =
+            new CoalescedWrite(
                     CompletableFuture.delayedExecutor(
                             WRITE_DELAY_MS, TimeUnit.MILLISECONDS, Thread::startVirtualThread),
                     this::write);
@@ -132,7 +132,7 @@ public final class AssignedReplicas implements AutoCloseable {
     private void onChanged() {
         dirty = true;
         if (file != null && !closed) {
-            writes.ask(() -> {});
+            writes.request(() -> {});
         }
     }
 
@@ -163,7 +163,7 @@ public final class AssignedReplicas implements AutoCloseable {
         closed = true;
         if (file != null) {
             var written = new CompletableFuture<Boolean>();
-            writes.ask(() -> written.complete(true));
+            writes.request(() -> written.complete(true));
             written.completeOnTimeout(false, CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS).join();
         }
     }

@@ -22,27 +22,27 @@ public record CleanerLimits(
     private static final double LOAD_FACTOR_MIN = 0.1;
     private static final double LOAD_FACTOR_MAX = 0.95;
 
-    /// @param whole returns an integer setting by its Kafka name
-    /// @param number returns a floating-point setting by its Kafka name
+    /// @param longSetting returns an integer setting by its Kafka name
+    /// @param doubleSetting returns a floating-point setting by its Kafka name
     public static CleanerLimits read(
-            ToLongFunction<String> whole, ToDoubleFunction<String> number) {
+            ToLongFunction<String> longSetting, ToDoubleFunction<String> doubleSetting) {
         return new CleanerLimits(
-                (int) whole.applyAsLong("log.cleaner.threads"),
-                whole.applyAsLong("log.cleaner.backoff.ms"),
-                whole.applyAsLong("log.cleaner.dedupe.buffer.size"),
-                (int) whole.applyAsLong("log.cleaner.io.buffer.size"),
-                number.applyAsDouble("log.cleaner.io.buffer.load.factor"),
-                number.applyAsDouble("log.cleaner.io.max.bytes.per.second"));
+                (int) longSetting.applyAsLong("log.cleaner.threads"),
+                longSetting.applyAsLong("log.cleaner.backoff.ms"),
+                longSetting.applyAsLong("log.cleaner.dedupe.buffer.size"),
+                (int) longSetting.applyAsLong("log.cleaner.io.buffer.size"),
+                doubleSetting.applyAsDouble("log.cleaner.io.buffer.load.factor"),
+                doubleSetting.applyAsDouble("log.cleaner.io.max.bytes.per.second"));
     }
 
     /// Returns the memory limits of one thread. The dedupe buffers together use at most a quarter
     /// of the heap.
     LogCleaner.Memory perThread() {
-        long affordable = Math.min(dedupeBytes, Runtime.getRuntime().maxMemory() / 4);
-        int sharers = Math.max(1, threads);
+        long totalDedupeBytes = Math.min(dedupeBytes, Runtime.getRuntime().maxMemory() / 4);
+        int threadCount = Math.max(1, threads);
         return new LogCleaner.Memory(
-                affordable / sharers,
-                ioBytes / sharers / 2,
+                totalDedupeBytes / threadCount,
+                ioBytes / threadCount / 2,
                 Math.clamp(loadFactor, LOAD_FACTOR_MIN, LOAD_FACTOR_MAX));
     }
 }

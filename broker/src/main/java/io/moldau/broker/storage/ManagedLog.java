@@ -2,7 +2,7 @@ package io.moldau.broker.storage;
 
 import io.moldau.broker.shard.Shard;
 import io.moldau.log.PartitionLog;
-import io.moldau.log.segment.LogDamage;
+import io.moldau.log.segment.LogCorruption;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -20,9 +20,9 @@ public interface ManagedLog {
     /// Returns the log, or null if it is not open.
     @Nullable PartitionLog openLog();
 
-    /// Applies a function to the log, opening it if necessary. Returns `onFailure` if the log
+    /// Applies a function to the log, opening it if necessary. Returns `fallback` if the log
     /// cannot be read.
-    <T extends @Nullable Object> T ask(Function<PartitionLog, T> question, T onFailure);
+    <T extends @Nullable Object> T query(Function<PartitionLog, T> function, T fallback);
 
     /// Returns the high watermark. Valid only while the log is open.
     long highWatermark();
@@ -31,7 +31,7 @@ public interface ManagedLog {
     boolean maintain();
 
     /// Reports corruption in the log.
-    void onDamage(LogDamage damage);
+    void onCorruption(LogCorruption corruption);
 
     /// Reports a disk error during an operation. The log is closed and recovered later.
     void fail(RuntimeException cause);

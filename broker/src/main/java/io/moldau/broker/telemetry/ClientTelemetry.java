@@ -2,8 +2,8 @@ package io.moldau.broker.telemetry;
 
 import io.moldau.env.Clock;
 import io.moldau.log.batch.CodecMissingException;
+import io.moldau.log.batch.Decompressor;
 import io.moldau.log.batch.MalformedBatchException;
-import io.moldau.log.batch.Unpacked;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.ImageListener;
 import java.util.LinkedHashMap;
@@ -31,39 +31,39 @@ public final class ClientTelemetry implements ImageListener {
 
     private final Clock clock;
     private final int bytesMax;
-    private final long beganNanos;
+    private final long startNanos;
 
     /// In access order: the least recently active client comes first. Guarded by this.
-    private final Map<Uuid, ClientInstance> instances = new LinkedHashMap<>(16, 0.75F, true);
+    private final Map<Uuid, ClientMetricsInstance> instances = new LinkedHashMap<>(16, 0.75F, true);
 
-    private int seriesKept;
-    private volatile Subscriptions subscriptions = Subscriptions.NONE;
+    private int seriesCount;
+    private volatile ClientMetricsSubscriptions subscriptions = ClientMetricsSubscriptions.NONE;
 
     /// @param bytesMax the maximum size of a push, `telemetry.max.bytes`
     public ClientTelemetry(Clock clock, int bytesMax) {
         this.clock = clock;
         this.bytesMax = bytesMax;
-        beganNanos = clock.monotonicNanos();
+        startNanos = clock.monotonicNanos();
     }
 
     /// The latest values of all clients, and the number of series dropped because of the limit.
-    public record Reading(Map<Series, Double> figures, int leftOut) {}
+    public record Snapshot(Map<MetricSeries, Double> metrics, int droppedSeries) {}
 
     /// Loads the subscriptions from the initial metadata image.
-    public void start(ClusterImage now) {
-        subscriptions = Subscriptions.of(now);
+    public void start(ClusterImage initialImage) {
+        subscriptions = ClientMetricsSubscriptions.of(initialImage);
     }
 
     @Override
-    public void published(ClusterImage before, ClusterImage after) {
+    public void onImageChanged(ClusterImage before, ClusterImage after) {
         if (after.configChangesSince(before).stream()
                 .anyMatch(changed -> changed.type() == ConfigResource.Type.CLIENT_METRICS)) {
-            subscriptions = Subscriptions.of(after);
+            subscriptions = ClientMetricsSubscriptions.of(after);
         }
     }
 
     /// Returns true if the cluster has at least one client metrics subscription.
-    public boolean isWanted() {
+    public boolean hasSubscriptions() {
         return !subscriptions.isEmpty();
     }
 
@@ -72,96 +72,96 @@ public final class ClientTelemetry implements ImageListener {
     }
 
     /// Returns the client's subscription, or empty if the request is throttled.
-    public synchronized Optional<Wish> ask(Sender sender) {
+    public synchronized Optional<ResolvedSubscription> getSubscription(TelemetrySender sender) {
         long nowMs = nowMs();
-        var instance = met(sender, nowMs);
-        return instance.mayAsk(nowMs) ? Optional.of(instance.wish()) : Optional.empty();
+        var instance = instanceFor(sender, nowMs);
+        return instance.tryAcceptGet(nowMs) ? Optional.of(instance.subscription()) : Optional.empty();
     }
 
     /// Validates a push and stores its metrics. Returns the error, or NONE.
-    public Errors push(Sender sender, Push push) {
-        if (Uuid.RESERVED.contains(sender.instance())) {
+    public Errors push(TelemetrySender sender, TelemetryPush push) {
+        if (Uuid.RESERVED.contains(sender.instanceId())) {
             return Errors.INVALID_REQUEST;
         }
-        var error = judge(sender, push);
+        var error = validatePush(sender, push);
         if (error != Errors.NONE || !push.metrics().hasRemaining()) {
             return error;
         }
         try {
             var codec = CompressionType.forId(push.compression());
-            var bytes = Unpacked.bytes(push.metrics(), codec, bytesMax);
-            take(sender, FigureReader.read(sender, MetricsData.parseFrom(bytes)));
+            var bytes = Decompressor.decompress(push.metrics(), codec, bytesMax);
+            storeSamples(sender, ClientMetricsParser.parse(sender, MetricsData.parseFrom(bytes)));
             return Errors.NONE;
         } catch (InvalidProtocolBufferException
                 | MalformedBatchException
-                | CodecMissingException unreadable) {
+                | CodecMissingException malformed) {
             return Errors.INVALID_RECORD;
         }
     }
 
-    private synchronized Errors judge(Sender sender, Push push) {
+    private synchronized Errors validatePush(TelemetrySender sender, TelemetryPush push) {
         long nowMs = nowMs();
-        return met(sender, nowMs).onPush(push, bytesMax, nowMs);
+        return instanceFor(sender, nowMs).onPush(push, bytesMax, nowMs);
     }
 
-    private synchronized void take(Sender sender, List<Figure> told) {
-        var instance = instances.get(sender.instance());
+    private synchronized void storeSamples(TelemetrySender sender, List<MetricSample> samples) {
+        var instance = instances.get(sender.instanceId());
         if (instance != null) {
-            int others = seriesKept - instance.figures().size();
-            instance.take(told, SERIES_MAX - others);
-            seriesKept = others + instance.figures().size();
+            int otherSeries = seriesCount - instance.metrics().size();
+            instance.update(samples, SERIES_MAX - otherSeries);
+            seriesCount = otherSeries + instance.metrics().size();
         }
     }
 
-    private ClientInstance met(Sender sender, long nowMs) {
-        forgetTheGone(nowMs);
-        var now = subscriptions;
+    private ClientMetricsInstance instanceFor(TelemetrySender sender, long nowMs) {
+        evictExpired(nowMs);
+        var current = subscriptions;
         var instance =
                 instances.computeIfAbsent(
-                        sender.instance(), _ -> new ClientInstance(sender, now, nowMs));
-        instance.meet(sender, now, nowMs);
+                        sender.instanceId(), _ -> new ClientMetricsInstance(sender, current, nowMs));
+        instance.onRequest(sender, current, nowMs);
         return instance;
     }
 
     /// Evicts from the head of the map and stops at the first live instance, so an expired instance
     /// with a shorter push interval may be kept for longer.
-    private void forgetTheGone(long nowMs) {
+    private void evictExpired(long nowMs) {
         var oldest = instances.values().iterator();
         while (oldest.hasNext()) {
             var instance = oldest.next();
-            if (!instance.isGone(nowMs) && instances.size() <= INSTANCES_MAX) {
+            if (!instance.isExpired(nowMs) && instances.size() <= INSTANCES_MAX) {
                 return;
             }
-            seriesKept -= instance.figures().size();
+            seriesCount -= instance.metrics().size();
             oldest.remove();
         }
     }
 
     /// Returns the latest values of all clients that have not been evicted.
-    public synchronized Reading read() {
-        forgetTheGone(nowMs());
-        var figures = new LinkedHashMap<Series, Double>();
-        int leftOut = 0;
+    public synchronized Snapshot snapshot() {
+        evictExpired(nowMs());
+        var metrics = new LinkedHashMap<MetricSeries, Double>();
+        int droppedSeries = 0;
         for (var instance : instances.values()) {
-            figures.putAll(instance.figures());
-            leftOut += instance.leftOut();
+            metrics.putAll(instance.metrics());
+            droppedSeries += instance.droppedSeries();
         }
-        return new Reading(figures, leftOut);
+        return new Snapshot(metrics, droppedSeries);
     }
 
     /// Returns a short summary of each client's metrics, by source address and port.
     public synchronized Map<String, String> summaries() {
-        forgetTheGone(nowMs());
+        evictExpired(nowMs());
         return instances.values().stream()
-                .filter(instance -> !instance.figures().isEmpty())
+                .filter(instance -> !instance.metrics().isEmpty())
                 .collect(
                         Collectors.toMap(
                                 instance -> instance.sender().source(),
-                                instance -> Summary.of(instance.figures()),
+                                instance -> ClientMetricsSummary.of(instance.metrics()),
                                 (_, later) -> later));
     }
 
     private long nowMs() {
-        return TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - beganNanos);
+        return TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - startNanos);
     }
 }

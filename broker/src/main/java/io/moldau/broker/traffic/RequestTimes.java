@@ -7,16 +7,16 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /// Request latency histograms by API and by processing phase. Thread-safe.
 public final class RequestTimes {
-    private static final int IDS = ApiKeys.values().length + 64;
+    private static final int API_ID_CAPACITY = ApiKeys.values().length + 64;
 
     /// Indexed by API key id. An entry is created for the first request of its API.
-    private final AtomicReferenceArray<OfApi> byApi = new AtomicReferenceArray<>(IDS);
+    private final AtomicReferenceArray<ApiHistograms> byApi = new AtomicReferenceArray<>(API_ID_CAPACITY);
 
-    private static final class OfApi {
-        private final Durations queued = new Durations();
-        private final Durations handled = new Durations();
-        private final Durations answered = new Durations();
-        private final Durations total = new Durations();
+    private static final class ApiHistograms {
+        private final DurationHistogram queued = new DurationHistogram();
+        private final DurationHistogram handled = new DurationHistogram();
+        private final DurationHistogram responded = new DurationHistogram();
+        private final DurationHistogram total = new DurationHistogram();
     }
 
     /// The latencies of one API by phase.
@@ -24,47 +24,47 @@ public final class RequestTimes {
     /// @param queued the wait for the connection's earlier requests, before processing started
     /// @param handled the time until the response was ready, including waits for the disk, other
     ///     nodes or new records
-    /// @param answered the time that the response waited for earlier responses and for the socket
+    /// @param responded the time that the response waited for earlier responses and for the socket
     /// @param total the time from the last byte of the request until the response was written to
     ///     the socket
-    public record Figures(
-            DurationFigures queued,
-            DurationFigures handled,
-            DurationFigures answered,
-            DurationFigures total) {}
+    public record ApiStats(
+            DurationStats queued,
+            DurationStats handled,
+            DurationStats responded,
+            DurationStats total) {}
 
     /// Records a completed request. All timestamps are in nanoseconds from the same clock.
     public void add(
-            ApiKeys api, long arrived, long begun, long answerKnown, long answerHandedOver) {
-        var times = of(api);
-        times.queued.add(begun - arrived);
-        times.handled.add(answerKnown - begun);
-        times.answered.add(answerHandedOver - answerKnown);
-        times.total.add(answerHandedOver - arrived);
+            ApiKeys api, long receivedNanos, long startedNanos, long responseReadyNanos, long responseSentNanos) {
+        var times = histogramsOf(api);
+        times.queued.add(startedNanos - receivedNanos);
+        times.handled.add(responseReadyNanos - startedNanos);
+        times.responded.add(responseSentNanos - responseReadyNanos);
+        times.total.add(responseSentNanos - receivedNanos);
     }
 
-    private OfApi of(ApiKeys api) {
-        var known = byApi.get(api.id);
-        if (known != null) {
-            return known;
+    private ApiHistograms histogramsOf(ApiKeys api) {
+        var existing = byApi.get(api.id);
+        if (existing != null) {
+            return existing;
         }
-        var made = new OfApi();
-        return byApi.compareAndSet(api.id, null, made) ? made : byApi.get(api.id);
+        var created = new ApiHistograms();
+        return byApi.compareAndSet(api.id, null, created) ? created : byApi.get(api.id);
     }
 
     /// Returns the latencies of every API that has received a request.
-    public Map<ApiKeys, Figures> read() {
-        var all = new EnumMap<ApiKeys, Figures>(ApiKeys.class);
+    public Map<ApiKeys, ApiStats> snapshot() {
+        var all = new EnumMap<ApiKeys, ApiStats>(ApiKeys.class);
         for (var api : ApiKeys.values()) {
             var times = byApi.get(api.id);
             if (times != null) {
                 all.put(
                         api,
-                        new Figures(
-                                times.queued.figures(),
-                                times.handled.figures(),
-                                times.answered.figures(),
-                                times.total.figures()));
+                        new ApiStats(
+                                times.queued.snapshot(),
+                                times.handled.snapshot(),
+                                times.responded.snapshot(),
+                                times.total.snapshot()));
             }
         }
         return all;

@@ -39,8 +39,8 @@ public final class TopicTraffic {
         bytesOut.add(bytes);
     }
 
-    TrafficFigures figures() {
-        return new TrafficFigures(
+    TrafficStats snapshot() {
+        return new TrafficStats(
                 recordsIn.sum(),
                 bytesIn.sum(),
                 bytesOut.sum(),

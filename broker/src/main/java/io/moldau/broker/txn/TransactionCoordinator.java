@@ -1,17 +1,17 @@
 package io.moldau.broker.txn;
 
-import io.moldau.broker.coordinator.CoordinatorSeat;
-import io.moldau.broker.coordinator.Strand;
-import io.moldau.broker.partition.Partitions;
+import io.moldau.broker.coordinator.CoordinatorPartition;
+import io.moldau.broker.coordinator.SerialExecutor;
+import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.broker.shard.Shard;
 import io.moldau.env.Clock;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.ImageListener;
 import io.moldau.metadata.MetadataCommand;
-import io.moldau.metadata.MetadataCommand.BeginProducer;
+import io.moldau.metadata.MetadataCommand.AddPartitionsToTxn;
 import io.moldau.metadata.MetadataCommand.EndTransaction;
-import io.moldau.metadata.MetadataCommand.ForgetProducers;
-import io.moldau.metadata.MetadataCommand.JoinTransaction;
+import io.moldau.metadata.MetadataCommand.ExpireTransactionalIds;
+import io.moldau.metadata.MetadataCommand.InitProducerId;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.Outcome;
@@ -39,9 +39,9 @@ public final class TransactionCoordinator implements ImageListener {
 
     /// The maximum wait for markers. Writing them takes milliseconds unless a partition has no
     /// leader.
-    private static final long MARKERS_MS_MAX = 1_000;
+    private static final long MARKER_WAIT_MS_MAX = 1_000;
 
-    private static final long AGAIN_MS = 500;
+    private static final long MARKER_RETRY_INTERVAL_MS = 500;
 
     /// The maximum interval between two checks for timed-out transactions, regardless of the
     /// setting.
@@ -50,26 +50,26 @@ public final class TransactionCoordinator implements ImageListener {
     private static final long RECONCILE_INTERVAL_MS = 1_000;
 
     private final MetadataStore metadata;
-    private final Partitions partitions;
-    private final Markers markers;
+    private final ReplicaManager partitions;
+    private final TxnMarkerWriter markerWriter;
     private final Supplier<TransactionLimits> limits;
-    private final Strand strand;
+    private final SerialExecutor executor;
     private final Clock clock;
-    private final Queue<Waiting> waiting = new ConcurrentLinkedQueue<>();
+    private final Queue<MarkerWaiter> markerWaiters = new ConcurrentLinkedQueue<>();
 
-    private record Waiting(String transactionalId, CompletableFuture<Boolean> marked) {}
+    private record MarkerWaiter(String transactionalId, CompletableFuture<Boolean> markersWritten) {}
 
     /// @param shard runs the timers; this class does not close it
     public TransactionCoordinator(
             MetadataStore metadata,
-            Partitions partitions,
+            ReplicaManager partitions,
             Supplier<TransactionLimits> limits,
             Shard shard,
             Clock clock) {
         this.metadata = metadata;
         this.partitions = partitions;
-        this.strand = new Strand(shard);
-        this.markers = new Markers(partitions, metadata, strand);
+        this.executor = new SerialExecutor(shard);
+        this.markerWriter = new TxnMarkerWriter(partitions, metadata, executor);
         this.limits = limits;
         this.clock = clock;
     }
@@ -77,76 +77,76 @@ public final class TransactionCoordinator implements ImageListener {
     /// Starts the periodic tasks: marker retries, log reconciliation, transaction timeouts and the
     /// expiry of transactional ids.
     public void start() {
-        strand.repeat(() -> AGAIN_MS, () -> markers.look(metadata.image()));
-        strand.repeat(
-                () -> RECONCILE_INTERVAL_MS, new LogReconciler(partitions, metadata, clock)::run);
-        strand.repeat(
-                () -> Math.min(limits.get().overdueEveryMs(), TIMEOUT_CHECK_MS_MAX),
-                () -> abortOverdue(clock.wallMs()));
-        strand.repeat(() -> limits.get().idleEveryMs(), this::forgetIdle);
+        executor.repeat(() -> MARKER_RETRY_INTERVAL_MS, () -> markerWriter.writeMissing(metadata.image()));
+        executor.repeat(
+                () -> RECONCILE_INTERVAL_MS, new OpenTransactionReconciler(partitions, metadata, clock)::run);
+        executor.repeat(
+                () -> Math.min(limits.get().timeoutCheckIntervalMs(), TIMEOUT_CHECK_MS_MAX),
+                () -> abortTimedOut(clock.wallMs()));
+        executor.repeat(() -> limits.get().expirationCheckIntervalMs(), this::expireIdleIds);
     }
 
-    /// Must be called for every image, after [Partitions] has processed it.
+    /// Must be called for every image, after [ReplicaManager] has processed it.
     @Override
     @SuppressWarnings("ReferenceEquality") // Images share their unchanged parts.
-    public void published(ClusterImage before, ClusterImage after) {
+    public void onImageChanged(ClusterImage before, ClusterImage after) {
         var transactions = after.transactions();
         if (transactions != before.transactions()
                 || (!transactions.decided().isEmpty() && after.differsFrom(before))) {
-            markers.look(after);
-            waiting.removeIf(waiter ->
-                    transactions.isMarked(waiter.transactionalId())
-                            && waiter.marked().complete(true));
+            markerWriter.writeMissing(after);
+            markerWaiters.removeIf(waiter ->
+                    transactions.allMarkersWritten(waiter.transactionalId())
+                            && waiter.markersWritten().complete(true));
         }
     }
 
     /// Returns true if the cluster's feature level supports transactions.
-    public boolean isServed() {
+    public boolean isSupported() {
         return metadata.image().featureLevel() >= ClusterImage.TRANSACTIONS_LEVEL;
     }
 
-    public boolean isAboutToBeServed() {
+    public boolean isAboutToBeSupported() {
         return metadata.image().isAboutToReach(ClusterImage.TRANSACTIONS_LEVEL);
     }
 
-    public boolean allows(int timeoutMs) {
+    public boolean isValidTimeout(int timeoutMs) {
         return timeoutMs > 0 && timeoutMs <= limits.get().timeoutMsMax();
     }
 
     /// Processes InitProducerId. Completes once the markers of the previous producer's transaction
     /// are written, so that its records are committed or aborted.
     ///
-    /// @param known the producer's current id and epoch; null for a new producer
-    public CompletableFuture<Outcome> begin(
-            String transactionalId, int timeoutMs, @Nullable ProducerEpoch known) {
-        return submit(new BeginProducer(transactionalId, timeoutMs, known, clock.wallMs()))
+    /// @param currentProducer the producer's current id and epoch; null for a new producer
+    public CompletableFuture<Outcome> initProducer(
+            String transactionalId, int timeoutMs, @Nullable ProducerEpoch currentProducer) {
+        return submit(new InitProducerId(transactionalId, timeoutMs, currentProducer, clock.wallMs()))
                 .thenCompose(outcome ->
-                        outcome instanceof Outcome.Refused
+                        outcome instanceof Outcome.Rejected
                                 ? CompletableFuture.completedFuture(outcome)
-                                : whenMarked(transactionalId)
-                                        .thenApply(marked -> marked ? outcome : busy()));
+                                : awaitMarkers(transactionalId)
+                                        .thenApply(markersWritten -> markersWritten ? outcome : concurrentTransactions()));
     }
 
     /// Rejects the command until all nodes support transactions, because an older node would halt
     /// on it.
     private CompletableFuture<Outcome> submit(MetadataCommand command) {
-        return isServed()
+        return isSupported()
                 ? metadata.submit(command)
                 : CompletableFuture.completedFuture(
-                        new Outcome.Refused(
+                        new Outcome.Rejected(
                                 Errors.UNSUPPORTED_VERSION,
                                 "Transactions are not supported until the cluster's upgrade is finalized."));
     }
 
-    private static Outcome busy() {
-        return new Outcome.Refused(
+    private static Outcome concurrentTransactions() {
+        return new Outcome.Rejected(
                 Errors.CONCURRENT_TRANSACTIONS,
                 "The markers of the previous transaction have not been written to all partitions yet.");
     }
 
     /// Adds partitions and groups to the producer's transaction, and begins a transaction if none
     /// is open.
-    public CompletableFuture<Outcome> join(
+    public CompletableFuture<Outcome> addToTransaction(
             String transactionalId,
             ProducerEpoch producer,
             List<PartitionId> partitions,
@@ -154,7 +154,7 @@ public final class TransactionCoordinator implements ImageListener {
         return whenMayBegin(transactionalId, producer)
                 .thenCompose(_ ->
                         submit(
-                                new JoinTransaction(
+                                new AddPartitionsToTxn(
                                         transactionalId,
                                         producer,
                                         partitions,
@@ -167,20 +167,20 @@ public final class TransactionCoordinator implements ImageListener {
     public CompletableFuture<Boolean> whenMayBegin(String transactionalId, ProducerEpoch producer) {
         return metadata.image().transactions().decided(producer) == null
                 ? CompletableFuture.completedFuture(true)
-                : whenMarked(transactionalId);
+                : awaitMarkers(transactionalId);
     }
 
     /// Returns true if the partitions belong to the producer's open transaction in the image that
-    /// [Partitions] has processed. That image can lag behind the store's, and a partition rejects
+    /// [ReplicaManager] has processed. That image can lag behind the store's, and a partition rejects
     /// the batches of a transaction that it does not know yet.
-    public boolean includes(ProducerEpoch producer, List<PartitionId> wanted) {
-        return partitions.image().transactions().includes(producer, wanted);
+    public boolean includes(ProducerEpoch producer, List<PartitionId> requested) {
+        return partitions.image().transactions().includes(producer, requested);
     }
 
     /// Whether the producer id belongs to a different transactional id. A request is authorized for
     /// the id that it names, so it must not write in the transaction of another one.
     boolean hasAnotherId(ProducerEpoch producer, String transactionalId) {
-        var owner = partitions.image().transactions().ofProducer(producer.producerId());
+        var owner = partitions.image().transactions().byProducerId(producer.producerId());
         return owner != null && !owner.transactionalId().equals(transactionalId);
     }
 
@@ -189,42 +189,42 @@ public final class TransactionCoordinator implements ImageListener {
         return metadata.barrier();
     }
 
-    /// @param nextEpoch whether the producer epoch is bumped (KIP-890)
+    /// @param bumpEpoch whether the producer epoch is bumped (KIP-890)
     public CompletableFuture<Outcome> end(
-            String transactionalId, ProducerEpoch producer, boolean isCommit, boolean nextEpoch) {
+            String transactionalId, ProducerEpoch producer, boolean isCommit, boolean bumpEpoch) {
         return submit(
-                new EndTransaction(transactionalId, producer, isCommit, nextEpoch, clock.wallMs()));
+                new EndTransaction(transactionalId, producer, isCommit, bumpEpoch, clock.wallMs()));
     }
 
-    /// Completes with true once all markers are written, or with false after [#MARKERS_MS_MAX].
-    private CompletableFuture<Boolean> whenMarked(String transactionalId) {
-        if (metadata.image().transactions().isMarked(transactionalId)) {
+    /// Completes with true once all markers are written, or with false after [#MARKER_WAIT_MS_MAX].
+    private CompletableFuture<Boolean> awaitMarkers(String transactionalId) {
+        if (metadata.image().transactions().allMarkersWritten(transactionalId)) {
             return CompletableFuture.completedFuture(true);
         }
-        var waiter = new Waiting(transactionalId, new CompletableFuture<>());
-        waiting.add(waiter);
-        if (metadata.image().transactions().isMarked(transactionalId)) { // It may have changed.
-            waiter.marked().complete(true);
+        var waiter = new MarkerWaiter(transactionalId, new CompletableFuture<>());
+        markerWaiters.add(waiter);
+        if (metadata.image().transactions().allMarkersWritten(transactionalId)) { // It may have changed.
+            waiter.markersWritten().complete(true);
         }
-        strand.schedule(MARKERS_MS_MAX, () -> waiter.marked().complete(false));
-        return waiter.marked().whenComplete((_, _) -> waiting.remove(waiter));
+        executor.schedule(MARKER_WAIT_MS_MAX, () -> waiter.markersWritten().complete(false));
+        return waiter.markersWritten().whenComplete((_, _) -> markerWaiters.remove(waiter));
     }
 
     /// The transactional ids that this node lists, times out and expires.
-    public List<TransactionImage> mine() {
+    public List<TransactionImage> ownedTransactions() {
         var image = metadata.image();
         return image.transactions().all().stream()
-                .filter(transaction -> isMine(transaction, image))
+                .filter(transaction -> isOwned(transaction, image))
                 .toList();
     }
 
     /// The leader of the id's partition of `__transaction_state` is responsible. Producers can
     /// continue without that leader, so the live broker with the lowest id is responsible if the
     /// partition has none.
-    private boolean isMine(TransactionImage transaction, ClusterImage image) {
+    private boolean isOwned(TransactionImage transaction, ClusterImage image) {
         int responsible =
-                CoordinatorSeat.ofTransactions(transaction.transactionalId(), image)
-                        .map(CoordinatorSeat::node)
+                CoordinatorPartition.ofTransactions(transaction.transactionalId(), image)
+                        .map(CoordinatorPartition::node)
                         .filter(leader -> leader != PartitionImage.NO_LEADER)
                         .orElseGet(() -> firstLiveBroker(image));
         return responsible == partitions.nodeId();
@@ -238,10 +238,10 @@ public final class TransactionCoordinator implements ImageListener {
                 .orElse(PartitionImage.NO_LEADER);
     }
 
-    void abortOverdue(long nowMs) {
+    void abortTimedOut(long nowMs) {
         var image = metadata.image();
         for (var transaction : image.transactions().all()) {
-            if (transaction.isOverdue(nowMs) && isMine(transaction, image)) {
+            if (transaction.isTimedOut(nowMs) && isOwned(transaction, image)) {
                 LOGGER.atInfo()
                         .addKeyValue("transactionalId", transaction.transactionalId())
                         .addKeyValue("producer", transaction.producer())
@@ -252,15 +252,15 @@ public final class TransactionCoordinator implements ImageListener {
         }
     }
 
-    private void forgetIdle() {
-        long since = clock.wallMs() - limits.get().idleMsMax();
+    private void expireIdleIds() {
+        long cutoffMs = clock.wallMs() - limits.get().idExpirationMs();
         var idle =
-                mine().stream()
-                        .filter(known -> known.open() == null && known.changedAtMs() <= since)
+                ownedTransactions().stream()
+                        .filter(transaction -> transaction.open() == null && transaction.changedAtMs() <= cutoffMs)
                         .map(TransactionImage::transactionalId)
                         .toList();
         if (!idle.isEmpty()) {
-            var _ = metadata.submit(new ForgetProducers(idle, since));
+            var _ = metadata.submit(new ExpireTransactionalIds(idle, cutoffMs));
         }
     }
 }

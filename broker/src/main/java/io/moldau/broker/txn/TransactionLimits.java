@@ -5,11 +5,11 @@ import java.util.function.ToLongFunction;
 /// The timeout and expiration settings of transactions.
 ///
 /// @param timeoutMsMax the maximum transaction timeout that a producer may request
-/// @param idleMsMax how long an unused transactional id is retained
-/// @param overdueEveryMs the interval between checks for timed-out transactions
-/// @param idleEveryMs the interval between checks for expired transactional ids
+/// @param idExpirationMs how long an unused transactional id is retained
+/// @param timeoutCheckIntervalMs the interval between checks for timed-out transactions
+/// @param expirationCheckIntervalMs the interval between checks for expired transactional ids
 public record TransactionLimits(
-        long timeoutMsMax, long idleMsMax, long overdueEveryMs, long idleEveryMs) {
+        long timeoutMsMax, long idExpirationMs, long timeoutCheckIntervalMs, long expirationCheckIntervalMs) {
 
     /// @param setting returns the value of a broker setting by its name
     public static TransactionLimits read(ToLongFunction<String> setting) {

@@ -18,7 +18,7 @@ public final class Json {
     private static void append(StringBuilder out, Object value) {
         switch (value) {
             case null -> out.append("null");
-            case Boolean truth -> out.append(truth);
+            case Boolean bool -> out.append(bool);
             case Double number when !Double.isFinite(number) -> out.append("null");
             case Number number -> out.append(number);
             case Map<?, ?> map -> appendObject(out, map);
@@ -28,13 +28,13 @@ public final class Json {
     }
 
     private static void appendObject(StringBuilder out, Map<?, ?> map) {
-        char before = '{';
+        char separator = '{';
         for (var entry : map.entrySet()) {
-            out.append(before);
+            out.append(separator);
             appendString(out, entry.getKey().toString());
             out.append(':');
             append(out, entry.getValue());
-            before = ',';
+            separator = ',';
         }
         out.append(map.isEmpty() ? "{}" : "}");
     }

@@ -47,7 +47,7 @@ public final class RecordFormat {
         for (int i = 0; i < format.length(); i++) {
             char c = format.charAt(i);
             if (c == '%') {
-                char letter = after(format, i++);
+                char letter = charAfter(format, i++);
                 if (letter == '%') {
                     literal.add("%");
                 } else if (FIELDS.indexOf(letter) >= 0) {
@@ -70,7 +70,7 @@ public final class RecordFormat {
         return new RecordFormat(parts);
     }
 
-    private static char after(String format, int index) {
+    private static char charAfter(String format, int index) {
         if (index + 1 >= format.length()) {
             throw new IllegalArgumentException(
                     "The format ends with %c; write %c%c for the literal character."
@@ -128,11 +128,11 @@ public final class RecordFormat {
 
     private static void writeHeaders(ConsumerRecord<byte[], byte[]> record, OutputStream out)
             throws IOException {
-        String before = "";
+        String separator = "";
         for (Header header : record.headers()) {
-            writeText(before + header.key() + "=", out);
+            writeText(separator + header.key() + "=", out);
             writeBytes(header.value(), out);
-            before = ",";
+            separator = ",";
         }
     }
 
@@ -162,7 +162,7 @@ public final class RecordFormat {
         ///
         /// @return how many characters follow the backslash
         int addEscape(String format, int index) {
-            char letter = after(format, index);
+            char letter = charAfter(format, index);
             switch (letter) {
                 case 'n' -> bytes.write('\n');
                 case 'r' -> bytes.write('\r');

@@ -24,10 +24,10 @@ public final class RecordJson {
         put(object, "value", record.value());
         var headers = new ArrayList<Map<String, Object>>();
         for (var header : record.headers()) {
-            var one = new LinkedHashMap<String, Object>();
-            one.put("name", header.key());
-            put(one, "value", header.value());
-            headers.add(one);
+            var headerObject = new LinkedHashMap<String, Object>();
+            headerObject.put("name", header.key());
+            put(headerObject, "value", header.value());
+            headers.add(headerObject);
         }
         object.put("headers", headers);
         return Json.of(object);

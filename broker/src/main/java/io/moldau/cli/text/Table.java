@@ -54,16 +54,16 @@ public final class Table {
         return objects;
     }
 
-    /// @param heading applies a style to the header line
-    public String asText(UnaryOperator<String> heading) {
+    /// @param headerStyle applies a style to the header line
+    public String asText(UnaryOperator<String> headerStyle) {
         int[] widths = new int[columns.size()];
-        var head = columns.stream().map(Table::title).toList();
-        widen(widths, head);
+        var header = columns.stream().map(Table::title).toList();
+        widen(widths, header);
         var lines = rows.stream().map(row -> row.stream().map(Table::cell).toList()).toList();
         lines.forEach(line -> widen(widths, line));
 
         var text = new StringBuilder();
-        text.append(heading.apply(line(head, widths))).append('\n');
+        text.append(headerStyle.apply(line(header, widths))).append('\n');
         lines.forEach(line -> text.append(line(line, widths)).append('\n'));
         return text.toString();
     }

@@ -1,6 +1,6 @@
 /// `moldau top`: scrapes the metrics of all nodes and displays rates, latencies and problems.
 ///
-/// Only [TopCommand], [ClusterReader], [LivePage] and [Terminal] do I/O. The other classes are pure
+/// Only [TopCommand], [ClusterMetricsScraper], [InteractiveTop] and [Terminal] do I/O. The other classes are pure
 /// functions from two scrapes to the lines of the screen.
 @NullMarked
 package io.moldau.cli.top;

@@ -6,9 +6,9 @@ import java.util.concurrent.Executor;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /// A connection from `127.0.0.1:50000` to port 9092 of the listener `PLAINTEXT`.
-final class FakeConnection implements Connection {
+public final class FakeConnection implements ClientConnection {
     /// Returns a request context with the client id `client` on a new connection.
-    static RequestContext context(ApiKeys key, int version) {
+    public static RequestContext context(ApiKeys key, int version) {
         return new RequestContext(key, (short) version, 1, "client", new FakeConnection());
     }
 

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/// A connection without a socket. Scheduled tasks run only when the test calls [#timePasses()].
-public final class TestConnection implements Connection {
+/// A connection without a socket. Scheduled tasks run only when the test calls [#runScheduledTasks()].
+public final class TestConnection implements ClientConnection {
     private final List<Runnable> scheduled = new ArrayList<>();
     private final List<Runnable> closeListeners = new ArrayList<>();
     private boolean closed;
@@ -20,7 +20,7 @@ public final class TestConnection implements Connection {
     }
 
     /// Runs all scheduled tasks, regardless of their delays.
-    public void timePasses() {
+    public void runScheduledTasks() {
         List<Runnable> due;
         synchronized (scheduled) {
             due = List.copyOf(scheduled);

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.Sources;
-import io.moldau.broker.security.TestAuthority;
+import io.moldau.broker.config.SettingSources;
+import io.moldau.broker.security.TestCertificateAuthority;
 import io.moldau.env.Clock;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,14 +41,14 @@ import org.junit.jupiter.api.io.TempDir;
 /// Kafka's Java clients against a node with an authorizer. One client has the certificate of a
 /// super user; the others are anonymous.
 class AccessControlTest {
-    @TempDir static Path folder;
-    private static TestAuthority authority;
+    @TempDir static Path directory;
+    private static TestCertificateAuthority authority;
     private static BrokerNode node;
     private static Admin root;
 
     @BeforeAll
     static void start() throws Exception {
-        authority = new TestAuthority(folder.resolve("certificates"));
+        authority = new TestCertificateAuthority(directory.resolve("certificates"));
         var settings =
                 Map.of(
                         "listeners",
@@ -66,10 +66,10 @@ class AccessControlTest {
         all.put("listener.name.mutual.ssl.keystore.location", authority.pem("node").toString());
         all.put("listener.name.mutual.ssl.truststore.type", "PEM");
         all.put("listener.name.mutual.ssl.truststore.location", authority.trusted().toString());
-        all.put("log.dir", folder.resolve("data").toString());
+        all.put("log.dir", directory.resolve("data").toString());
         all.put("cluster.listen", "127.0.0.1:0");
         all.put("admin.listen", "none");
-        node = BrokerNode.start(BrokerConfig.load(Sources.of(all)), Clock.system());
+        node = BrokerNode.start(BrokerConfig.load(SettingSources.of(all)), Clock.system());
         root =
                 Admin.create(
                         Map.of(
@@ -101,7 +101,7 @@ class AccessControlTest {
                 .port();
     }
 
-    private static Map<String, Object> anybody() {
+    private static Map<String, Object> anonymous() {
         return Map.of("bootstrap.servers", "127.0.0.1:" + port("PLAINTEXT"));
     }
 
@@ -111,7 +111,7 @@ class AccessControlTest {
                 new AccessControlEntry("User:ANONYMOUS", "*", operation, AclPermissionType.ALLOW));
     }
 
-    private static void topics(String... names) throws Exception {
+    private static void createTopics(String... names) throws Exception {
         root.createTopics(
                         List.of(names).stream()
                                 .map(name ->
@@ -122,9 +122,9 @@ class AccessControlTest {
     }
 
     @Test
-    void clientsReadAndWriteWhatTheRulesAllowAndKnowOfNothingElse() throws Exception {
+    void clientsAccessAndListOnlyTheTopicsThatAclsAllow() throws Exception {
         // given
-        topics("shop-orders", "secret");
+        createTopics("shop-orders", "secret");
         root.createAcls(
                         List.of(
                                 allowed(READ, ResourceType.TOPIC, "shop-"),
@@ -135,14 +135,14 @@ class AccessControlTest {
 
         // when
         try (var producer =
-                new KafkaProducer<>(anybody(), new StringSerializer(), new StringSerializer())) {
+                new KafkaProducer<>(anonymous(), new StringSerializer(), new StringSerializer())) {
             producer.send(new ProducerRecord<>("shop-orders", "one")).get();
             assertThatThrownBy(() -> producer.send(new ProducerRecord<>("secret", "two")).get())
                     .hasRootCauseInstanceOf(TopicAuthorizationException.class);
         }
 
         // then
-        var settings = new HashMap<>(anybody());
+        var settings = new HashMap<>(anonymous());
         settings.put("group.id", "shop-readers");
         settings.put("auto.offset.reset", "earliest");
         try (var consumer =
@@ -155,21 +155,21 @@ class AccessControlTest {
     }
 
     @Test
-    void whoReadsAlreadyStopsWhenTheRuleGoes() throws Exception {
+    void deletingAnAclStopsARunningConsumer() throws Exception {
         // given
-        topics("news");
-        var rule = allowed(READ, ResourceType.TOPIC, "news");
-        root.createAcls(List.of(rule)).all().get();
+        createTopics("news");
+        var acl = allowed(READ, ResourceType.TOPIC, "news");
+        root.createAcls(List.of(acl)).all().get();
 
         // when
         try (var consumer =
                 new KafkaConsumer<>(
-                        anybody(), new StringDeserializer(), new StringDeserializer())) {
+                        anonymous(), new StringDeserializer(), new StringDeserializer())) {
             var partition = new TopicPartition("news", 0);
             consumer.assign(List.of(partition));
             consumer.seek(partition, 0);
             assertThat(consumer.poll(Duration.ofMillis(100))).isEmpty();
-            root.deleteAcls(List.of(rule.toFilter())).all().get();
+            root.deleteAcls(List.of(acl.toFilter())).all().get();
 
             // then
             assertThatThrownBy(
@@ -184,9 +184,9 @@ class AccessControlTest {
 
     @Test
     void describingOnlyDeniedTopicsDisclosesNoTopic() throws Exception {
-        topics("hidden-a", "hidden-b");
+        createTopics("hidden-a", "hidden-b");
 
-        try (var admin = Admin.create(anybody())) {
+        try (var admin = Admin.create(anonymous())) {
             assertThatThrownBy(
                             () -> admin.describeTopics(List.of("hidden-a")).allTopicNames().get())
                     .hasCauseInstanceOf(TopicAuthorizationException.class);
@@ -194,8 +194,8 @@ class AccessControlTest {
     }
 
     @Test
-    void onlyWhoMayAlterTheClusterChangesTheRules() throws Exception {
-        try (var admin = Admin.create(anybody())) {
+    void creatingAclsRequiresAlterOnTheCluster() throws Exception {
+        try (var admin = Admin.create(anonymous())) {
             var everything = List.of(allowed(AclOperation.ALL, ResourceType.TOPIC, "a"));
             assertThatThrownBy(() -> admin.createAcls(everything).all().get())
                     .isInstanceOf(ExecutionException.class)

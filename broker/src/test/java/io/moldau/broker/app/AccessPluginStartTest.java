@@ -25,7 +25,7 @@ class AccessPluginStartTest {
     @TempDir static Path directory;
     private static ExamplePlugins plugins;
 
-    @TempDir Path own;
+    @TempDir Path testDirectory;
 
     @BeforeAll
     static void compile() throws Exception {
@@ -41,7 +41,7 @@ class AccessPluginStartTest {
     }
 
     private BrokerNode start(Map<String, String> settings) {
-        return BrokerNode.start(plugins.config(own.resolve("data"), settings), Clock.system());
+        return BrokerNode.start(plugins.config(testDirectory.resolve("data"), settings), Clock.system());
     }
 
     @ParameterizedTest
@@ -58,22 +58,22 @@ class AccessPluginStartTest {
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContainingAll(setting, className, cause);
 
-        assertThat(own).isEmptyDirectory();
+        assertThat(testDirectory).isEmptyDirectory();
     }
 
     @Test
     void aMetadataAuthorizerIsRecognizedWithoutKafkasServerJars() throws Exception {
-        var example = Files.createDirectories(own.resolve("classes/example"));
+        var example = Files.createDirectories(testDirectory.resolve("classes/example"));
         for (var name : List.of("Derived.class", "ExampleAuthorizer.class")) {
             Files.copy(plugins.classes().resolve("example").resolve(name), example.resolve(name));
         }
         var config =
                 new ExamplePlugins(example.getParent())
                         .config(
-                                own.resolve("data"),
+                                testDirectory.resolve("data"),
                                 Map.of("authorizer.class.name", "example.Derived"));
 
-        assertThatThrownBy(() -> AccessCheck.validate(config))
+        assertThatThrownBy(() -> AccessSettingsValidator.validate(config))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining("would run without ACLs");
     }

@@ -222,7 +222,7 @@ class AccessPluginsTest {
     }
 
     @Test
-    void whatTheAuthorizerDeniesIsRejectedEvenForSuperUsers() throws Exception {
+    void deniedRequestsAreRejectedEvenForSuperUsers() throws Exception {
         create(topic("alice-private"), topic("bob-own"));
 
         try (var bob = Admin.create(as("bob"));

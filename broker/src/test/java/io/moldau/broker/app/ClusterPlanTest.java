@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.HostPort;
 import io.moldau.broker.config.InvalidSettingException;
 import io.moldau.broker.config.NodeRole;
-import io.moldau.broker.config.Sources;
+import io.moldau.broker.config.SettingSources;
+import io.moldau.broker.config.definition.HostPort;
 import io.moldau.env.Clock;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -34,7 +34,7 @@ class ClusterPlanTest {
             var parts = setting.split("=", 2);
             all.put(parts[0], parts[1]);
         }
-        return BrokerConfig.load(Sources.of(all));
+        return BrokerConfig.load(SettingSources.of(all));
     }
 
     private static ClusterPlan fresh(String settings) {
@@ -84,7 +84,7 @@ class ClusterPlanTest {
     void aSingleCombinedNodeDoesNotWaitForItsPort() {
         var plan = fresh(COMBINED + " controller.quorum.voters=1@localhost:9093");
 
-        assertThat(plan.config().cluster().listenNamed()).isFalse();
+        assertThat(plan.config().cluster().listenRequired()).isFalse();
         assertThat(plan.describe()).anyMatch(line -> line.startsWith("Bootstraps a single-node cluster"));
     }
 
@@ -114,18 +114,18 @@ class ClusterPlanTest {
     }
 
     @Test
-    void theStartAppliesThePlan(@TempDir Path folder) {
+    void theStartAppliesThePlan(@TempDir Path directory) {
         var config =
                 load(
                         ZOOKEEPER
                                 + " offsets.topic.replication.factor=2 admin.listen=none"
                                 + " listeners=PLAINTEXT://127.0.0.1:0 log.dirs="
-                                + folder);
+                                + directory);
 
         assertThatThrownBy(() -> BrokerNode.start(config, Clock.system()).close())
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining("MOLDAU_JOIN");
-        assertThat(folder.resolve("quorum")).doesNotExist();
+        assertThat(directory.resolve("quorum")).doesNotExist();
     }
 
     @ParameterizedTest
@@ -138,7 +138,7 @@ class ClusterPlanTest {
                 COMBINED + THREE + " process.roles=controller | controller.quorum.voters",
                 ZOOKEEPER + " default.replication.factor=3 | zookeeper.connect",
             })
-    void aNodeFoundedAloneOpensAsBeforeWithAnError(String settings, String named) {
+    void aNodeBootstrappedStandaloneOpensAsBeforeWithAnError(String settings, String named) {
         var plan = reopened(settings, OptionalInt.empty());
 
         assertThat(plan.config().cluster().join()).isEmpty();

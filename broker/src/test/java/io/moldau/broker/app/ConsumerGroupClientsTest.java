@@ -100,13 +100,13 @@ class ConsumerGroupClientsTest {
         return BrokerNode.start(plugins.config(directory.resolve(name), settings), Clock.system());
     }
 
-    private static Map<String, Object> as(BrokerNode at, String user) {
-        return ExamplePlugins.client(at.listeners().getFirst().port(), user);
+    private static Map<String, Object> as(BrokerNode broker, String user) {
+        return ExamplePlugins.client(broker.listeners().getFirst().port(), user);
     }
 
     private static KafkaConsumer<String, String> consumer(
-            BrokerNode at, String user, String group, Map<String, Object> overrides) {
-        var settings = as(at, user);
+            BrokerNode broker, String user, String group, Map<String, Object> overrides) {
+        var settings = as(broker, user);
         settings.putAll(
                 Map.of(
                         "group.id",
@@ -164,9 +164,9 @@ class ConsumerGroupClientsTest {
                 .collect(Collectors.toSet());
     }
 
-    private static void assertRegexFollowsAcls(BrokerNode at) throws Exception {
+    private static void assertRegexFollowsAcls(BrokerNode broker) throws Exception {
         var theirs = allowAlice(AclOperation.DESCRIBE, ResourceType.TOPIC, "log-theirs");
-        try (var admin = Admin.create(as(at, "root"))) {
+        try (var admin = Admin.create(as(broker, "root"))) {
             admin.createTopics(
                             List.of(
                                     new NewTopic("log-mine", 1, (short) 1),
@@ -188,7 +188,7 @@ class ConsumerGroupClientsTest {
                     .all()
                     .get();
 
-            try (var alice = consumer(at, "alice", "logs", Map.of())) {
+            try (var alice = consumer(broker, "alice", "logs", Map.of())) {
                 alice.subscribe(new SubscriptionPattern("log-.*"));
                 pollUntil(() -> topicsOf(alice).contains("log-mine"), alice);
                 assertThat(assignedTopics(admin, "logs")).containsOnly("log-mine");
@@ -418,10 +418,10 @@ class ConsumerGroupClientsTest {
                 .hasMessageContainingAll("group.consumer.assignors", "example.Own");
     }
 
-    private static Set<Errors> errors(BrokerNode at, ApiMessage request, int version)
+    private static Set<Errors> errors(BrokerNode broker, ApiMessage request, int version)
             throws IOException {
         try (var socket =
-                new Socket(InetAddress.getLoopbackAddress(), at.listeners().getFirst().port())) {
+                new Socket(InetAddress.getLoopbackAddress(), broker.listeners().getFirst().port())) {
             send(socket, new SaslHandshakeRequestData().setMechanism("PLAIN"), (short) 1);
             send(
                     socket,

@@ -35,7 +35,7 @@ class DataDirectoriesTest {
     private Path b;
 
     @BeforeEach
-    void name() {
+    void resolveDirectories() {
         a = root.resolve("a");
         b = root.resolve("b");
     }
@@ -115,7 +115,7 @@ class DataDirectoriesTest {
     }
 
     @Test
-    void rejectsMissingMetadataBesideAUsedDirectory() throws Exception {
+    void rejectsAUsedDirectoryWhoseMetadataIsMissing() throws Exception {
         runWith("orders");
 
         assertRejected("check whether the disks are swapped", b, a);
@@ -128,7 +128,7 @@ class DataDirectoriesTest {
     }
 
     @Test
-    void setsPartitionsAsideWhenTheOperatorGivesUpTheMetadata() throws Exception {
+    void movesPartitionsToStrayWhenTheOperatorDiscardsTheMetadata() throws Exception {
         runWith("orders");
         int partition = partitionIn(b, "orders");
         remove(a);
@@ -182,7 +182,7 @@ class DataDirectoriesTest {
     }
 
     @Test
-    void doesNotTakeAShortenedMetadataLogForADeletion() throws Exception {
+    void doesNotTreatATruncatedMetadataLogAsADeletion() throws Exception {
         start(a).close();
         Path log;
         try (var entries = Files.list(a.resolve("quorum"))) {
@@ -212,7 +212,7 @@ class DataDirectoriesTest {
             var config = config(Map.of(), a, b);
             try (var directories =
                     DataDirectories.open(config, DataInspection.of(config), Clock.system())) {
-                assertThat(directories.areTheSame()).isFalse();
+                assertThat(directories.areUpToDate()).isFalse();
             }
         }
         start(a, b).close();
@@ -220,7 +220,7 @@ class DataDirectoriesTest {
     }
 
     @Test
-    void anEmptyDiskReplacesAFailedOneAndTheOldOneIsSetAsideIfItReturns() throws Exception {
+    void anEmptyDiskReplacesAFailedOneWhosePartitionsBecomeStrayIfItReturns() throws Exception {
         runWith("orders");
         int partition = partitionIn(b, "orders");
         var old = Files.move(b, root.resolve("old"));
@@ -236,7 +236,7 @@ class DataDirectoriesTest {
     }
 
     @Test
-    void deletesWhatWasDeletedWhileItsDiskWasOffline() throws Exception {
+    void deletesPartitionsOfATopicDeletedWhileTheirDiskWasOffline() throws Exception {
         runWith("orders");
         var away = Files.move(b, root.resolve("away"));
         write(b, "not a directory");

@@ -3,7 +3,7 @@ package io.moldau.broker.app;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.Sources;
+import io.moldau.broker.config.SettingSources;
 import io.moldau.env.Clock;
 import io.moldau.env.Disk;
 import io.moldau.log.StrayLog;
@@ -59,7 +59,7 @@ final class DataFixture {
                 "log.dirs",
                 Arrays.stream(logDirs).map(Path::toString).collect(Collectors.joining(",")));
         settings.putAll(more);
-        return BrokerConfig.load(Sources.of(settings));
+        return BrokerConfig.load(SettingSources.of(settings));
     }
 
     static BrokerNode start(Path... logDirs) {

@@ -52,7 +52,7 @@ class DirectoryMixPropertyTest {
     private static Path root;
     private static int started;
     private static int rejected;
-    private static int setAside;
+    private static int withStrays;
 
     /// An additional modification of a disk.
     enum Change {
@@ -103,7 +103,7 @@ class DirectoryMixPropertyTest {
     @AfterContainer
     static void coveredEachOutcome() throws IOException {
         remove(root);
-        assertThat(List.of(started, rejected, setAside)).allMatch(count -> count >= 5);
+        assertThat(List.of(started, rejected, withStrays)).allMatch(count -> count >= 5);
     }
 
     @Provide
@@ -147,7 +147,7 @@ class DirectoryMixPropertyTest {
         start(logDirs).close(); // The first start must not create a reason to delete.
 
         started++;
-        setAside += strays(logDirs).isEmpty() ? 0 : 1;
+        withStrays += strays(logDirs).isEmpty() ? 0 : 1;
         assertThat(mix).noneMatch(disk -> disk.source().equals("kafka"));
         assertThat(values(machine)).containsExactlyInAnyOrderElementsOf(values);
     }

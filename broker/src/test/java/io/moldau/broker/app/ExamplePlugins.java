@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.Plugins;
-import io.moldau.broker.config.Sources;
+import io.moldau.broker.config.SettingSources;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,7 +74,7 @@ record ExamplePlugins(Path classes) {
         settings.put("transaction.state.log.num.partitions", "1");
         settings.put("group.initial.rebalance.delay.ms", "0");
         settings.putAll(overrides);
-        return BrokerConfig.load(Sources.of(settings));
+        return BrokerConfig.load(SettingSources.of(settings));
     }
 
     static Map<String, Object> client(int port, String user) {

@@ -3,7 +3,7 @@ package io.moldau.broker.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.Sources;
+import io.moldau.broker.config.SettingSources;
 import io.moldau.env.Clock;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,7 +28,7 @@ class InitialUsersTest {
                         "admin.listen", "none");
         var environment = Map.of("KAFKA_CLIENT_USERS", "ann", "KAFKA_CLIENT_PASSWORDS", "secret");
         return BrokerNode.start(
-                BrokerConfig.load(new Sources(file, environment, Map.of())), Clock.system());
+                BrokerConfig.load(new SettingSources(file, environment, Map.of())), Clock.system());
     }
 
     private static Admin admin(BrokerNode node) {

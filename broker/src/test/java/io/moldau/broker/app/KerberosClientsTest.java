@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.Sources;
-import io.moldau.broker.security.TestRealm;
+import io.moldau.broker.config.SettingSources;
+import io.moldau.broker.security.TestKerberosRealm;
 import io.moldau.env.Clock;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -32,16 +32,16 @@ class KerberosClientsTest {
     private static final String REALM_FILE = "java.security.krb5.conf";
     private static final Locale LOCALE = Locale.getDefault();
 
-    @TempDir static Path folder;
-    private static TestRealm realm;
+    @TempDir static Path directory;
+    private static TestKerberosRealm realm;
     private static String service;
     private static BrokerNode node;
 
     @BeforeAll
     static void start() throws Exception {
-        TestRealm.missing().ifPresent(Assumptions::abort);
+        TestKerberosRealm.missing().ifPresent(Assumptions::abort);
         Locale.setDefault(Locale.ROOT); // Java formats ticket times with the locale's digits.
-        realm = new TestRealm(folder.resolve("realm"));
+        realm = new TestKerberosRealm(directory.resolve("realm"));
         System.setProperty(REALM_FILE, realm.configuration().toString());
         service = "kafka/" + InetAddress.getLoopbackAddress().getCanonicalHostName();
         var keytab = realm.keytab(service);
@@ -53,7 +53,7 @@ class KerberosClientsTest {
         settings.put("sasl.enabled.mechanisms", "GSSAPI");
         settings.put(
                 "listener.name.named.gssapi.sasl.jaas.config",
-                principal(TestRealm.full(service), keytab));
+                principal(TestKerberosRealm.qualified(service), keytab));
         settings.put("listener.name.any.gssapi.sasl.jaas.config", principal("*", keytab));
         settings.put("listener.name.handler.gssapi.sasl.jaas.config", principal("*", keytab));
         settings.put(
@@ -64,10 +64,10 @@ class KerberosClientsTest {
         settings.put(
                 "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
         settings.put("super.users", "User:ann;User:job-night");
-        settings.put("log.dir", folder.resolve("data").toString());
+        settings.put("log.dir", directory.resolve("data").toString());
         settings.put("cluster.listen", "127.0.0.1:0");
         settings.put("admin.listen", "none");
-        node = BrokerNode.start(BrokerConfig.load(Sources.of(settings)), Clock.system());
+        node = BrokerNode.start(BrokerConfig.load(SettingSources.of(settings)), Clock.system());
     }
 
     @AfterAll
@@ -103,11 +103,11 @@ class KerberosClientsTest {
                         "sasl.kerberos.service.name",
                         "kafka",
                         "sasl.jaas.config",
-                        principal(TestRealm.full(name), keytab)));
+                        principal(TestKerberosRealm.qualified(name), keytab)));
     }
 
     @Test
-    void whoeverHasATicketIsWhoTheRulesSay() throws Exception {
+    void thePrincipalIsMappedByThePrincipalToLocalRules() throws Exception {
         for (var name : new String[] {"ann", "job/night"}) {
             try (var admin = client(name)) {
                 // Only these two are super users.
@@ -121,7 +121,7 @@ class KerberosClientsTest {
     }
 
     @Test
-    void aNodeWithoutANameOpensWhatItHasAKeyFor() throws Exception {
+    void aWildcardServicePrincipalAcceptsTicketsForAnyKeyInTheKeytab() throws Exception {
         try (var admin = client(1, "joe", realm.keytab("joe"))) {
             assertThat(admin.describeCluster().nodes().get()).hasSize(1);
         }
@@ -153,7 +153,7 @@ class KerberosClientsTest {
     }
 
     @Test
-    void theNodesNewKeyIsTakenWithoutARestart() throws Exception {
+    void aNewServiceKeyIsUsedWithoutARestart() throws Exception {
         realm.rekeyed(service);
 
         try (var admin = client("eve")) {
@@ -162,7 +162,7 @@ class KerberosClientsTest {
     }
 
     @Test
-    void nobodyComesInWhoseNameNoRuleMakes() throws Exception {
+    void authenticationFailsIfNoRuleMapsThePrincipal() throws Exception {
         try (var admin = client("some/one")) {
             assertThatThrownBy(() -> admin.describeCluster().nodes().get())
                     .hasCauseInstanceOf(SaslAuthenticationException.class);

@@ -3,7 +3,7 @@ package io.moldau.broker.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.Sources;
+import io.moldau.broker.config.SettingSources;
 import io.moldau.env.Clock;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -35,18 +35,18 @@ class ListenerLimitsTest {
     }
 
     @Test
-    void aListenerHasItsOwnConnectionLimitAndNetworkThreads(@TempDir Path folder) throws Exception {
+    void aListenerHasItsOwnConnectionLimitAndNetworkThreads(@TempDir Path directory) throws Exception {
         var settings =
                 Map.of(
                         "listeners", "OPEN://127.0.0.1:0,EXT://127.0.0.1:0",
                         "listener.security.protocol.map", "OPEN:PLAINTEXT,EXT:PLAINTEXT",
                         "listener.name.ext.max.connections", "1",
                         "listener.name.ext.num.network.threads", "1",
-                        "log.dir", folder.toString(),
+                        "log.dir", directory.toString(),
                         "cluster.listen", "127.0.0.1:0",
                         "admin.listen", "none");
 
-        try (var node = BrokerNode.start(BrokerConfig.load(Sources.of(settings)), Clock.system());
+        try (var node = BrokerNode.start(BrokerConfig.load(SettingSources.of(settings)), Clock.system());
                 var first = request(node, 1)) {
             assertThat(responds(first, 30_000)).isTrue();
             try (var other = request(node, 0);

@@ -65,7 +65,7 @@ class ReturningNodeTest {
 
     @AfterEach
     void stopCluster() {
-        nodes.values().forEach(BrokerNode::vanish);
+        nodes.values().forEach(BrokerNode::closeAbruptly);
     }
 
     private Path logs(int id) {
@@ -97,7 +97,7 @@ class ReturningNodeTest {
     }
 
     @Test
-    void deletesWhatWasDeletedOrMovedWhileItWasDown() throws Exception {
+    void deletesReplicasThatWereDeletedOrReassignedWhileItWasDown() throws Exception {
         fill("kept", 1, 3);
         fill("deleted", 1, 3);
         fill("moved", 1, 3);

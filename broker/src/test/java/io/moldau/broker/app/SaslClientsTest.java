@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.Sources;
-import io.moldau.broker.security.TestAuthority;
+import io.moldau.broker.config.SettingSources;
+import io.moldau.broker.security.TestCertificateAuthority;
 import io.moldau.broker.security.TestTokens;
 import io.moldau.env.Clock;
 import java.nio.file.Path;
@@ -39,8 +39,8 @@ class SaslClientsTest {
 
     private static final Locale LOCALE = Locale.getDefault();
 
-    @TempDir static Path folder;
-    private static TestAuthority authority;
+    @TempDir static Path directory;
+    private static TestCertificateAuthority authority;
     private static TestTokens tokens;
     private static BrokerNode node;
 
@@ -49,10 +49,10 @@ class SaslClientsTest {
         // Kafka's client formats numbers in SCRAM messages with the locale's digits, which no
         // broker accepts.
         Locale.setDefault(Locale.ROOT);
-        authority = new TestAuthority(folder.resolve("certificates"));
-        tokens = new TestTokens(folder.resolve("tokens"));
+        authority = new TestCertificateAuthority(directory.resolve("certificates"));
+        tokens = new TestTokens(directory.resolve("tokens"));
         var settings = new HashMap<String, String>();
-        settings.put("log.dir", folder.resolve("data").toString());
+        settings.put("log.dir", directory.resolve("data").toString());
         settings.put("cluster.listen", "127.0.0.1:0");
         settings.put("admin.listen", "none");
         settings.put(
@@ -72,7 +72,7 @@ class SaslClientsTest {
         settings.put(
                 "listener.name.sasl_plaintext.scram-sha-256.sasl.jaas.config",
                 SCRAM + " required username=first password=secret user_second=secret;");
-        node = BrokerNode.start(BrokerConfig.load(Sources.of(settings)), Clock.system());
+        node = BrokerNode.start(BrokerConfig.load(SettingSources.of(settings)), Clock.system());
         try (var admin = Admin.create(Map.of("bootstrap.servers", address("PLAINTEXT")))) {
             for (var mechanism :
                     List.of(ScramMechanism.SCRAM_SHA_256, ScramMechanism.SCRAM_SHA_512)) {
@@ -141,7 +141,7 @@ class SaslClientsTest {
         "SASL_SSL, SCRAM-SHA-512",
         "SASL_SSL, OAUTHBEARER",
     })
-    void aKnownClientIsServed(String listener, String mechanism) throws Exception {
+    void anAuthenticatedClientIsServed(String listener, String mechanism) throws Exception {
         try (var producer =
                 new KafkaProducer<>(
                         shop(listener, mechanism),
@@ -156,7 +156,7 @@ class SaslClientsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"PLAIN", "SCRAM-SHA-512"})
-    void aWrongPasswordIsSaidToBeOne(String mechanism) {
+    void aWrongPasswordFailsAuthentication(String mechanism) {
         // given
         var module = mechanism.equals("PLAIN") ? PLAIN : SCRAM;
         var settings = client("SASL_PLAINTEXT", mechanism, user(module, "shop", "guessed"));
@@ -173,7 +173,7 @@ class SaslClientsTest {
     }
 
     @Test
-    void aTokenForSomebodyElseIsRefused() {
+    void aTokenForAnotherAudienceIsRejected() {
         // given
         var settings = client("SASL_PLAINTEXT", "OAUTHBEARER", OAUTH + " required;");
         settings.putAll(tokens.client("shop", "another service"));

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.Sources;
+import io.moldau.broker.config.SettingSources;
 import io.moldau.env.Clock;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -86,7 +86,7 @@ class StateLimitsTest {
 
     private void start(String... limits) throws Exception {
         Stream.of(limits).forEach(limit -> settings.put(limit, "2"));
-        node = BrokerNode.start(BrokerConfig.load(Sources.of(settings)), Clock.system());
+        node = BrokerNode.start(BrokerConfig.load(SettingSources.of(settings)), Clock.system());
         admin = Admin.create(client());
         if (!admin.listTopics().names().get().contains(PARTITION.topic())) {
             createTopic(0).get();

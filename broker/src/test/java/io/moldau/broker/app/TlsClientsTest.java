@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.InvalidSettingException;
-import io.moldau.broker.config.Sources;
-import io.moldau.broker.security.TestAuthority;
+import io.moldau.broker.config.SettingSources;
+import io.moldau.broker.security.TestCertificateAuthority;
 import io.moldau.env.Clock;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -45,22 +45,22 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Kafka's Java client against a node's TLS listeners.
 class TlsClientsTest {
-    @TempDir static Path folder;
-    private static TestAuthority authority;
+    @TempDir static Path directory;
+    private static TestCertificateAuthority authority;
     private static BrokerNode node;
 
     @BeforeAll
     static void start() throws Exception {
-        authority = new TestAuthority(folder.resolve("certificates"));
+        authority = new TestCertificateAuthority(directory.resolve("certificates"));
         var settings = new HashMap<String, String>();
         settings.put("listeners", "JKS://127.0.0.1:0,MUTUAL://127.0.0.1:0,PEM://127.0.0.1:0");
         settings.put("listener.security.protocol.map", "JKS:SSL,MUTUAL:SSL,PEM:SSL");
         settings.put("listener.name.jks.ssl.keystore.location", authority.jks("node").toString());
-        settings.put("listener.name.jks.ssl.keystore.password", TestAuthority.PASSWORD);
+        settings.put("listener.name.jks.ssl.keystore.password", TestCertificateAuthority.PASSWORD);
         settings.put("listener.name.mutual.ssl.keystore.type", "PKCS12");
         settings.put(
                 "listener.name.mutual.ssl.keystore.location", authority.pkcs12("node").toString());
-        settings.put("listener.name.mutual.ssl.keystore.password", TestAuthority.PASSWORD);
+        settings.put("listener.name.mutual.ssl.keystore.password", TestCertificateAuthority.PASSWORD);
         settings.put("listener.name.mutual.ssl.client.auth", "required");
         settings.put("listener.name.mutual.ssl.truststore.type", "PEM");
         settings.put(
@@ -72,10 +72,10 @@ class TlsClientsTest {
 
     private static BrokerConfig config(Map<String, String> settings) {
         var all = new HashMap<>(settings);
-        all.putIfAbsent("log.dir", folder.resolve("data").toString());
+        all.putIfAbsent("log.dir", directory.resolve("data").toString());
         all.put("cluster.listen", "127.0.0.1:0");
         all.put("admin.listen", "none");
-        return BrokerConfig.load(Sources.of(all));
+        return BrokerConfig.load(SettingSources.of(all));
     }
 
     @AfterAll
@@ -106,7 +106,7 @@ class TlsClientsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
-    void recordsOfEverySizeComeBackAsTheyWereSent(String protocol) throws Exception {
+    void recordsOfEverySizeRoundTrip(String protocol) throws Exception {
         // given
         var settings = client("JKS");
         settings.put("ssl.enabled.protocols", protocol);
@@ -146,20 +146,20 @@ class TlsClientsTest {
     }
 
     @Test
-    void aListenerThatAsksForACertificateServesOnlyWhoHasOne() throws Exception {
+    void aMutualTlsListenerRejectsClientsWithoutACertificate() throws Exception {
         // given
-        var stranger = client("MUTUAL");
-        var known = client("MUTUAL");
-        known.put("ssl.keystore.type", "PEM");
-        known.put("ssl.keystore.location", authority.pem("shop").toString());
+        var withoutCertificate = client("MUTUAL");
+        var withCertificate = client("MUTUAL");
+        withCertificate.put("ssl.keystore.type", "PEM");
+        withCertificate.put("ssl.keystore.location", authority.pem("shop").toString());
 
         // when
-        try (var admin = Admin.create(known)) {
+        try (var admin = Admin.create(withCertificate)) {
             assertThat(admin.describeCluster().nodes().get()).hasSize(1);
         }
 
         // then
-        try (var admin = Admin.create(stranger)) {
+        try (var admin = Admin.create(withoutCertificate)) {
             assertThatThrownBy(() -> admin.describeCluster().nodes().get())
                     .isInstanceOf(ExecutionException.class)
                     .hasCauseInstanceOf(SslAuthenticationException.class);
@@ -167,9 +167,9 @@ class TlsClientsTest {
     }
 
     @Test
-    void aReplacedCertificateIsTakenForNewConnections() throws Exception {
+    void aReplacedCertificateIsUsedForNewConnections() throws Exception {
         // given
-        var served = folder.resolve("certificates").resolve("first.pem");
+        var served = directory.resolve("certificates").resolve("first.pem");
         assertThat(subject(port("PEM"))).contains("CN=first");
 
         // when
@@ -179,21 +179,21 @@ class TlsClientsTest {
         await().untilAsserted(() -> assertThat(subject(port("PEM"))).contains("CN=second"));
     }
 
-    private static void replace(Path by, Path file) throws Exception {
-        Files.move(by, file, StandardCopyOption.ATOMIC_MOVE);
+    private static void replace(Path replacement, Path file) throws Exception {
+        Files.move(replacement, file, StandardCopyOption.ATOMIC_MOVE);
     }
 
     /// Returns the subject of the broker's certificate.
     private static String subject(int port) throws Exception {
         var context = SSLContext.getInstance("TLS");
-        context.init(null, new TrustManager[] {new TrustingAnybody()}, null);
+        context.init(null, new TrustManager[] {new TrustAllManager()}, null);
         try (var socket = (SSLSocket) context.getSocketFactory().createSocket("127.0.0.1", port)) {
             socket.startHandshake();
             return socket.getSession().getPeerPrincipal().getName();
         }
     }
 
-    private static final class TrustingAnybody implements X509TrustManager {
+    private static final class TrustAllManager implements X509TrustManager {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String authType) {}
 
@@ -207,11 +207,11 @@ class TlsClientsTest {
     }
 
     @Test
-    void aBrokenGreetingFromWhoLeavesAtOnceIsNoStackTraceInTheLog() throws Exception {
+    void aMalformedClientHelloAndDisconnectLogsNoStackTrace() throws Exception {
         // given
-        var greeting = new byte[200];
-        System.arraycopy(new byte[] {22, 3, 1, 0, -61, 1, 0, 0, -65, 3, 3}, 0, greeting, 0, 11);
-        greeting[43] = 89; // An invalid session id length: the maximum is 32.
+        var clientHello = new byte[200];
+        System.arraycopy(new byte[] {22, 3, 1, 0, -61, 1, 0, 0, -65, 3, 3}, 0, clientHello, 0, 11);
+        clientHello[43] = 89; // An invalid session id length: the maximum is 32.
         var log = new ByteArrayOutputStream();
         var stderr = System.err;
         System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
@@ -220,7 +220,7 @@ class TlsClientsTest {
         try {
             for (int i = 0; i < 300; i++) {
                 try (var socket = new Socket(InetAddress.getLoopbackAddress(), port("JKS"))) {
-                    socket.getOutputStream().write(greeting);
+                    socket.getOutputStream().write(clientHello);
                 }
             }
             assertThat(subject(port("JKS"))).contains("CN=node"); // Accepted after all of those.
@@ -233,17 +233,17 @@ class TlsClientsTest {
     }
 
     @Test
-    void aCertificateThatCannotServeStopsTheStartWithItsReason() {
+    void anUnusableKeyStoreFailsStartupWithTheReason() {
         // given
         var config =
                 config(
                         Map.of(
                                 "log.dir",
-                                folder.resolve("new").toString(),
+                                directory.resolve("new").toString(),
                                 "listeners",
                                 "SSL://127.0.0.1:0",
                                 "ssl.keystore.location",
-                                folder.resolve("certificates/node.jks").toString(),
+                                directory.resolve("certificates/node.jks").toString(),
                                 "ssl.keystore.password",
                                 "hunter2"));
 

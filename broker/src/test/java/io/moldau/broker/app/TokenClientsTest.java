@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.Sources;
+import io.moldau.broker.config.SettingSources;
 import io.moldau.env.Clock;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -29,7 +29,7 @@ class TokenClientsTest {
 
     private static final Locale LOCALE = Locale.getDefault();
 
-    @TempDir static Path folder;
+    @TempDir static Path directory;
     private static BrokerNode node;
 
     @BeforeAll
@@ -40,7 +40,7 @@ class TokenClientsTest {
         node =
                 BrokerNode.start(
                         BrokerConfig.load(
-                                Sources.of(
+                                SettingSources.of(
                                         Map.of(
                                                 "listeners", "SASL_PLAINTEXT://127.0.0.1:0",
                                                 "sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256",
@@ -53,7 +53,7 @@ class TokenClientsTest {
                                                 "authorizer.class.name",
                                                         "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                                                 "super.users", "User:ann",
-                                                "log.dir", folder.toString(),
+                                                "log.dir", directory.toString(),
                                                 "cluster.listen", "127.0.0.1:0",
                                                 "admin.listen", "none"))),
                         Clock.system());
@@ -84,7 +84,7 @@ class TokenClientsTest {
                 MODULES + "plain.PlainLoginModule required username=\"ann\" password=\"secret\";");
     }
 
-    private static Admin bearing(DelegationToken token) {
+    private static Admin tokenClient(DelegationToken token) {
         return client(
                 "SCRAM-SHA-256",
                 (MODULES
@@ -93,11 +93,11 @@ class TokenClientsTest {
     }
 
     @Test
-    void whoeverHasTheKeyComesInAsTheOwner() throws Exception {
+    void aTokenAuthenticatesAsItsOwner() throws Exception {
         try (var ann = ann()) {
             var token = ann.createDelegationToken().delegationToken().get();
 
-            try (var bearer = bearing(token)) {
+            try (var bearer = tokenClient(token)) {
                 // Only ann is authorized for this request.
                 assertThat(bearer.describeAcls(AclBindingFilter.ANY).values().get()).isEmpty();
             }
@@ -120,15 +120,15 @@ class TokenClientsTest {
     }
 
     @Test
-    void aTokenThatHasExpiredLetsNobodyInAndGoesAway() throws Exception {
+    void anExpiredTokenIsRemovedAndFailsAuthentication() throws Exception {
         try (var ann = ann()) {
-            var moment = new CreateDelegationTokenOptions().maxLifetimeMs(1);
-            var token = ann.createDelegationToken(moment).delegationToken().get();
+            var shortLived = new CreateDelegationTokenOptions().maxLifetimeMs(1);
+            var token = ann.createDelegationToken(shortLived).delegationToken().get();
 
             await().until(() ->
                     ann.describeDelegationToken().delegationTokens().get().stream()
                             .noneMatch(token::equals));
-            try (var bearer = bearing(token)) {
+            try (var bearer = tokenClient(token)) {
                 assertThatThrownBy(() -> bearer.describeCluster().nodes().get())
                         .hasCauseInstanceOf(SaslAuthenticationException.class);
             }

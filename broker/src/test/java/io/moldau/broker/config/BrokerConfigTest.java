@@ -13,13 +13,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class BrokerConfigTest {
     private static BrokerConfig load(String... pairs) {
-        return BrokerConfig.load(Sources.read(Optional.empty(), Map.of(), List.of(pairs)));
+        return BrokerConfig.load(SettingSources.read(Optional.empty(), Map.of(), List.of(pairs)));
     }
 
     @Test
-    void startsWithNothingSet() {
+    void loadsWithDefaultsOnly() {
         // when
-        var config = BrokerConfig.load(Sources.none());
+        var config = BrokerConfig.load(SettingSources.none());
 
         // then
         assertThat(config.warnings()).isEmpty();
@@ -37,7 +37,7 @@ class BrokerConfigTest {
         var overrides = Map.of("num.partitions", "4");
 
         // when
-        var config = BrokerConfig.load(new Sources(file, environment, overrides));
+        var config = BrokerConfig.load(new SettingSources(file, environment, overrides));
 
         // then
         assertThat(config.getInt("num.partitions")).isEqualTo(4);
@@ -46,14 +46,14 @@ class BrokerConfigTest {
     }
 
     @Test
-    void takesTheOlderNameOfTheNodeId() {
+    void acceptsBrokerIdAsNodeId() {
         assertThat(load("broker.id=7").nodeId()).isEqualTo(7);
         assertThat(load("node.id=7", "broker.id=7").nodeId()).isEqualTo(7);
         assertThat(load("broker.id=-1").nodeId()).isEqualTo(-1);
     }
 
     @Test
-    void refusesTwoDifferentNodeIds() {
+    void rejectsTwoDifferentNodeIds() {
         assertThatThrownBy(() -> load("node.id=1", "broker.id=2"))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessage(
@@ -73,7 +73,7 @@ class BrokerConfigTest {
                 "max.connections.per.ip.overrides=1.2.3.4 | overrides | 1.2.3.4 | host:count",
                 "socket.request.max.bytes= | socket.request.max.bytes | value | INT",
             })
-    void namesSettingAndValueAndWhatIsAllowed(
+    void errorNamesSettingValueAndValidValues(
             String given, String setting, String value, String allowed) {
         assertThatThrownBy(() -> load(given))
                 .isInstanceOf(InvalidSettingException.class)
@@ -81,36 +81,36 @@ class BrokerConfigTest {
     }
 
     @Test
-    void refusesAnOverrideWithoutAValue() {
+    void rejectsAnOverrideWithoutAValue() {
         assertThatThrownBy(() -> load("num.partitions"))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining("needs key=value");
     }
 
     @Test
-    void refusesAFileThatIsNotThere() {
+    void rejectsAMissingFile() {
         var missing = Optional.of(Path.of("/nowhere/server.properties"));
 
-        assertThatThrownBy(() -> Sources.read(missing, Map.of(), List.of()))
+        assertThatThrownBy(() -> SettingSources.read(missing, Map.of(), List.of()))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessage("The settings file /nowhere/server.properties does not exist.");
     }
 
     @Test
-    void refusesASessionTimeoutRangeThatIsEmpty() {
+    void rejectsAnEmptySessionTimeoutRange() {
         assertThatThrownBy(() -> load("group.max.session.timeout.ms=5000"))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining("6000 must not exceed group.max.session.timeout.ms=5000");
     }
 
     @Test
-    void laysChangesOverWhatItWasStartedWith() {
+    void dynamicConfigsOverrideTheStaticConfig() {
         // given
         var config = load("message.max.bytes=1000");
 
         // when
         var changed =
-                config.with(
+                config.withDynamicConfigs(
                         Map.of("message.max.bytes", "2000", "log.retention.ms", "5000"),
                         Map.of("message.max.bytes", "3000"));
 
@@ -118,25 +118,25 @@ class BrokerConfigTest {
         assertThat(changed.getInt("message.max.bytes")).isEqualTo(3000);
         assertThat(changed.topicDefaults().maxMessageBytes()).isEqualTo(3000);
         assertThat(changed.topicDefaults().retentionMs()).isEqualTo(5000);
-        assertThat(changed.with(Map.of(), Map.of()).getInt("message.max.bytes")).isEqualTo(1000);
+        assertThat(changed.withDynamicConfigs(Map.of(), Map.of()).getInt("message.max.bytes")).isEqualTo(1000);
     }
 
     @Test
-    void keepsTheLayerBelowAChangeThatItCannotRead() {
+    void skipsAnInvalidDynamicValue() {
         // given
         var config = load("message.max.bytes=1000");
 
         // when
-        var changed = config.with(Map.of(), Map.of("message.max.bytes", "a lot"));
+        var changed = config.withDynamicConfigs(Map.of(), Map.of("message.max.bytes", "a lot"));
 
         // then
         assertThat(changed.getInt("message.max.bytes")).isEqualTo(1000);
     }
 
     @Test
-    void ignoresAChangeOfWhatCannotChange() {
+    void ignoresADynamicValueOfAReadOnlySetting() {
         // when
-        var changed = load().with(Map.of("num.partitions", "9"), Map.of());
+        var changed = load().withDynamicConfigs(Map.of("num.partitions", "9"), Map.of());
 
         // then
         assertThat(changed.getInt("num.partitions")).isEqualTo(1);
@@ -156,7 +156,7 @@ class BrokerConfigTest {
     }
 
     @Test
-    void prefersTheTopicsOwnSettings() {
+    void prefersTopicOverrides() {
         // given
         var config = load("log.retention.hours=2", "log.roll.hours=1");
         var overrides = Map.of("retention.ms", "10000", "cleanup.policy", "compact,delete");
@@ -171,7 +171,7 @@ class BrokerConfigTest {
     }
 
     @Test
-    void readsWholeNumbersOfEveryWidth() {
+    void readsIntegersOfEveryWidth() {
         // when
         var config = load();
 
@@ -182,7 +182,7 @@ class BrokerConfigTest {
     }
 
     @Test
-    void readsLimitsOfSingleAddresses() {
+    void parsesPerIpConnectionOverrides() {
         assertThat(
                         load("max.connections.per.ip.overrides=127.0.0.1:5, ::1:7")
                                 .connectionsPerIpOverrides())
@@ -190,7 +190,7 @@ class BrokerConfigTest {
     }
 
     @Test
-    void showsTheNumberThatTheClusterGaveIt() {
+    void exposesTheAssignedNodeId() {
         // when
         var config = load().withNodeId(4);
 

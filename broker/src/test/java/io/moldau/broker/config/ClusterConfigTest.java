@@ -3,6 +3,7 @@ package io.moldau.broker.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.broker.config.definition.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,11 +17,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ClusterConfigTest {
     private static ClusterConfig cluster(String... keysAndValues) {
-        return BrokerConfig.load(Sources.of(pairs(keysAndValues))).cluster();
+        return BrokerConfig.load(SettingSources.of(pairs(keysAndValues))).cluster();
     }
 
     private static ClusterConfig inContainer(String... keysAndValues) {
-        return BrokerConfig.load(new Sources(Map.of(), pairs(keysAndValues), Map.of())).cluster();
+        return BrokerConfig.load(new SettingSources(Map.of(), pairs(keysAndValues), Map.of())).cluster();
     }
 
     private static Map<String, String> pairs(String... keysAndValues) {
@@ -32,14 +33,14 @@ class ClusterConfigTest {
     }
 
     @Test
-    void aNodeThatNamesNobodyListensWhereItsClientsAre() {
+    void nodeWithoutPeersBindsTheHostOfItsClientListener() {
         var cluster = cluster("listeners", "PLAINTEXT://10.1.2.3:9092");
 
         assertThat(cluster.listen()).isEqualTo(new HostPort("10.1.2.3", 9094));
-        assertThat(cluster.listenNamed()).isFalse();
+        assertThat(cluster.listenRequired()).isFalse();
         assertThat(cluster.join()).isEmpty();
         assertThat(cluster.admin()).contains(new HostPort("127.0.0.1", 9644));
-        assertThat(cluster.adminNamed()).isFalse();
+        assertThat(cluster.adminRequired()).isFalse();
     }
 
     @ParameterizedTest
@@ -49,17 +50,17 @@ class ClusterConfigTest {
         ":25000, '', 25000",
         "'[::1]:25000', ::1, 25000",
     })
-    void listensWhereItIsTold(String text, String host, int port) {
+    void bindsTheConfiguredAddress(String text, String host, int port) {
         assertThat(cluster("cluster.listen", text).listen()).isEqualTo(new HostPort(host, port));
     }
 
     @Test
-    void namesTheOthersWithOrWithoutPortAndOnce() {
+    void joinAddressesGetTheDefaultPortAndAreDeduplicated() {
         var cluster = cluster("cluster.join", "kafka1, kafka2:25001,kafka1:9094");
 
         assertThat(cluster.join())
                 .containsExactly(new HostPort("kafka1", 9094), new HostPort("kafka2", 25001));
-        assertThat(cluster.listenNamed()).isTrue();
+        assertThat(cluster.listenRequired()).isTrue();
     }
 
     @ParameterizedTest
@@ -72,7 +73,7 @@ class ClusterConfigTest {
         "broker.session.timeout.ms, 5",
         "quorum.voter.replace.after, soon",
     })
-    void refusesWhatIsNoAddressAndNoTime(String name, String text) {
+    void rejectsInvalidAddressesAndDurations(String name, String text) {
         assertThatThrownBy(() -> cluster(name, text))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining(name)
@@ -80,7 +81,7 @@ class ClusterConfigTest {
     }
 
     @Test
-    void theSameIsSaidInTheEnvironment() {
+    void readsClusterSettingsFromTheEnvironment() {
         var cluster =
                 inContainer(
                         "MOLDAU_JOIN", "kafka1,kafka2,kafka3",
@@ -95,24 +96,24 @@ class ClusterConfigTest {
     }
 
     @Test
-    void aMisspeltVariableOfOursIsPointedOut() {
+    void warnsAboutAMisspelledMoldauVariable() {
         var config =
                 BrokerConfig.load(
-                        new Sources(Map.of(), Map.of("MOLDAU_CLUSTER_LISTN", "x:1"), Map.of()));
+                        new SettingSources(Map.of(), Map.of("MOLDAU_CLUSTER_LISTN", "x:1"), Map.of()));
 
         assertThat(config.warnings()).singleElement().asString().contains("cluster.listen?");
     }
 
     @Test
-    void aVariableOfTheLaunchersIsNoSetting() {
+    void launcherVariablesAreNotSettings() {
         var environment = Map.of("MOLDAU_LOG_LEVEL", "debug", "MOLDAU_BOOTSTRAP", "here:9092");
 
-        assertThat(Environment.settings(environment)).isEmpty();
+        assertThat(EnvironmentReader.settings(environment)).isEmpty();
     }
 
     /// A tutorial's compose file, which has two advertised listeners and no `listeners`.
     @Test
-    void aContainerIsKnownByTheNameThatItAdvertises() {
+    void containerUsesItsAdvertisedHost() {
         var cluster =
                 inContainer(
                         "KAFKA_ADVERTISED_LISTENERS",
@@ -129,22 +130,22 @@ class ClusterConfigTest {
     }
 
     @Test
-    void nodesOnOneMachineAreToldApartByTheAddressesThatTheyAdvertise() {
+    void bindsAnAdvertisedLocalAddressSoThatNodesCanShareAMachine() {
         var cluster = inContainer("KAFKA_ADVERTISED_LISTENERS", "PLAINTEXT://127.0.0.2:9091");
 
         assertThat(cluster.listen()).isEqualTo(new HostPort("127.0.0.2", 9094));
     }
 
     @Test
-    void timeIsTakenWithAUnit() {
-        var config = BrokerConfig.load(Sources.of(Map.of("quorum.voter.replace.after", "10m")));
+    void acceptsADurationWithAUnit() {
+        var config = BrokerConfig.load(SettingSources.of(Map.of("quorum.voter.replace.after", "10m")));
 
         assertThat(config.getLong("quorum.voter.replace.after.ms")).isEqualTo(600_000);
         assertThat(config.warnings()).isEmpty();
     }
 
     @Test
-    void certificatesComeWithTheirKeyAndWhatIsTrusted() {
+    void requiresAllThreeTlsFiles() {
         assertThatThrownBy(
                         () -> cluster("cluster.tls.certificate", "a.pem", "cluster.tls.key", "k"))
                 .isInstanceOf(InvalidSettingException.class)
@@ -162,8 +163,8 @@ class ClusterConfigTest {
     }
 
     @Test
-    void theSecretComesFromASettingOrAFileAndIsNotPrinted(@TempDir Path folder) throws IOException {
-        var file = Files.writeString(folder.resolve("secret"), "the river under the bridge\n");
+    void theSecretComesFromASettingOrAFileAndIsNotPrinted(@TempDir Path directory) throws IOException {
+        var file = Files.writeString(directory.resolve("secret"), "the river under the bridge\n");
 
         var fromFile = cluster("cluster.secret.file", file.toString()).secret().orElseThrow();
         var set = cluster("cluster.secret", "the river under the bridge").secret().orElseThrow();

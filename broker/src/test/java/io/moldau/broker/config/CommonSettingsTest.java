@@ -8,9 +8,9 @@ import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
 import io.moldau.metadata.MetadataCommand.ConfigChange;
 import io.moldau.metadata.MetadataCommand.RegisterNode;
-import io.moldau.metadata.MetadataMachine;
 import io.moldau.metadata.Outcome;
-import io.moldau.metadata.PartitionRules;
+import io.moldau.metadata.decision.MetadataMachine;
+import io.moldau.metadata.decision.PartitionRules;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,14 +21,14 @@ import org.junit.jupiter.api.Test;
 
 /// Tests several nodes with different static configs that share one metadata image.
 class CommonSettingsTest {
-    private static final String WITH_RULES =
+    private static final String WITH_AUTHORIZER =
             "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer";
 
     private final Map<Integer, ConfigService> nodes = new TreeMap<>();
     private ClusterImage image = ClusterImage.empty();
 
     @Test
-    void noNodeAcknowledgesByAnotherNumberThanLeadersAreElectedBy() {
+    void acknowledgementsAndElectionsUseTheSameMinIsrOnAllNodes() {
         // given
         start(1, "min.insync.replicas=2");
         start(2, "min.insync.replicas=1");
@@ -40,11 +40,11 @@ class CommonSettingsTest {
         // then
         assertThat(PartitionRules.of("t", image).minIsr()).isEqualTo(2);
         assertThat(nodes.values()).allMatch(node -> node.minInsyncReplicas("t") == 2);
-        assertThat(ofAll("min.insync.replicas")).containsOnly("2");
+        assertThat(valuesOnAllNodes("min.insync.replicas")).containsOnly("2");
     }
 
     @Test
-    void withoutAValueForTheClusterTheDefaultHoldsAndNoFile() {
+    void electionSettingsFallBackToTheDefaultAndNotToStaticValues() {
         // given
         start(1, "min.insync.replicas=2", "unclean.leader.election.enable=true");
         start(2, "min.insync.replicas=3");
@@ -57,12 +57,12 @@ class CommonSettingsTest {
         assertThat(PartitionRules.of("t", image))
                 .matches(rules -> rules.minIsr() == 1 && !rules.uncleanElections());
         assertThat(nodes.values()).allMatch(node -> node.minInsyncReplicas("t") == 1);
-        assertThat(ofAll("min.insync.replicas")).containsOnly("1");
-        assertThat(ofAll("unclean.leader.election.enable")).containsOnly("false");
+        assertThat(valuesOnAllNodes("min.insync.replicas")).containsOnly("1");
+        assertThat(valuesOnAllNodes("unclean.leader.election.enable")).containsOnly("false");
     }
 
     @Test
-    void whatWasSetForSingleNodesOfAnEarlierVersionIsTakenBack() {
+    void deletesPerNodeMinIsrLeftByAnEarlierVersion() {
         // given
         start(1);
         start(2);
@@ -77,7 +77,7 @@ class CommonSettingsTest {
     }
 
     @Test
-    void theFirstNodeGivesElectionsTheirRulesAndLaterOnesDoNot() {
+    void onlyTheFirstNodeInitializesElectionSettings() {
         // when
         start(1, "min.insync.replicas=2", "unclean.leader.election.enable=true");
         start(2, "min.insync.replicas=3", "unclean.leader.election.enable=false");
@@ -88,20 +88,20 @@ class CommonSettingsTest {
     }
 
     @Test
-    void oneFileThatDiffersChangesNothing() {
+    void majorityOverridesOneDifferingNode() {
         // when
         start(1, "num.partitions=6", "log.retention.hours=24");
         start(2, "num.partitions=6", "log.retention.hours=24");
         start(3, "num.partitions=1", "log.retention.ms=1000");
 
         // then
-        assertThat(ofAll("num.partitions")).containsOnly("6");
+        assertThat(valuesOnAllNodes("num.partitions")).containsOnly("6");
         assertThat(nodes.values())
                 .allMatch(node -> node.logConfig("t").retentionMs() == 24 * 3_600_000);
     }
 
     @Test
-    void newValuesHoldOnceMostNodesWereStartedWithThem() {
+    void newValueAppliesOnceMostNodesHaveRestartedWithIt() {
         // given
         start(1, "offsets.retention.minutes=60");
         start(2, "offsets.retention.minutes=60");
@@ -109,9 +109,9 @@ class CommonSettingsTest {
 
         // when
         start(1, "offsets.retention.minutes=90");
-        var after1 = ofAll("offsets.retention.minutes");
+        var after1 = valuesOnAllNodes("offsets.retention.minutes");
         start(2, "offsets.retention.minutes=90");
-        var after2 = ofAll("offsets.retention.minutes");
+        var after2 = valuesOnAllNodes("offsets.retention.minutes");
 
         // then
         assertThat(after1).containsOnly("60");
@@ -119,46 +119,46 @@ class CommonSettingsTest {
     }
 
     @Test
-    void aNodeThatSaysNothingFollowsTheOthers() {
+    void nodeWithoutAValueUsesThatOfTheOthers() {
         // when
         start(1, "default.replication.factor=3", "group.max.size=7");
         start(2);
         start(3);
 
         // then
-        assertThat(ofAll("default.replication.factor")).containsOnly("3");
-        assertThat(ofAll("group.max.size")).containsOnly("7");
+        assertThat(valuesOnAllNodes("default.replication.factor")).containsOnly("3");
+        assertThat(valuesOnAllNodes("group.max.size")).containsOnly("7");
     }
 
     @Test
-    void whereAsManySayOneThingAsAnotherTheLowestNodeDecides() {
+    void lowestNodeIdBreaksATie() {
         // when
         start(2, "num.partitions=2");
         start(1, "num.partitions=1");
 
         // then
-        assertThat(ofAll("num.partitions")).containsOnly("1");
+        assertThat(valuesOnAllNodes("num.partitions")).containsOnly("1");
     }
 
     @Test
-    void aSingleNodesOwnAffairsStayItsOwn() {
+    void settingsThatAreNotCommonStayPerNode() {
         // when
         start(1, "num.io.threads=1", "log.dirs=/one");
         start(2, "num.io.threads=2", "log.dirs=/two");
 
         // then
-        assertThat(ofAll("num.io.threads")).containsExactly("1", "2");
+        assertThat(valuesOnAllNodes("num.io.threads")).containsExactly("1", "2");
     }
 
     @Test
-    void saysWhichOfItsOwnValuesDoNotHold() {
+    void listsOverriddenStaticValues() {
         // given
         start(1, "min.insync.replicas=2", "log.retention.hours=24", "num.partitions=6");
         start(2, "min.insync.replicas=2", "log.retention.hours=24", "num.partitions=6");
 
         // when
-        var overruled =
-                CommonSettings.overruled(
+        var overridden =
+                CommonSettings.overriddenValues(
                         3,
                         Map.of(
                                 "min.insync.replicas", "1",
@@ -167,54 +167,54 @@ class CommonSettingsTest {
                         image);
 
         // then
-        assertThat(overruled)
+        assertThat(overridden)
                 .containsOnly(
                         Map.entry("min.insync.replicas=1", "min.insync.replicas=2"),
                         Map.entry("log.retention.ms=1000", "log.retention.hours=24"));
     }
 
     @Test
-    void aNodeTellsItsSettingsOnce() {
+    void nodeReportsItsStaticConfigOnlyOnce() {
         // given
         start(1, "num.partitions=6");
 
         // when
-        var again = nodes.get(1).reports();
+        var again = nodes.get(1).reportCommands();
 
         // then
         assertThat(again).isEmpty();
     }
 
     @Test
-    void aNodeThatWasStartedWithoutAccessRulesKnowsWhoHasThem() {
+    void nodeWithoutAuthorizerListsTheNodesThatHaveOne() {
         // given
-        start(1, WITH_RULES);
+        start(1, WITH_AUTHORIZER);
         start(2);
-        start(3, WITH_RULES);
+        start(3, WITH_AUTHORIZER);
 
         // when
-        var beside =
+        var withAuthorizer =
                 nodes.keySet().stream()
                         .collect(
                                 toMap(
                                         id -> id,
                                         id ->
-                                                CommonSettings.guardedBeside(
+                                                CommonSettings.otherNodesWithAuthorizer(
                                                         id,
-                                                        nodes.get(id).current().startedWith(),
+                                                        nodes.get(id).current().staticConfig(),
                                                         image)));
 
         // then
-        assertThat(beside).isEqualTo(Map.of(1, List.of(), 2, List.of(1, 3), 3, List.of()));
-        assertThat(shown(nodes.get(2), "authorizer.class.name")).isEmpty();
+        assertThat(withAuthorizer).isEqualTo(Map.of(1, List.of(), 2, List.of(1, 3), 3, List.of()));
+        assertThat(describedValue(nodes.get(2), "authorizer.class.name")).isEmpty();
     }
 
-    private List<String> ofAll(String setting) {
-        return nodes.values().stream().map(node -> shown(node, setting)).toList();
+    private List<String> valuesOnAllNodes(String setting) {
+        return nodes.values().stream().map(node -> describedValue(node, setting)).toList();
     }
 
     /// Returns the value that DescribeConfigs reports.
-    private static String shown(ConfigService node, String setting) {
+    private static String describedValue(ConfigService node, String setting) {
         return node.current().describeBroker().stream()
                 .filter(entry -> entry.name().equals(setting))
                 .findFirst()
@@ -224,27 +224,27 @@ class CommonSettingsTest {
 
     /// Starts or restarts a node as `BrokerNode` does.
     private void start(int id, String... settings) {
-        var given = new HashMap<>(Map.of("node.id", "" + id));
+        var staticConfig = new HashMap<>(Map.of("node.id", "" + id));
         for (var setting : settings) {
             int equals = setting.indexOf('=');
-            given.put(setting.substring(0, equals), setting.substring(equals + 1));
+            staticConfig.put(setting.substring(0, equals), setting.substring(equals + 1));
         }
-        var node = new ConfigService(BrokerConfig.load(Sources.of(given)));
+        var node = new ConfigService(BrokerConfig.load(SettingSources.of(staticConfig)));
         node.start(image);
         nodes.put(id, node);
         if (image.nodes().isEmpty()) {
-            apply(node.founding());
+            apply(node.bootstrapCommand());
         }
-        var known = image.node(id);
+        var registered = image.node(id);
         apply(
-                RegisterNode.lone(
+                RegisterNode.standalone(
                         id,
                         Uuid.randomUuid(),
-                        known == null ? Uuid.randomUuid() : known.directoryId(),
+                        registered == null ? Uuid.randomUuid() : registered.directoryId(),
                         List.of(),
                         null,
-                        known == null ? -1 : known.nodeEpoch()));
-        node.reports().forEach(this::apply);
+                        registered == null ? -1 : registered.nodeEpoch()));
+        node.reportCommands().forEach(this::apply);
     }
 
     private void alter(String node, ConfigChange change) {
@@ -260,6 +260,6 @@ class CommonSettingsTest {
         var decision = MetadataMachine.decide(command, before);
         assertThat(decision.outcome()).isInstanceOf(Outcome.Accepted.class);
         image = decision.image();
-        nodes.values().forEach(node -> node.published(before, image));
+        nodes.values().forEach(node -> node.onImageChanged(before, image));
     }
 }

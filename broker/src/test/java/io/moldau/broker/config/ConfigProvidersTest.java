@@ -7,7 +7,7 @@ import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
 import io.moldau.metadata.MetadataCommand.RegisterNode;
-import io.moldau.metadata.MetadataMachine;
+import io.moldau.metadata.decision.MetadataMachine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,7 +70,7 @@ class ConfigProvidersTest {
     }
 
     private BrokerConfig load() {
-        return BrokerConfig.load(new Sources(file, environment, Map.of()));
+        return BrokerConfig.load(new SettingSources(file, environment, Map.of()));
     }
 
     @Test
@@ -93,7 +93,7 @@ class ConfigProvidersTest {
     }
 
     @Test
-    void refusesAReferenceWithoutAValue() {
+    void rejectsAReferenceWithoutAValue() {
         file.put(JAAS, "Module required user_admin=\"${env:UNSET}\";");
 
         assertThatThrownBy(this::load)
@@ -102,7 +102,7 @@ class ConfigProvidersTest {
     }
 
     @Test
-    void obeysTheAllowListOfTheEnvironmentProvider() {
+    void appliesTheAllowListOfTheEnvironmentProvider() {
         file.put("config.providers.env.param.allowlist.pattern", "ID");
         file.put("ssl.key.password", "${env:PW}");
 
@@ -110,7 +110,7 @@ class ConfigProvidersTest {
     }
 
     @Test
-    void refusesToStartIfAProviderThrows() {
+    void failsToStartIfAProviderThrows() {
         file.put("ssl.key.password", "${vault:sealed:password}");
 
         assertThatThrownBy(this::load)
@@ -119,7 +119,7 @@ class ConfigProvidersTest {
     }
 
     @Test
-    void refusesAProviderClassThatIsMissing() {
+    void rejectsAMissingProviderClass() {
         file.put("config.providers.vault.class", "com.example.Missing");
 
         assertThatThrownBy(this::load)
@@ -128,7 +128,7 @@ class ConfigProvidersTest {
     }
 
     @Test
-    void refusesAReferenceToAnUndeclaredProviderUnlessProvidersAreIgnored() {
+    void rejectsAReferenceToAnUndeclaredProviderUnlessProvidersAreIgnored() {
         file.clear();
         file.put("ssl.key.password", "${env:PW}");
 
@@ -139,7 +139,7 @@ class ConfigProvidersTest {
 
     @Test
     void resolvesAPasswordInADynamicChange() {
-        var changed = load().changedHere(Map.of("ssl.key.password", "${vault:new:password}"));
+        var changed = load().withPerBrokerConfig(Map.of("ssl.key.password", "${vault:new:password}"));
 
         assertThat(changed.findPassword("ssl.key.password")).contains("new!");
     }
@@ -152,7 +152,7 @@ class ConfigProvidersTest {
         var second = withKeyPassword(first, "${vault:sealed:password}");
         service.start(first);
 
-        service.published(first, second);
+        service.onImageChanged(first, second);
 
         assertThat(service.current().findPassword("ssl.key.password")).contains("new!");
         assertThatThrownBy(() -> new ConfigService(load()).start(second))
@@ -164,7 +164,7 @@ class ConfigProvidersTest {
         var node = new ConfigResource(ConfigResource.Type.BROKER, "1");
         var change = MetadataCommand.ConfigChange.set("ssl.key.password", text);
         var registration =
-                RegisterNode.lone(1, new Uuid(1, 1), Uuid.randomUuid(), List.of(), null, -1);
+                RegisterNode.standalone(1, new Uuid(1, 1), Uuid.randomUuid(), List.of(), null, -1);
         return MetadataMachine.decide(
                         new AlterConfigs(node, List.of(change), false),
                         MetadataMachine.decide(registration, image).image())
@@ -175,7 +175,7 @@ class ConfigProvidersTest {
     void doesNotLetADynamicChangeExposeAProvidersValue() {
         var config = load();
 
-        assertThatThrownBy(() -> config.changedHere(Map.of("ssl.provider", "${env:PW}")))
+        assertThatThrownBy(() -> config.withPerBrokerConfig(Map.of("ssl.provider", "${env:PW}")))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining("only passwords");
     }

@@ -9,7 +9,7 @@ import io.moldau.metadata.MetadataCommand.ConfigChange;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
 import io.moldau.metadata.MetadataCommand.DeleteTopic;
 import io.moldau.metadata.MetadataCommand.RegisterNode;
-import io.moldau.metadata.MetadataMachine;
+import io.moldau.metadata.decision.MetadataMachine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,21 +24,21 @@ class ConfigServiceTest {
     private final ConfigService service =
             new ConfigService(
                     BrokerConfig.load(
-                            Sources.of(Map.of("node.id", "1", "log.retention.ms", "5000"))));
-    private final List<String> told = new ArrayList<>();
+                            SettingSources.of(Map.of("node.id", "1", "log.retention.ms", "5000"))));
+    private final List<String> notifications = new ArrayList<>();
     private ClusterImage image = ClusterImage.empty();
 
     @BeforeEach
-    void begin() {
-        apply(RegisterNode.lone(1, Uuid.randomUuid(), Uuid.randomUuid(), List.of(), null, -1));
-        apply(RegisterNode.lone(2, Uuid.randomUuid(), Uuid.randomUuid(), List.of(), null, -1));
+    void setUp() {
+        apply(RegisterNode.standalone(1, Uuid.randomUuid(), Uuid.randomUuid(), List.of(), null, -1));
+        apply(RegisterNode.standalone(2, Uuid.randomUuid(), Uuid.randomUuid(), List.of(), null, -1));
         apply(new CreateTopic("t", TOPIC_ID, 0, (short) 0, List.of(List.of(1)), Map.of(), 1));
-        service.onTopicConfigChanged(told::add);
-        service.onBrokerConfigChanged(config -> told.add("broker"));
+        service.onTopicConfigChanged(notifications::add);
+        service.onBrokerConfigChanged(config -> notifications.add("broker"));
     }
 
     @Test
-    void aTopicFollowsTheBrokerUntilItHasAValueOfItsOwn() {
+    void topicUsesTheBrokerValueUntilItHasAnOverride() {
         // when
         var before = service.logConfig("t").retentionMs();
         set(ConfigResource.Type.BROKER, "", "log.retention.ms", "6000");
@@ -51,11 +51,11 @@ class ConfigServiceTest {
         // then
         assertThat(List.of(before, byCluster, byNode, byTopic))
                 .containsExactly(5000L, 6000L, 7000L, 8000L);
-        assertThat(told).containsExactly("broker", "broker", "t");
+        assertThat(notifications).containsExactly("broker", "broker", "t");
     }
 
     @Test
-    void takingAChangeBackBringsBackWhatWasThereBefore() {
+    void deletingAnOverrideRestoresThePreviousValue() {
         // given
         set(ConfigResource.Type.TOPIC, "t", "retention.ms", "8000");
         set(ConfigResource.Type.BROKER, "1", "log.retention.ms", "7000");
@@ -66,21 +66,21 @@ class ConfigServiceTest {
 
         // then
         assertThat(service.logConfig("t").retentionMs()).isEqualTo(5000);
-        assertThat(told).containsExactly("t", "broker", "t", "broker");
+        assertThat(notifications).containsExactly("t", "broker", "t", "broker");
     }
 
     @Test
-    void whatChangesForAnotherNodeIsNoChangeHere() {
+    void ignoresChangesForAnotherNode() {
         // when
         set(ConfigResource.Type.BROKER, "2", "log.retention.ms", "7000");
 
         // then
-        assertThat(told).isEmpty();
+        assertThat(notifications).isEmpty();
         assertThat(service.current().getLong("log.retention.ms")).isEqualTo(5000);
     }
 
     @Test
-    void aDeletedTopicLeavesNothingBehind() {
+    void deletingATopicRemovesItsOverrides() {
         // given
         set(ConfigResource.Type.TOPIC, "t", "retention.ms", "8000");
 
@@ -93,11 +93,11 @@ class ConfigServiceTest {
     }
 
     @Test
-    void aNodeStartsWithWhatTheClusterChangedBefore() {
+    void appliesExistingDynamicConfigsAtStartup() {
         // given
         set(ConfigResource.Type.BROKER, "", "log.retention.ms", "6000");
         set(ConfigResource.Type.TOPIC, "t", "flush.ms", "3");
-        var restarted = new ConfigService(BrokerConfig.load(Sources.of(Map.of("node.id", "1"))));
+        var restarted = new ConfigService(BrokerConfig.load(SettingSources.of(Map.of("node.id", "1"))));
 
         // when
         restarted.start(image);
@@ -123,6 +123,6 @@ class ConfigServiceTest {
         var before = image;
         image = MetadataMachine.decide(command, before).image();
         assertThat(image).isNotSameAs(before);
-        service.published(before, image);
+        service.onImageChanged(before, image);
     }
 }

@@ -2,6 +2,8 @@ package io.moldau.broker.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.config.definition.Setting;
+import io.moldau.broker.config.definition.SettingTable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class KafkaAgreementTest {
     /// Defaults that differ on purpose: the cluster can assign the node id, thread counts depend on
     /// the machine, separate controllers are optional, and an unresponsive node is fenced sooner.
-    private static final Set<String> OTHER_DEFAULT =
+    private static final Set<String> DIFFERENT_DEFAULT =
             Set.of(
                     "node.id",
                     "process.roles",
@@ -30,7 +32,7 @@ class KafkaAgreementTest {
                     "controller.listener.names",
                     "broker.session.timeout.ms");
 
-    private static final Set<String> OTHER_RANGE =
+    private static final Set<String> DIFFERENT_VALID_VALUES =
             Set.of(
                     "authorizer.class.name",
                     "controller.quorum.bootstrap.servers",
@@ -43,7 +45,7 @@ class KafkaAgreementTest {
                     "max.connections.per.ip.overrides");
 
     /// Kafka allows dynamic changes of these; here they are read-only.
-    private static final Set<String> FIXED_AT_START =
+    private static final Set<String> READ_ONLY_HERE =
             Set.of(
                     "config.providers",
                     "principal.builder.class",
@@ -58,24 +60,24 @@ class KafkaAgreementTest {
                     "max.connections.per.ip.overrides");
 
     /// One setting from a list that was captured from a running Kafka broker.
-    record Known(
+    record KafkaSetting(
             String name, String type, String defaultValue, String allowed, String updateMode) {}
 
-    private static Stream<Known> lines(String file) {
+    private static Stream<KafkaSetting> lines(String file) {
         try (var in = KafkaAgreementTest.class.getResourceAsStream(file)) {
             var text =
                     new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
             return text.lines()
                     .filter(line -> !line.startsWith("#"))
-                    .map(KafkaAgreementTest::known);
+                    .map(KafkaAgreementTest::parse);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private static Known known(String line) {
+    private static KafkaSetting parse(String line) {
         List<String> cells = List.of(line.split(" \\| ?", -1));
-        return new Known(
+        return new KafkaSetting(
                 cells.get(0).strip(),
                 cells.get(1).strip(),
                 cells.get(2).strip(),
@@ -84,7 +86,7 @@ class KafkaAgreementTest {
     }
 
     @Test
-    void answersEveryBrokerSettingOfKafka() {
+    void coversEveryBrokerSettingOfKafka() {
         assertThat(lines("kafka-broker-settings.txt").flatMap(KafkaAgreementTest::brokerDiffers))
                 .isEmpty();
     }
@@ -93,7 +95,7 @@ class KafkaAgreementTest {
     /// access is never merely ignored, unless it configures a broker's outgoing connections.
     @Test
     void classifiesEveryBrokerSettingOfKafkaInEverySpelling() {
-        var names = lines("kafka-broker-settings.txt").map(Known::name).toList();
+        var names = lines("kafka-broker-settings.txt").map(KafkaSetting::name).toList();
 
         for (String prefix : List.of("", "listener.name.ext.", "listener.name.ext.plain.")) {
             for (String name : names) {
@@ -103,7 +105,7 @@ class KafkaAgreementTest {
 
                 assertThat(effect.reason()).as(prefix + name).doesNotContain("not a known");
                 if (name.matches("(ssl|sasl|principal|authorizer|super)\\..*")
-                        && !KafkaKeys.contains(name)) {
+                        && !UnsupportedKafkaSettings.contains(name)) {
                     assertThat(effect.status())
                             .as(prefix + name)
                             .isNotEqualTo(SettingEffect.Status.IGNORED);
@@ -118,13 +120,13 @@ class KafkaAgreementTest {
     void readsEveryBrokerSettingFromTheEnvironment() {
         var names =
                 Stream.concat(
-                        lines("kafka-broker-settings.txt").map(Known::name),
+                        lines("kafka-broker-settings.txt").map(KafkaSetting::name),
                         SettingTable.broker().stream().map(Setting::name));
 
         assertThat(names)
                 .allSatisfy(name -> {
                     String variable = "KAFKA_" + name.replace('.', '_').toUpperCase(Locale.ROOT);
-                    assertThat(Environment.settings(Map.of(variable, "x")))
+                    assertThat(EnvironmentReader.settings(Map.of(variable, "x")))
                             .containsExactly(Map.entry(name, "x"));
                 });
     }
@@ -138,10 +140,10 @@ class KafkaAgreementTest {
                 .isEmpty();
     }
 
-    private static Stream<String> brokerDiffers(Known kafka) {
+    private static Stream<String> brokerDiffers(KafkaSetting kafka) {
         var ours = SettingTable.broker(kafka.name());
-        boolean elsewhere = KafkaKeys.contains(kafka.name());
-        if (ours.isPresent() == elsewhere) {
+        boolean isUnsupported = UnsupportedKafkaSettings.contains(kafka.name());
+        if (ours.isPresent() == isUnsupported) {
             return Stream.of(kafka.name() + " must be in exactly one table");
         }
         return ours.stream()
@@ -149,33 +151,33 @@ class KafkaAgreementTest {
                         Stream.concat(differs(setting, kafka), modeDiffers(setting, kafka)));
     }
 
-    private static Stream<String> modeDiffers(Setting ours, Known kafka) {
-        return FIXED_AT_START.contains(kafka.name())
+    private static Stream<String> modeDiffers(Setting ours, KafkaSetting kafka) {
+        return READ_ONLY_HERE.contains(kafka.name())
                 ? Stream.empty()
                 : difference(kafka, ours.updateMode().toString(), kafka.updateMode());
     }
 
-    private static Stream<String> topicDiffers(Known kafka) {
+    private static Stream<String> topicDiffers(KafkaSetting kafka) {
         return SettingTable.topic(kafka.name())
                 .map(topic -> differs(topic.setting(), kafka))
                 .orElseGet(() -> Stream.of(kafka.name() + " is not known"));
     }
 
-    private static Stream<String> differs(Setting ours, Known kafka) {
+    private static Stream<String> differs(Setting ours, KafkaSetting kafka) {
         var differences = difference(kafka, ours.type().toString(), kafka.type());
-        if (!OTHER_DEFAULT.contains(kafka.name())) {
-            var value = ours.typedDefault().map(ours::text).orElse("<null>");
+        if (!DIFFERENT_DEFAULT.contains(kafka.name())) {
+            var value = ours.typedDefault().map(ours::format).orElse("<null>");
             differences =
                     Stream.concat(differences, difference(kafka, value, kafka.defaultValue()));
         }
-        if (!OTHER_RANGE.contains(kafka.name())) {
-            var allowed = ours.allowed().map(Object::toString).orElse("");
+        if (!DIFFERENT_VALID_VALUES.contains(kafka.name())) {
+            var allowed = ours.validator().map(Object::toString).orElse("");
             differences = Stream.concat(differences, difference(kafka, allowed, kafka.allowed()));
         }
         return differences;
     }
 
-    private static Stream<String> difference(Known kafka, String ours, String theirs) {
+    private static Stream<String> difference(KafkaSetting kafka, String ours, String theirs) {
         return ours.equals(theirs)
                 ? Stream.empty()
                 : Stream.of(kafka.name() + ": Kafka has " + theirs + ", we have " + ours);
@@ -193,7 +195,7 @@ class KafkaAgreementTest {
     }
 
     @Test
-    void tellsClientsSettingsFromUnknownOnes() {
+    void recognizesEveryClientSetting() {
         var names =
                 Stream.concat(
                         ProducerConfig.configNames().stream(),
@@ -201,19 +203,19 @@ class KafkaAgreementTest {
 
         assertThat(names)
                 .allMatch(name ->
-                        StrayKeys.isClient(name)
+                        UnrecognizedSettings.isClient(name)
                                 || SettingTable.broker(name).isPresent()
-                                || KafkaKeys.contains(name));
+                                || UnsupportedKafkaSettings.contains(name));
     }
 
     /// The expected values are the `synonyms={…}` that the tools print for Kafka 4.3.1 with the
     /// same settings.
     @Test
-    void namesTheSynonymsThatKafkaNames() {
+    void describesTheSameSynonymsAsKafka() {
         // given
         var config =
                 BrokerConfig.load(
-                        Sources.of(
+                        SettingSources.of(
                                 Map.of(
                                         "log.retention.hours", "100",
                                         "log.retention.minutes", "77",
@@ -221,7 +223,7 @@ class KafkaAgreementTest {
 
         // when
         var changed =
-                config.with(Map.of("log.retention.ms", "20"), Map.of("log.retention.ms", "10"));
+                config.withDynamicConfigs(Map.of("log.retention.ms", "20"), Map.of("log.retention.ms", "10"));
 
         // then
         assertThat(synonyms(config.describeTopic(Map.of()), "retention.ms"))

@@ -41,17 +41,17 @@ class ListenerSettingsTest {
     }
 
     @Test
-    void pluginsReceiveTypedSettingsAndTheirOwnKeysAsTheNodeWasStarted() {
+    void pluginsReceiveTypedSettingsAndOnlyStaticValuesOfTheirOwnKeys() {
         var started =
                 BrokerConfig.load(
-                        Sources.of(
+                        SettingSources.of(
                                 Map.of(
                                         "node.id", "7",
                                         "example.url", "static",
                                         "connections.max.reauth.ms", "1",
                                         "listener.name.plaintext.connections.max.reauth.ms", "2")));
         var changed =
-                started.changedHere(
+                started.withPerBrokerConfig(
                         Map.of(
                                 "example.url", "dynamic",
                                 "example.class", "dynamic",

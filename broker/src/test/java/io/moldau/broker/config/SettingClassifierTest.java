@@ -14,13 +14,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SettingClassifierTest {
-    private static Sources sources(String... pairs) {
+    private static SettingSources sources(String... pairs) {
         var all = new ArrayList<>(List.of(pairs));
         if (!pairs[0].startsWith("host.name")) {
             all.add("listeners=EXTERNAL://:9092");
             all.add("listener.security.protocol.map=EXTERNAL:PLAINTEXT");
         }
-        return Sources.read(Optional.empty(), Map.of(), all);
+        return SettingSources.read(Optional.empty(), Map.of(), all);
     }
 
     @ParameterizedTest
@@ -88,23 +88,23 @@ class SettingClassifierTest {
                 "listener.name.external.super.users"
             })
     void rejectsTheSameSettingsAsADynamicChange(String key) {
-        var changes = new ConfigChanges(BrokerConfig.load(Sources.none()));
+        var changes = new ConfigChangeValidator(BrokerConfig.load(SettingSources.none()));
 
-        var change = changes.broker(Map.of(), List.of(new ConfigChange.Step(OpType.SET, key, "x")));
+        var change = changes.broker(Map.of(), List.of(new ConfigAlteration.Operation(OpType.SET, key, "x")));
 
-        assertThat(change).isInstanceOf(ConfigChange.Refused.class);
+        assertThat(change).isInstanceOf(ConfigAlteration.Rejected.class);
     }
 
     @Test
     void showsNoValueThatMayBeASecret() {
         var lines =
                 sources("ssl.key.password=hunter2", "my.plugin.token=hunter2", "num.partitions=3")
-                        .lines();
+                        .classify();
 
         assertThat(lines.toString()).doesNotContain("hunter2");
         assertThat(lines)
                 .filteredOn(line -> line.name().equals("num.partitions"))
-                .extracting(SettingLine::value)
+                .extracting(ClassifiedSetting::value)
                 .containsExactly(Optional.of("3"));
     }
 }

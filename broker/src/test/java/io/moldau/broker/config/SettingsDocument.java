@@ -1,5 +1,25 @@
 package io.moldau.broker.config;
 
+import io.moldau.broker.config.definition.AccessSettings;
+import io.moldau.broker.config.definition.CleanerSettings;
+import io.moldau.broker.config.definition.ClusterSettings;
+import io.moldau.broker.config.definition.DiskSettings;
+import io.moldau.broker.config.definition.GroupSettings;
+import io.moldau.broker.config.definition.LimitSettings;
+import io.moldau.broker.config.definition.LogSettings;
+import io.moldau.broker.config.definition.MetricsSettings;
+import io.moldau.broker.config.definition.NetworkSettings;
+import io.moldau.broker.config.definition.NodeSettings;
+import io.moldau.broker.config.definition.QuotaSettings;
+import io.moldau.broker.config.definition.ReplicaSettings;
+import io.moldau.broker.config.definition.SaslSettings;
+import io.moldau.broker.config.definition.Setting;
+import io.moldau.broker.config.definition.SettingTable;
+import io.moldau.broker.config.definition.SourceSettings;
+import io.moldau.broker.config.definition.TlsSettings;
+import io.moldau.broker.config.definition.TokenSettings;
+import io.moldau.broker.config.definition.TopicSetting;
+import io.moldau.broker.config.definition.TransactionSettings;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -70,12 +90,12 @@ final class SettingsDocument {
         broker(
                 text,
                 "Compaction",
-                Stream.concat(CleanerSettings.WORK.stream(), CleanerSettings.TOPICS.stream())
+                Stream.concat(CleanerSettings.CLEANER.stream(), CleanerSettings.TOPIC_DEFAULTS.stream())
                         .toList());
         broker(text, "Groups, offsets and producers", GroupSettings.ALL);
         broker(text, "Transactions", TransactionSettings.ALL);
         topics(text);
-        withoutEffect(text);
+        ignored(text);
         refused(text);
         return text.toString();
     }
@@ -88,10 +108,10 @@ final class SettingsDocument {
                     text,
                     code(setting.name()),
                     defaultOf(setting),
-                    allowed(setting),
+                    validValues(setting),
                     setting.updateMode()
                             + (CommonSettings.contains(setting.name()) ? ", common" : ""),
-                    words(setting));
+                    description(setting));
         }
     }
 
@@ -106,22 +126,22 @@ final class SettingsDocument {
                     text,
                     code(topic.name()),
                     defaultOf(topic.setting()),
-                    allowed(topic.setting()),
-                    words(topic.setting()),
+                    validValues(topic.setting()),
+                    description(topic.setting()),
                     topic.synonymNames().stream()
                             .map(SettingsDocument::code)
                             .collect(Collectors.joining(", ")));
         }
     }
 
-    private static void withoutEffect(StringBuilder text) {
+    private static void ignored(StringBuilder text) {
         text.append("\n## Ignored settings\n\n");
         text.append(
                 "The node logs one warning for each of these that is set.\n\n| Settings | Warning |\n|---|---|\n");
-        KafkaKeys.ignoredByReason().forEach((why, names) -> row(text, codes(names), why));
-        Map<String, Set<String>> stray =
-                Map.of("is obsolete and has no effect", StrayKeys.obsolete());
-        stray.forEach((why, names) -> row(text, codes(names), why));
+        UnsupportedKafkaSettings.ignoredByReason().forEach((reason, names) -> row(text, codes(names), reason));
+        Map<String, Set<String>> obsolete =
+                Map.of("is obsolete and has no effect", UnrecognizedSettings.obsolete());
+        obsolete.forEach((reason, names) -> row(text, codes(names), reason));
         row(text, code("zookeeper.*"), "is not needed: the metadata quorum is built in");
     }
 
@@ -137,7 +157,7 @@ final class SettingsDocument {
                 | Setting | Error |
                 |---|---|
                 """);
-        KafkaKeys.refused().forEach((name, why) -> row(text, code(name), why));
+        UnsupportedKafkaSettings.refused().forEach((name, reason) -> row(text, code(name), reason));
         text.append(
                 """
 
@@ -170,23 +190,23 @@ final class SettingsDocument {
 
     private static String readable(Setting setting, String value) {
         boolean isLong = setting.type() == ConfigDef.Type.LONG;
-        String endless = Long.toString(isLong ? Long.MAX_VALUE : Integer.MAX_VALUE);
-        return value.equals(endless) ? "2^" + (isLong ? 63 : 31) + "-1" : value;
+        String maxValue = Long.toString(isLong ? Long.MAX_VALUE : Integer.MAX_VALUE);
+        return value.equals(maxValue) ? "2^" + (isLong ? 63 : 31) + "-1" : value;
     }
 
-    private static String allowed(Setting setting) {
+    private static String validValues(Setting setting) {
         var type = setting.type().toString().toLowerCase(Locale.ROOT);
-        return setting.allowed()
+        return setting.validator()
                 .map(Object::toString)
                 .filter(values -> !values.isEmpty())
                 .map(values -> type + " " + code(values))
                 .orElse(type);
     }
 
-    private static String words(Setting setting) {
+    private static String description(Setting setting) {
         return setting.documentation()
-                + setting.deferred()
-                        .map(what -> " *No effect: there is no support for " + what + ".*")
+                + setting.unsupportedFeature()
+                        .map(feature -> " *No effect: there is no support for " + feature + ".*")
                         .orElse("");
     }
 

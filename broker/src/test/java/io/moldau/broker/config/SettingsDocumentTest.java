@@ -2,6 +2,9 @@ package io.moldau.broker.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.config.definition.Setting;
+import io.moldau.broker.config.definition.SettingTable;
+import io.moldau.broker.config.definition.TopicSetting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +16,7 @@ class SettingsDocumentTest {
 
     /// With `-Dmoldau.docs.write`, the test regenerates the file first.
     @Test
-    void theDocumentSaysWhatTheTablesSay() throws IOException {
+    void documentMatchesTheSettingDefinitions() throws IOException {
         if (System.getProperty("moldau.docs.write") != null) {
             Files.createDirectories(FILE.getParent());
             Files.writeString(FILE, SettingsDocument.text());
@@ -23,7 +26,7 @@ class SettingsDocumentTest {
     }
 
     @Test
-    void noSettingIsLeftOut() {
+    void documentListsEverySetting() {
         var rows = SettingsDocument.text().lines().filter(line -> line.startsWith("| `")).toList();
 
         assertThat(
@@ -35,7 +38,7 @@ class SettingsDocumentTest {
     }
 
     @Test
-    void everySettingIsExplainedInASentence() {
+    void everyDescriptionIsASentenceThatFitsInATableCell() {
         var all =
                 Stream.concat(
                         SettingTable.broker().stream(),

@@ -2,6 +2,7 @@ package io.moldau.broker.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.config.definition.HostPort;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,11 +16,11 @@ class SettingsFilesTest {
     private static BrokerConfig load(String file) throws URISyntaxException {
         var resource = Objects.requireNonNull(SettingsFilesTest.class.getResource(file), file);
         return BrokerConfig.load(
-                Sources.read(Optional.of(Path.of(resource.toURI())), Map.of(), List.of()));
+                SettingSources.read(Optional.of(Path.of(resource.toURI())), Map.of(), List.of()));
     }
 
     private static BrokerConfig loadEnvironment(Map<String, String> environment) {
-        return BrokerConfig.load(new Sources(Map.of(), environment, Map.of()));
+        return BrokerConfig.load(new SettingSources(Map.of(), environment, Map.of()));
     }
 
     private static List<String> endpoints(BrokerConfig config) {
@@ -117,24 +118,24 @@ class SettingsFilesTest {
     }
 
     @Test
-    void doesNotGuessListenersThatTheFileAlreadyNames() {
+    void doesNotDeriveListenersIfTheFileSetsThem() {
         // given
         var file = Map.of("listeners", "PLAINTEXT://127.0.0.1:9999");
         var environment = Map.of("KAFKA_ADVERTISED_LISTENERS", "PLAINTEXT://kafka1:19091");
 
         // when
-        var config = BrokerConfig.load(new Sources(file, environment, Map.of()));
+        var config = BrokerConfig.load(new SettingSources(file, environment, Map.of()));
 
         // then
         assertThat(endpoints(config)).containsExactly("PLAINTEXT 127.0.0.1:9999 -> kafka1:19091");
     }
 
     @Test
-    void doesNotGuessListenersFromAFile() {
+    void doesNotDeriveListenersFromAdvertisedListenersInAFile() {
         // when
         var config =
                 BrokerConfig.load(
-                        Sources.of(Map.of("advertised.listeners", "PLAINTEXT://kafka1:19091")));
+                        SettingSources.of(Map.of("advertised.listeners", "PLAINTEXT://kafka1:19091")));
 
         // then
         assertThat(endpoints(config)).containsExactly("PLAINTEXT :9092 -> kafka1:19091");

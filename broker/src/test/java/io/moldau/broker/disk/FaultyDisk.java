@@ -15,61 +15,61 @@ import java.util.function.Consumer;
 /// Wraps the real file system and injects errors, such as I/O failures or a full disk, in selected
 /// directories.
 public final class FaultyDisk implements Disk {
-    public static final String BROKEN = SystemError.INPUT_OUTPUT.sentence();
-    public static final String FULL = SystemError.NO_SPACE.sentence();
-    public static final String TOO_MANY = SystemError.TOO_MANY_FILES.sentence();
+    public static final String IO_ERROR = SystemError.INPUT_OUTPUT.message();
+    public static final String FULL = SystemError.NO_SPACE.message();
+    public static final String TOO_MANY_FILES = SystemError.TOO_MANY_FILES.message();
 
     /// Makes writes throw an [Error] instead of an exception.
     public static final String MISSING_LIBRARY = "no library in java.library.path";
 
-    private final Disk real = Disk.system();
+    private final Disk delegate = Disk.system();
     private final Map<Path, String> faults = new ConcurrentHashMap<>();
-    private final Map<Path, CountDownLatch> held = new ConcurrentHashMap<>();
+    private final Map<Path, CountDownLatch> blocked = new ConcurrentHashMap<>();
     private volatile long usable = 1L << 40;
-    private volatile Consumer<Order> witness = _ -> {};
+    private volatile Consumer<DiskCall> observer = _ -> {};
 
     /// A disk operation and the thread that called it.
     ///
-    /// @param what the name of the [Disk] or [FileChannel] method
-    public record Order(String thread, String what, Path path) {}
+    /// @param method the name of the [Disk] or [FileChannel] method
+    public record DiskCall(String thread, String method, Path path) {}
 
     /// Sets an observer that is called before each operation.
-    public void observe(Consumer<Order> newWitness) {
-        witness = newWitness;
+    public void observe(Consumer<DiskCall> newObserver) {
+        observer = newObserver;
     }
 
-    void note(String what, Path path) {
-        witness.accept(new Order(Thread.currentThread().getName(), what, path));
+    void recordCall(String method, Path path) {
+        observer.accept(new DiskCall(Thread.currentThread().getName(), method, path));
     }
 
-    /// Makes operations under `folder` fail with the given message. On files that are already open,
+    /// Makes operations under `directory` fail with the given message. On files that are already open,
     /// reads still succeed.
-    public void refuse(Path folder, String words) {
-        faults.put(folder, words);
+    public void injectError(Path directory, String message) {
+        faults.put(directory, message);
     }
 
-    public void heal(Path folder) {
-        faults.remove(folder);
+    public void clearError(Path directory) {
+        faults.remove(directory);
     }
 
-    /// Blocks threads that open a `.log` file under `folder` until [#letGo].
-    public void hold(Path folder) {
-        held.put(folder, new CountDownLatch(1));
+    /// Blocks threads that open a `.log` file under `directory` until [#unblockOpens].
+    public void blockOpens(Path directory) {
+        blocked.put(directory, new CountDownLatch(1));
     }
 
-    public void letGo(Path folder) {
-        held.remove(folder).countDown();
+    public void unblockOpens(Path directory) {
+        blocked.remove(directory).countDown();
     }
 
-    public void letGoOfAll() {
-        held.keySet().forEach(this::letGo);
+    public void unblockAllOpens() {
+        blocked.keySet().forEach(this::unblockOpens);
     }
 
     private void awaitRelease(Path file) {
         try {
-            for (var hold : held.entrySet()) {
-                if (file.startsWith(hold.getKey()) && file.toString().endsWith(".log")) {
-                    hold.getValue().await();
+            for (var entry : blocked.entrySet()) {
+                if (file.startsWith(entry.getKey()) && file.toString().endsWith(".log")) {
+                    entry.getValue().await();
                 }
             }
         } catch (InterruptedException e) {
@@ -83,8 +83,8 @@ public final class FaultyDisk implements Disk {
 
     void check(Path path, boolean writes) throws IOException {
         for (var fault : faults.entrySet()) {
-            boolean concerns = writes || !List.of(FULL, MISSING_LIBRARY).contains(fault.getValue());
-            if (path.startsWith(fault.getKey()) && concerns) {
+            boolean applies = writes || !List.of(FULL, MISSING_LIBRARY).contains(fault.getValue());
+            if (path.startsWith(fault.getKey()) && applies) {
                 if (fault.getValue().equals(MISSING_LIBRARY)) {
                     throw new UnsatisfiedLinkError(MISSING_LIBRARY);
                 }
@@ -93,7 +93,7 @@ public final class FaultyDisk implements Disk {
         }
     }
 
-    private void checked(Path path, boolean writes) {
+    private void checkUnchecked(Path path, boolean writes) {
         try {
             check(path, writes);
         } catch (IOException e) {
@@ -103,85 +103,85 @@ public final class FaultyDisk implements Disk {
 
     @Override
     public FileChannel create(Path file) {
-        note("create", file);
-        checked(file, !real.exists(file));
-        return new FaultyChannel(this, file, real.create(file));
+        recordCall("create", file);
+        checkUnchecked(file, !delegate.exists(file));
+        return new FaultyChannel(this, file, delegate.create(file));
     }
 
     @Override
     public FileChannel open(Path file) {
-        note("open", file);
+        recordCall("open", file);
         awaitRelease(file);
-        checked(file, false);
-        return new FaultyChannel(this, file, real.open(file));
+        checkUnchecked(file, false);
+        return new FaultyChannel(this, file, delegate.open(file));
     }
 
     @Override
     public List<String> list(Path directory) {
-        note("list", directory);
-        checked(directory, false);
-        return real.list(directory);
+        recordCall("list", directory);
+        checkUnchecked(directory, false);
+        return delegate.list(directory);
     }
 
     @Override
     public boolean exists(Path path) {
-        note("exists", path);
-        return real.exists(path);
+        recordCall("exists", path);
+        return delegate.exists(path);
     }
 
     @Override
     public boolean isDirectory(Path path) {
-        return real.isDirectory(path);
+        return delegate.isDirectory(path);
     }
 
     @Override
     public long size(Path file) {
-        note("size", file);
-        checked(file, false);
-        return real.size(file);
+        recordCall("size", file);
+        checkUnchecked(file, false);
+        return delegate.size(file);
     }
 
     @Override
     public long lastModifiedMs(Path file) {
-        return real.lastModifiedMs(file);
+        return delegate.lastModifiedMs(file);
     }
 
     @Override
     public void createDirectories(Path directory) {
-        note("createDirectories", directory);
-        checked(directory, !real.exists(directory));
-        real.createDirectories(directory);
+        recordCall("createDirectories", directory);
+        checkUnchecked(directory, !delegate.exists(directory));
+        delegate.createDirectories(directory);
     }
 
     @Override
     public void rename(Path source, Path target) {
-        note("rename", source);
-        checked(source, false);
-        real.rename(source, target);
+        recordCall("rename", source);
+        checkUnchecked(source, false);
+        delegate.rename(source, target);
     }
 
     @Override
     public void delete(Path path) {
-        note("delete", path);
-        checked(path, false);
-        real.delete(path);
+        recordCall("delete", path);
+        checkUnchecked(path, false);
+        delegate.delete(path);
     }
 
     @Override
     public void syncDirectory(Path directory) {
-        note("syncDirectory", directory);
-        checked(directory, false);
-        real.syncDirectory(directory);
+        recordCall("syncDirectory", directory);
+        checkUnchecked(directory, false);
+        delegate.syncDirectory(directory);
     }
 
     @Override
     public Lock tryLock(Path file) {
-        return real.tryLock(file);
+        return delegate.tryLock(file);
     }
 
     @Override
     public long usableBytes(Path path) {
-        checked(path, false);
+        checkUnchecked(path, false);
         return usable;
     }
 

@@ -33,7 +33,7 @@ class ClassicGroupPropertyTest {
         /// The client changes its subscription, starting with its next join.
         record Subscribes(int client, int topic) implements Step {}
 
-        record Passes(int ms) implements Step {}
+        record TimePasses(int ms) implements Step {}
 
         record StoreHolds() implements Step {}
 
@@ -56,7 +56,7 @@ class ClassicGroupPropertyTest {
                                 .between(0, 2)
                                 .map(topic -> new Step.Subscribes(c, topic)));
         Arbitrary<Step> passes =
-                Arbitraries.of(1, 100, 3_000, 9_000, 11_000, 61_000).map(Step.Passes::new);
+                Arbitraries.of(1, 100, 3_000, 9_000, 11_000, 61_000).map(Step.TimePasses::new);
         return Arbitraries.frequencyOf(
                         Tuple.of(30, acts),
                         Tuple.of(2, leaves),
@@ -76,73 +76,73 @@ class ClassicGroupPropertyTest {
     /// assignments. After any sequence of steps, clients that keep retrying end up in a stable
     /// group.
     @Property(tries = 150)
-    void membersAgreeAndNobodyIsStuck(@ForAll("steps") List<Step> steps, @ForAll boolean delayed) {
-        var settings = GroupSettings.defaults();
-        var world =
-                new World(
-                        new GroupRig(delayed ? settings : settings.withInitialRebalanceDelayMs(0)));
+    void membersAgreeAndTheGroupBecomesStable(@ForAll("steps") List<Step> steps, @ForAll boolean delayed) {
+        var settings = GroupCoordinatorSettings.defaults();
+        var model =
+                new Model(
+                        new ClassicGroupFixture(delayed ? settings : settings.withInitialRebalanceDelayMs(0)));
 
         for (var step : steps) {
-            world.take(step);
-            world.checkAgreement();
+            model.apply(step);
+            model.checkAgreement();
         }
 
-        world.settle();
-        assertThat(world.rig.group.isStable()).isTrue();
-        assertThat(world.participants).allMatch(Participant::hasAssignment);
-        assertThat(world.rig.group.members()).hasSize(CLIENTS);
-        assertThat(world.waitingFor(3 * GroupRig.REBALANCE_MS)).isEmpty();
+        model.settle();
+        assertThat(model.fixture.group.isStable()).isTrue();
+        assertThat(model.participants).allMatch(Participant::hasAssignment);
+        assertThat(model.fixture.group.members()).hasSize(CLIENTS);
+        assertThat(model.pendingAfter(3 * ClassicGroupFixture.REBALANCE_MS)).isEmpty();
     }
 
     /// A test client that follows the protocol.
     private static final class Participant {
-        GroupRig.Client client;
+        ClassicGroupFixture.Client client;
         boolean synced;
 
-        Participant(GroupRig.Client client) {
+        Participant(ClassicGroupFixture.Client client) {
             this.client = client;
         }
 
         boolean hasAssignment() {
             return synced
-                    && !client.sync.waits()
+                    && !client.sync.isPending()
                     && client.sync.error() == Errors.NONE
-                    && client.sync.as(GroupAnswer.Synced.class).assignment().size() > 0;
+                    && client.sync.as(GroupResponse.SyncGroupResult.class).assignment().size() > 0;
         }
     }
 
-    private static final class World {
-        final GroupRig rig;
+    private static final class Model {
+        final ClassicGroupFixture fixture;
         final List<Participant> participants = new ArrayList<>();
         private final Map<Integer, Set<String>> leaders = new HashMap<>();
         private final Map<Integer, Set<String>> protocols = new HashMap<>();
-        private final Set<GroupAnswer> seen = new HashSet<>();
-        private final List<GroupRig.Ticket> tickets = new ArrayList<>();
+        private final Set<GroupResponse> seen = new HashSet<>();
+        private final List<ClassicGroupFixture.RecordingCaller> requests = new ArrayList<>();
 
-        World(GroupRig rig) {
-            this.rig = rig;
-            rig.saved.add(new GroupImage("orders", 0, "", null, null, 0, List.of()));
+        Model(ClassicGroupFixture fixture) {
+            this.fixture = fixture;
+            fixture.saved.add(new GroupImage("orders", 0, "", null, null, 0, List.of()));
             for (int i = 0; i < CLIENTS; i++) {
-                var client = i % 2 == 0 ? rig.client("d" + i) : rig.staticClient("s" + i);
-                client.offering(i < 3 ? "range" : "sticky", i < 3 ? "sticky" : "range");
+                var client = i % 2 == 0 ? fixture.client("d" + i) : fixture.staticClient("s" + i);
+                client.withProtocols(i < 3 ? "range" : "sticky", i < 3 ? "sticky" : "range");
                 participants.add(new Participant(client));
             }
         }
 
-        void take(Step step) {
+        void apply(Step step) {
             switch (step) {
                 case Step.Acts(var client) -> act(participants.get(client));
                 case Step.Leaves(var client) -> leave(participants.get(client));
                 case Step.Restarts(var client) -> restart(participants.get(client));
                 case Step.Subscribes(var client, var topic) ->
-                        participants.get(client).client.reading("t", "t" + topic);
-                case Step.Passes(var ms) -> rig.advance(ms);
-                case Step.StoreHolds() -> rig.holdSaves = true;
+                        participants.get(client).client.subscribedTo("t", "t" + topic);
+                case Step.TimePasses(var ms) -> fixture.advance(ms);
+                case Step.StoreHolds() -> fixture.holdSaves = true;
                 case Step.StoreSaves() -> {
-                    rig.holdSaves = false;
-                    rig.completeSaves();
+                    fixture.holdSaves = false;
+                    fixture.completeSaves();
                 }
-                case Step.StoreFails() -> rig.failSaves(Errors.COORDINATOR_NOT_AVAILABLE);
+                case Step.StoreFails() -> fixture.failSaves(Errors.COORDINATOR_NOT_AVAILABLE);
                 case Step.CoordinatorRestarts() -> restartCoordinator();
             }
         }
@@ -150,18 +150,18 @@ class ClassicGroupPropertyTest {
         /// The generation restarts from the saved one, so an unsaved generation may be reused and
         /// its recorded leader and protocol are discarded. Pending requests fail.
         private void restartCoordinator() {
-            rig.restart();
-            int saved = rig.group.generation();
+            fixture.restart();
+            int saved = fixture.group.generation();
             leaders.keySet().removeIf(generation -> generation > saved);
             protocols.keySet().removeIf(generation -> generation > saved);
             for (var participant : participants) {
                 var client = participant.client;
-                if (client.join != null && client.join.waits()) {
-                    client.join.answered(
-                            GroupAnswer.Joined.refused(Errors.NOT_COORDINATOR, client.memberId));
+                if (client.join != null && client.join.isPending()) {
+                    client.join.onResponse(
+                            GroupResponse.JoinGroupResult.rejected(Errors.NOT_COORDINATOR, client.memberId));
                 }
-                if (client.sync != null && client.sync.waits()) {
-                    client.sync.answered(GroupAnswer.Synced.refused(Errors.NOT_COORDINATOR));
+                if (client.sync != null && client.sync.isPending()) {
+                    client.sync.onResponse(GroupResponse.SyncGroupResult.rejected(Errors.NOT_COORDINATOR));
                 }
             }
         }
@@ -170,30 +170,30 @@ class ClassicGroupPropertyTest {
             var client = participant.client;
             if (client.join == null) {
                 join(participant);
-            } else if (client.join.waits() || (client.sync != null && client.sync.waits())) {
+            } else if (client.join.isPending() || (client.sync != null && client.sync.isPending())) {
                 return; // A client has only one join or sync in flight.
             } else if (client.join.error() != Errors.NONE) {
-                afterRefusal(participant, client.join.error());
+                afterRejection(participant, client.join.error());
             } else if (!participant.synced) {
-                client.takeId();
+                client.adoptMemberId();
                 client.syncs();
                 participant.synced = true;
-                tickets.add(client.sync);
+                requests.add(client.sync);
             } else if (client.sync.error() != Errors.NONE) {
-                afterRefusal(participant, client.sync.error());
+                afterRejection(participant, client.sync.error());
             } else {
                 var error = client.heartbeats();
                 if (error != Errors.NONE) {
-                    afterRefusal(participant, error);
+                    afterRejection(participant, error);
                 }
             }
         }
 
-        private void afterRefusal(Participant participant, Errors error) {
+        private void afterRejection(Participant participant, Errors error) {
             if (error == Errors.UNKNOWN_MEMBER_ID || error == Errors.FENCED_INSTANCE_ID) {
                 participant.client.memberId = "";
             } else if (error == Errors.MEMBER_ID_REQUIRED) {
-                participant.client.takeId();
+                participant.client.adoptMemberId();
             }
             join(participant);
         }
@@ -201,12 +201,12 @@ class ClassicGroupPropertyTest {
         private void join(Participant participant) {
             participant.synced = false;
             participant.client.sync = null;
-            tickets.add(participant.client.sendJoin());
+            requests.add(participant.client.sendJoin());
         }
 
         private void leave(Participant participant) {
             var client = participant.client;
-            if (client.join != null && !client.join.waits() && !client.memberId.isEmpty()) {
+            if (client.join != null && !client.join.isPending() && !client.memberId.isEmpty()) {
                 client.leaves("");
                 client.memberId = "";
                 client.join = null;
@@ -222,14 +222,14 @@ class ClassicGroupPropertyTest {
         }
 
         void checkAgreement() {
-            if (rig.group.isStable() && rig.held.isEmpty()) {
+            if (fixture.group.isStable() && fixture.held.isEmpty()) {
                 assertThat(participants)
                         .as("no join is pending in a stable group")
-                        .noneMatch(p -> p.client.join != null && p.client.join.waits());
+                        .noneMatch(p -> p.client.join != null && p.client.join.isPending());
             }
             for (var participant : participants) {
                 var join = participant.client.join;
-                if (join == null || join.waits() || join.error() != Errors.NONE) {
+                if (join == null || join.isPending() || join.error() != Errors.NONE) {
                     continue;
                 }
                 var joined = participant.client.joined();
@@ -250,32 +250,32 @@ class ClassicGroupPropertyTest {
                 if (participant.hasAssignment()) {
                     // The assignment was made for this member, or for the same static member before
                     // its restart.
-                    var share = participant.client.assignment();
-                    assertThat(share).startsWith("assignment of " + participant.client.name + "-");
+                    var assignment = participant.client.assignment();
+                    assertThat(assignment).startsWith("assignment of " + participant.client.name + "-");
                 }
             }
         }
 
         /// Advances the time while all clients keep sending requests.
         void settle() {
-            rig.holdSaves = false;
-            rig.completeSaves();
+            fixture.holdSaves = false;
+            fixture.completeSaves();
             for (int round = 0; round < 400; round++) {
                 participants.forEach(this::act);
-                rig.advance(1_000);
+                fixture.advance(1_000);
             }
         }
 
         /// Returns the requests that are still pending after that time.
-        List<GroupRig.Ticket> waitingFor(long ms) {
-            rig.advance(ms);
-            return tickets.stream().filter(GroupRig.Ticket::waits).filter(this::isCurrent).toList();
+        List<ClassicGroupFixture.RecordingCaller> pendingAfter(long ms) {
+            fixture.advance(ms);
+            return requests.stream().filter(ClassicGroupFixture.RecordingCaller::isPending).filter(this::isCurrent).toList();
         }
 
-        private boolean isCurrent(GroupRig.Ticket ticket) {
+        private boolean isCurrent(ClassicGroupFixture.RecordingCaller request) {
             return participants.stream()
                     .map(p -> p.client)
-                    .anyMatch(c -> ticket.equals(c.join) || ticket.equals(c.sync));
+                    .anyMatch(c -> request.equals(c.join) || request.equals(c.sync));
         }
     }
 }

@@ -3,10 +3,10 @@ package io.moldau.broker.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.moldau.broker.group.GroupAnswer.JoinedMember;
-import io.moldau.broker.group.GroupEvent.Leaver;
-import io.moldau.broker.group.GroupRig.Ticket;
-import io.moldau.broker.group.story.Cause;
+import io.moldau.broker.group.ClassicGroupFixture.RecordingCaller;
+import io.moldau.broker.group.GroupEvent.LeavingMember;
+import io.moldau.broker.group.GroupResponse.JoinedMember;
+import io.moldau.broker.group.history.RebalanceReason;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import java.util.List;
 import java.util.Map;
@@ -16,32 +16,32 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
 class ClassicGroupTest {
-    private final GroupRig rig = GroupRig.undelayed();
+    private final ClassicGroupFixture fixture = ClassicGroupFixture.withoutInitialDelay();
 
     @Nested
     class Joining {
         @Test
-        void aNewMemberGetsItsIdFirstAndJoinsWithTheSecondCall() {
+        void aNewMemberGetsItsIdFirstAndJoinsWithTheSecondRequest() {
             // given
-            var a = rig.client("a");
+            var a = fixture.client("a");
 
             // when
             var first = a.sendJoin();
-            a.takeId();
+            a.adoptMemberId();
             var second = a.sendJoin();
 
             // then
             assertThat(first.error()).isEqualTo(Errors.MEMBER_ID_REQUIRED);
             assertThat(a.memberId).isEqualTo("a-1");
             assertThat(second.error()).isEqualTo(Errors.NONE);
-            assertThat(second.as(GroupAnswer.Joined.class).memberId()).isEqualTo("a-1");
+            assertThat(second.as(GroupResponse.JoinGroupResult.class).memberId()).isEqualTo("a-1");
         }
 
         @Test
-        void anOldClientIsTakenInWithItsFirstCall() {
+        void anOldClientJoinsWithItsFirstRequest() {
             // given
-            var a = rig.client("a");
-            a.idRoundTrip = false;
+            var a = fixture.client("a");
+            a.requiresKnownMemberId = false;
 
             // when
             a.sendJoin();
@@ -52,14 +52,14 @@ class ClassicGroupTest {
         }
 
         @Test
-        void anIdThatIsNotUsedInTimeIsForgotten() {
+        void anUnusedMemberIdExpires() {
             // given
-            var a = rig.client("a");
+            var a = fixture.client("a");
             a.sendJoin();
-            a.takeId();
+            a.adoptMemberId();
 
             // when
-            rig.advance(GroupRig.SESSION_MS);
+            fixture.advance(ClassicGroupFixture.SESSION_MS);
             a.sendJoin();
 
             // then
@@ -67,38 +67,38 @@ class ClassicGroupTest {
         }
 
         @Test
-        void theFirstMemberLeadsAndIsToldOfEverybody() {
+        void theFirstMemberIsTheLeaderAndReceivesAllMembers() {
             // when
-            var a = rig.client("a").joins();
+            var a = fixture.client("a").joins();
 
             // then
-            assertThat(a.leads()).isTrue();
+            assertThat(a.isLeader()).isTrue();
             assertThat(a.joined().protocolName()).contains("range");
             assertThat(a.joined().members())
                     .containsExactly(
-                            new JoinedMember("a-1", Optional.empty(), GroupRig.subscription("t")));
+                            new JoinedMember("a-1", Optional.empty(), ClassicGroupFixture.subscription("t")));
         }
 
         @Test
-        void aFollowerIsNotToldOfTheOthers() {
+        void aFollowerDoesNotReceiveTheMembers() {
             // given
-            var a = rig.client("a");
-            var b = rig.client("b");
+            var a = fixture.client("a");
+            var b = fixture.client("b");
 
             // when
-            rig.stable(a, b);
+            fixture.stable(a, b);
 
             // then
-            assertThat(b.leads()).isFalse();
+            assertThat(b.isLeader()).isFalse();
             assertThat(b.joined().leaderId()).isEqualTo(a.memberId);
             assertThat(b.joined().members()).isEmpty();
             assertThat(a.joined().members()).hasSize(2);
         }
 
         @Test
-        void aStrangerWithAnIdIsUnknown() {
+        void anUnknownMemberIdIsRejected() {
             // given
-            var a = rig.client("a");
+            var a = fixture.client("a");
             a.memberId = "made-up";
 
             // when
@@ -110,28 +110,28 @@ class ClassicGroupTest {
         }
 
         @Test
-        void aSessionTimeoutOutOfBoundsIsRefused() {
+        void aSessionTimeoutOutOfBoundsIsRejected() {
             // given
-            var hasty = rig.client("hasty");
-            hasty.sessionMs = 5_999;
-            var slow = rig.client("slow");
-            slow.sessionMs = 1_800_001;
+            var tooShort = fixture.client("hasty");
+            tooShort.sessionMs = 5_999;
+            var tooLong = fixture.client("slow");
+            tooLong.sessionMs = 1_800_001;
 
             // when
-            hasty.sendJoin();
-            slow.sendJoin();
+            tooShort.sendJoin();
+            tooLong.sendJoin();
 
             // then
-            assertThat(hasty.join.error()).isEqualTo(Errors.INVALID_SESSION_TIMEOUT);
-            assertThat(slow.join.error()).isEqualTo(Errors.INVALID_SESSION_TIMEOUT);
+            assertThat(tooShort.join.error()).isEqualTo(Errors.INVALID_SESSION_TIMEOUT);
+            assertThat(tooLong.join.error()).isEqualTo(Errors.INVALID_SESSION_TIMEOUT);
         }
 
         @Test
-        void aMemberThatSharesNoProtocolIsRefused() {
+        void aMemberWithoutACommonProtocolIsRejected() {
             // given
-            rig.stable(rig.client("a").offering("range"));
-            var other = rig.client("other").offering("sticky");
-            var connect = rig.client("connect").offering("range");
+            fixture.stable(fixture.client("a").withProtocols("range"));
+            var other = fixture.client("other").withProtocols("sticky");
+            var connect = fixture.client("connect").withProtocols("range");
             connect.protocolType = "connect";
 
             // when
@@ -144,9 +144,9 @@ class ClassicGroupTest {
         }
 
         @Test
-        void aMemberWithoutAnyProtocolIsRefused() {
+        void aMemberWithoutAnyProtocolIsRejected() {
             // given
-            var a = rig.client("a").offering();
+            var a = fixture.client("a").withProtocols();
 
             // when
             a.sendJoin();
@@ -158,10 +158,10 @@ class ClassicGroupTest {
         @Test
         void aGroupWithoutMembersMayChangeItsProtocolType() {
             // given
-            var a = rig.client("a");
-            rig.stable(a);
+            var a = fixture.client("a");
+            fixture.stable(a);
             a.leaves("");
-            var worker = rig.client("worker").offering("eager");
+            var worker = fixture.client("worker").withProtocols("eager");
             worker.protocolType = "connect";
 
             // when
@@ -172,11 +172,11 @@ class ClassicGroupTest {
         }
 
         @Test
-        void aFullGroupTakesNobodyElse() {
+        void aFullGroupRejectsNewMembers() {
             // given
             var small =
-                    new GroupRig(
-                            GroupSettings.defaults().withInitialRebalanceDelayMs(0).withMaxSize(1));
+                    new ClassicGroupFixture(
+                            GroupCoordinatorSettings.defaults().withInitialRebalanceDelayMs(0).withMaxSize(1));
             var a = small.client("a");
             small.stable(a);
             var b = small.client("b");
@@ -191,9 +191,9 @@ class ClassicGroupTest {
         }
 
         @Test
-        void metadataBeyondWhatAGroupMayHoldIsRefused() {
+        void oversizedMetadataIsRejected() {
             // given
-            var a = rig.client("a");
+            var a = fixture.client("a");
             a.protocols.put("range", ByteString.copyFrom(new byte[2_000_000]));
 
             // when
@@ -205,15 +205,15 @@ class ClassicGroupTest {
     }
 
     @Nested
-    class TheProtocol {
+    class SelectedProtocol {
         @Test
-        void isOneThatAllOffer() {
+        void isSupportedByAllMembers() {
             // given
-            var spring = rig.client("spring").offering("range", "cooperative-sticky");
-            var python = rig.client("python").offering("roundrobin", "range");
+            var spring = fixture.client("spring").withProtocols("range", "cooperative-sticky");
+            var python = fixture.client("python").withProtocols("roundrobin", "range");
 
             // when
-            rig.stable(spring, python);
+            fixture.stable(spring, python);
 
             // then
             assertThat(spring.joined().protocolName()).contains("range");
@@ -221,28 +221,28 @@ class ClassicGroupTest {
         }
 
         @Test
-        void isTheOneThatMostWouldRatherHave() {
+        void isPreferredByMostMembers() {
             // given
-            var a = rig.client("a").offering("range", "sticky");
-            var b = rig.client("b").offering("sticky", "range");
-            var c = rig.client("c").offering("sticky", "range");
+            var a = fixture.client("a").withProtocols("range", "sticky");
+            var b = fixture.client("b").withProtocols("sticky", "range");
+            var c = fixture.client("c").withProtocols("sticky", "range");
 
             // when
-            rig.stable(a, b, c);
+            fixture.stable(a, b, c);
 
             // then
             assertThat(a.joined().protocolName()).contains("sticky");
         }
 
         @Test
-        void carriesEachMembersMetadataForIt() {
+        void determinesTheMetadataThatTheLeaderReceives() {
             // given
-            var a = rig.client("a").offering("range", "sticky");
-            a.protocols.put("sticky", GroupRig.subscription("t", "only in sticky metadata"));
-            var b = rig.client("b").offering("sticky");
+            var a = fixture.client("a").withProtocols("range", "sticky");
+            a.protocols.put("sticky", ClassicGroupFixture.subscription("t", "only in sticky metadata"));
+            var b = fixture.client("b").withProtocols("sticky");
 
             // when
-            rig.stable(a, b);
+            fixture.stable(a, b);
 
             // then
             assertThat(a.joined().members().getFirst().metadata())
@@ -251,8 +251,8 @@ class ClassicGroupTest {
     }
 
     @Nested
-    class Gathering {
-        private final GroupRig delayed = new GroupRig(GroupSettings.defaults()); // 3 s
+    class InitialDelay {
+        private final ClassicGroupFixture delayed = new ClassicGroupFixture(GroupCoordinatorSettings.defaults()); // 3 s
 
         @Test
         void theFirstGenerationWaitsForMoreMembers() {
@@ -261,7 +261,7 @@ class ClassicGroupTest {
 
             // when
             delayed.advance(2_999);
-            boolean waitedBefore = a.join.waits();
+            boolean waitedBefore = a.join.isPending();
             delayed.advance(1);
 
             // then
@@ -270,7 +270,7 @@ class ClassicGroupTest {
         }
 
         @Test
-        void aNewcomerProlongsTheWait() {
+        void aNewMemberExtendsTheDelay() {
             // given
             var a = delayed.client("a").joins();
             delayed.advance(2_000);
@@ -278,7 +278,7 @@ class ClassicGroupTest {
 
             // when
             delayed.advance(3_999);
-            boolean waitedBefore = a.join.waits();
+            boolean waitedBefore = a.join.isPending();
             delayed.advance(1);
 
             // then
@@ -288,7 +288,7 @@ class ClassicGroupTest {
         }
 
         @Test
-        void newcomersDoNotProlongItBeyondTheRebalanceTimeout() {
+        void newMembersDoNotExtendTheDelayBeyondTheRebalanceTimeout() {
             // given
             var a = delayed.client("a").withRebalanceMs(7_000).joins();
 
@@ -297,7 +297,7 @@ class ClassicGroupTest {
                 delayed.advance(1_000);
                 delayed.client("b" + i).joins();
             }
-            boolean waitedBefore = a.join.waits();
+            boolean waitedBefore = a.join.isPending();
             delayed.advance(1_000);
 
             // then
@@ -321,11 +321,11 @@ class ClassicGroupTest {
         }
 
         @Test
-        void aMemberThatLeavesMeanwhileIsNotInTheGeneration() {
+        void aMemberThatLeavesDuringTheDelayIsNotInTheGeneration() {
             // given
             var a = delayed.client("a");
             a.sendJoin();
-            a.takeId();
+            a.adoptMemberId();
             a.sendJoin();
             delayed.client("b").joins();
 
@@ -342,25 +342,25 @@ class ClassicGroupTest {
     @Nested
     class Rebalancing {
         @Test
-        void membersAreCalledBackByTheirHeartbeats() {
+        void heartbeatsReturnRebalanceInProgress() {
             // given
-            var a = rig.client("a");
-            rig.stable(a);
+            var a = fixture.client("a");
+            fixture.stable(a);
 
             // when
-            var b = rig.client("b").joins();
+            var b = fixture.client("b").joins();
 
             // then
             assertThat(a.heartbeats()).isEqualTo(Errors.REBALANCE_IN_PROGRESS);
-            assertThat(b.join.waits()).isTrue();
+            assertThat(b.join.isPending()).isTrue();
         }
 
         @Test
-        void theGenerationFormsWhenAllAreBack() {
+        void theJoinPhaseCompletesWhenAllMembersHaveRejoined() {
             // given
-            var a = rig.client("a");
-            rig.stable(a);
-            var b = rig.client("b").joins();
+            var a = fixture.client("a");
+            fixture.stable(a);
+            var b = fixture.client("b").joins();
 
             // when
             a.joins();
@@ -368,55 +368,55 @@ class ClassicGroupTest {
             // then
             assertThat(a.generation()).isEqualTo(2);
             assertThat(b.generation()).isEqualTo(2);
-            assertThat(rig.group.stateName()).isEqualTo("CompletingRebalance");
+            assertThat(fixture.group.stateName()).isEqualTo("CompletingRebalance");
         }
 
         @Test
-        void whoDoesNotComeBackInTimeIsOut() {
+        void aMemberThatDoesNotRejoinInTimeIsRemoved() {
             // given
-            var a = rig.client("a");
+            var a = fixture.client("a");
             a.sessionMs = 120_000;
-            rig.stable(a);
-            var b = rig.client("b").joins();
+            fixture.stable(a);
+            var b = fixture.client("b").joins();
 
             // when
-            rig.advance(GroupRig.REBALANCE_MS);
+            fixture.advance(ClassicGroupFixture.REBALANCE_MS);
 
             // then
-            b.takeId();
+            b.adoptMemberId();
             assertThat(b.generation()).isEqualTo(2);
-            assertThat(b.leads()).isTrue();
+            assertThat(b.isLeader()).isTrue();
             assertThat(a.heartbeats()).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
         }
 
         @Test
-        void theSlowestMembersRebalanceTimeoutCounts() {
+        void theLongestRebalanceTimeoutApplies() {
             // given
-            var patient = rig.client("patient").withRebalanceMs(300_000);
+            var patient = fixture.client("patient").withRebalanceMs(300_000);
             patient.sessionMs = 600_000;
-            rig.stable(patient);
-            var b = rig.client("b").withRebalanceMs(1_000).joins();
+            fixture.stable(patient);
+            var b = fixture.client("b").withRebalanceMs(1_000).joins();
 
             // when
-            rig.advance(299_999);
+            fixture.advance(299_999);
 
             // then
-            assertThat(b.join.waits()).isTrue();
+            assertThat(b.join.isPending()).isTrue();
         }
 
         @Test
-        void waitsForAMemberThatWasGivenItsIdAndMeansToJoin() {
+        void waitsForAPendingMember() {
             // given
-            var a = rig.client("a");
-            rig.stable(a);
-            var b = rig.client("b").joins();
-            var c = rig.client("c");
+            var a = fixture.client("a");
+            fixture.stable(a);
+            var b = fixture.client("b").joins();
+            var c = fixture.client("c");
             c.sendJoin();
-            c.takeId();
+            c.adoptMemberId();
 
             // when
             a.joins();
-            boolean waitedForC = b.join.waits();
+            boolean waitedForC = b.join.isPending();
             c.sendJoin();
 
             // then
@@ -426,68 +426,68 @@ class ClassicGroupTest {
         }
 
         @Test
-        void aJoinDuringAssignmentBeginsAnew() {
+        void aJoinDuringTheSyncPhaseStartsANewRebalance() {
             // given
-            var a = rig.client("a").joins();
-            var b = rig.client("b");
+            var a = fixture.client("a").joins();
+            var b = fixture.client("b");
 
             // when
             b.joins();
 
             // then
-            assertThat(rig.group.stateName()).isEqualTo("PreparingRebalance");
+            assertThat(fixture.group.stateName()).isEqualTo("PreparingRebalance");
             assertThat(a.heartbeats()).isEqualTo(Errors.REBALANCE_IN_PROGRESS);
         }
 
         @Test
-        void aFollowerThatRejoinsUnchangedIsToldTheGenerationAgain() {
+        void aFollowerThatRejoinsUnchangedReceivesTheCurrentGeneration() {
             // given
-            var a = rig.client("a");
-            var b = rig.client("b");
-            rig.stable(a, b);
+            var a = fixture.client("a");
+            var b = fixture.client("b");
+            fixture.stable(a, b);
 
             // when
             b.joins();
 
             // then
             assertThat(b.generation()).isEqualTo(a.generation());
-            assertThat(rig.group.isStable()).isTrue();
+            assertThat(fixture.group.isStable()).isTrue();
         }
 
         @Test
-        void aFollowerThatRejoinsWithAnotherSubscriptionSetsOffARebalance() {
+        void aFollowerThatRejoinsWithAnotherSubscriptionTriggersARebalance() {
             // given
-            var a = rig.client("a");
-            var b = rig.client("b");
-            rig.stable(a, b);
+            var a = fixture.client("a");
+            var b = fixture.client("b");
+            fixture.stable(a, b);
 
             // when
-            b.reading("t", "u").joins();
+            b.subscribedTo("t", "u").joins();
 
             // then
-            assertThat(b.join.waits()).isTrue();
-            assertThat(rig.group.stateName()).isEqualTo("PreparingRebalance");
+            assertThat(b.join.isPending()).isTrue();
+            assertThat(fixture.group.stateName()).isEqualTo("PreparingRebalance");
         }
 
         @Test
-        void aLeaderThatRejoinsSetsOffARebalanceEvenUnchanged() {
+        void aLeaderThatRejoinsUnchangedTriggersARebalance() {
             // given
-            var a = rig.client("a");
-            var b = rig.client("b");
-            rig.stable(a, b);
+            var a = fixture.client("a");
+            var b = fixture.client("b");
+            fixture.stable(a, b);
 
             // when
             a.joins();
 
             // then
-            assertThat(a.join.waits()).isTrue();
+            assertThat(a.join.isPending()).isTrue();
             assertThat(b.heartbeats()).isEqualTo(Errors.REBALANCE_IN_PROGRESS);
         }
 
         @Test
-        void aMemberWhoseAnswerWasLostGetsItAgainWhileTheLeaderAssigns() {
+        void aLostJoinResponseIsResentDuringTheSyncPhase() {
             // given
-            var a = rig.client("a").joins();
+            var a = fixture.client("a").joins();
             int generation = a.generation();
 
             // when
@@ -499,13 +499,13 @@ class ClassicGroupTest {
         }
 
         @Test
-        void aSecondCallOfTheSameMemberEndsTheFirst() {
+        void aSecondJoinOfTheSameMemberFailsTheFirst() {
             // given
-            var a = rig.client("a");
-            rig.stable(a);
-            var b = rig.client("b");
+            var a = fixture.client("a");
+            fixture.stable(a);
+            var b = fixture.client("b");
             b.sendJoin();
-            b.takeId();
+            b.adoptMemberId();
             var first = b.sendJoin();
 
             // when
@@ -513,15 +513,15 @@ class ClassicGroupTest {
 
             // then
             assertThat(first.error()).isEqualTo(Errors.REBALANCE_IN_PROGRESS);
-            assertThat(second.waits()).isTrue();
+            assertThat(second.isPending()).isTrue();
         }
 
         @Test
-        void isToldWithItsCauses() {
+        void isReportedWithItsReasons() {
             // given
-            var a = rig.client("a");
-            rig.stable(a);
-            var b = rig.client("b");
+            var a = fixture.client("a");
+            fixture.stable(a);
+            var b = fixture.client("b");
             b.reason = "scaled out";
             b.joins();
 
@@ -529,11 +529,11 @@ class ClassicGroupTest {
             a.joins();
 
             // then
-            var told = rig.rebalances.getLast();
-            assertThat(told.generation()).isEqualTo(2);
-            assertThat(told.memberCount()).isEqualTo(2);
-            assertThat(told.causes())
-                    .extracting(Cause::text)
+            var rebalance = fixture.rebalances.getLast();
+            assertThat(rebalance.generation()).isEqualTo(2);
+            assertThat(rebalance.memberCount()).isEqualTo(2);
+            assertThat(rebalance.reasons())
+                    .extracting(RebalanceReason::text)
                     .containsExactly(
                             "b-3 (client b /127.0.0.1) joined: scaled out",
                             "a-1 (client a /127.0.0.1) rejoined");
@@ -543,33 +543,33 @@ class ClassicGroupTest {
     @Nested
     class Syncing {
         @Test
-        void nobodyGetsAnAssignmentBeforeItIsSaved() {
+        void noMemberReceivesAnAssignmentBeforeItIsSaved() {
             // given
-            rig.holdSaves = true;
-            var a = rig.client("a").joins();
+            fixture.holdSaves = true;
+            var a = fixture.client("a").joins();
 
             // when
             a.syncs();
-            boolean waitedForTheSave = a.sync.waits();
-            rig.completeSaves();
+            boolean waitedForTheSave = a.sync.isPending();
+            fixture.completeSaves();
 
             // then
             assertThat(waitedForTheSave).isTrue();
             assertThat(a.assignment()).isEqualTo("assignment of a-1");
-            assertThat(rig.group.stateName()).isEqualTo("Stable");
+            assertThat(fixture.group.stateName()).isEqualTo("Stable");
         }
 
         @Test
         void followersWaitForTheLeader() {
             // given
-            var a = rig.client("a");
-            rig.stable(a);
-            var b = rig.client("b").joins();
+            var a = fixture.client("a");
+            fixture.stable(a);
+            var b = fixture.client("b").joins();
             a.joins();
 
             // when
             b.syncs();
-            boolean waited = b.sync.waits();
+            boolean waited = b.sync.isPending();
             a.syncs();
 
             // then
@@ -578,11 +578,11 @@ class ClassicGroupTest {
         }
 
         @Test
-        void aFollowerThatComesLaterGetsItsShareAtOnce() {
+        void aFollowerThatSyncsAfterTheLeaderReceivesItsAssignmentImmediately() {
             // given
-            var a = rig.client("a");
-            rig.stable(a);
-            var b = rig.client("b").joins();
+            var a = fixture.client("a");
+            fixture.stable(a);
+            var b = fixture.client("b").joins();
             a.joins();
             a.syncs();
 
@@ -594,9 +594,9 @@ class ClassicGroupTest {
         }
 
         @Test
-        void aMemberThatTheLeaderForgotGetsNothing() {
+        void aMemberThatTheLeaderOmitsReceivesAnEmptyAssignment() {
             // given
-            var a = rig.client("a").joins();
+            var a = fixture.client("a").joins();
 
             // when
             a.syncs(Map.of());
@@ -607,9 +607,9 @@ class ClassicGroupTest {
         }
 
         @Test
-        void anotherGenerationIsRefused() {
+        void aWrongGenerationIsRejected() {
             // given
-            var a = rig.client("a").joins();
+            var a = fixture.client("a").joins();
 
             // when
             var sync =
@@ -628,9 +628,9 @@ class ClassicGroupTest {
         }
 
         @Test
-        void aStrangerIsRefused() {
+        void anUnknownMemberIsRejected() {
             // given
-            var a = rig.client("a").joins();
+            var a = fixture.client("a").joins();
             a.memberId = "made-up";
 
             // when
@@ -641,9 +641,9 @@ class ClassicGroupTest {
         }
 
         @Test
-        void aMemberThatMeansAnotherProtocolIsRefused() {
+        void aWrongProtocolNameIsRejected() {
             // given
-            var a = rig.client("a").joins();
+            var a = fixture.client("a").joins();
 
             // when
             var sync =
@@ -662,64 +662,64 @@ class ClassicGroupTest {
         }
 
         @Test
-        void whoWaitsWhenAnotherJoinsIsCalledBack() {
+        void aPendingSyncFailsWhenAnotherMemberJoins() {
             // given
-            var a = rig.client("a");
-            rig.stable(a);
-            var b = rig.client("b").joins();
+            var a = fixture.client("a");
+            fixture.stable(a);
+            var b = fixture.client("b").joins();
             a.joins();
             b.syncs();
 
             // when
-            rig.client("c").joins();
+            fixture.client("c").joins();
 
             // then
             assertThat(b.sync.error()).isEqualTo(Errors.REBALANCE_IN_PROGRESS);
         }
 
         @Test
-        void aSaveThatComesBackAfterTheNextRebalanceBeganChangesNothing() {
+        void aSaveThatCompletesDuringTheNextRebalanceIsIgnored() {
             // given
-            rig.holdSaves = true;
-            var a = rig.client("a").joins();
+            fixture.holdSaves = true;
+            var a = fixture.client("a").joins();
             a.syncs();
-            rig.client("b").joins();
+            fixture.client("b").joins();
 
             // when
-            rig.completeSaves();
+            fixture.completeSaves();
 
             // then
             assertThat(a.sync.error()).isEqualTo(Errors.REBALANCE_IN_PROGRESS);
-            assertThat(rig.group.stateName()).isEqualTo("PreparingRebalance");
+            assertThat(fixture.group.stateName()).isEqualTo("PreparingRebalance");
         }
 
         @Test
-        void aFailedSaveIsToldAndBeginsAnew() {
+        void aFailedSaveFailsTheSyncAndStartsANewRebalance() {
             // given
-            rig.holdSaves = true;
-            var a = rig.client("a").joins();
+            fixture.holdSaves = true;
+            var a = fixture.client("a").joins();
             a.syncs();
 
             // when
-            rig.failSaves(Errors.COORDINATOR_NOT_AVAILABLE);
+            fixture.failSaves(Errors.COORDINATOR_NOT_AVAILABLE);
 
             // then
             assertThat(a.sync.error()).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
-            assertThat(rig.group.stateName()).isEqualTo("PreparingRebalance");
+            assertThat(fixture.group.stateName()).isEqualTo("PreparingRebalance");
         }
 
         @Test
-        void aMemberThatNeverAsksForItsShareIsOut() {
+        void aMemberThatNeverSyncsIsRemoved() {
             // given
-            var a = rig.client("a");
-            rig.stable(a);
-            var b = rig.client("b").joins();
+            var a = fixture.client("a");
+            fixture.stable(a);
+            var b = fixture.client("b").joins();
             a.joins();
             a.syncs();
 
             // when
             for (int i = 0; i < 12; i++) {
-                rig.advance(5_000);
+                fixture.advance(5_000);
                 a.heartbeats();
                 b.heartbeats();
             }
@@ -730,16 +730,16 @@ class ClassicGroupTest {
         }
 
         @Test
-        void anAssignmentBeyondWhatAGroupMayHoldIsRefused() {
+        void anOversizedAssignmentIsRejected() {
             // given
-            var a = rig.client("a").joins();
+            var a = fixture.client("a").joins();
 
             // when
             a.syncs(Map.of(a.memberId, ByteString.copyFrom(new byte[1_100_000])));
 
             // then
             assertThat(a.sync.error()).isEqualTo(Errors.UNKNOWN_SERVER_ERROR);
-            assertThat(rig.saved).isEmpty();
+            assertThat(fixture.saved).isEmpty();
         }
     }
 
@@ -748,12 +748,12 @@ class ClassicGroupTest {
         @Test
         void heartbeatsKeepAMemberAlive() {
             // given
-            var a = rig.client("a");
-            rig.stable(a);
+            var a = fixture.client("a");
+            fixture.stable(a);
 
             // when
             for (int i = 0; i < 10; i++) {
-                rig.advance(GroupRig.SESSION_MS - 1);
+                fixture.advance(ClassicGroupFixture.SESSION_MS - 1);
                 a.heartbeats();
             }
 
@@ -764,12 +764,12 @@ class ClassicGroupTest {
         @Test
         void commitsKeepAMemberAlive() {
             // given
-            var a = rig.client("a");
-            rig.stable(a);
+            var a = fixture.client("a");
+            fixture.stable(a);
 
             // when
             for (int i = 0; i < 10; i++) {
-                rig.advance(GroupRig.SESSION_MS - 1);
+                fixture.advance(ClassicGroupFixture.SESSION_MS - 1);
                 a.commits();
             }
 
@@ -778,15 +778,15 @@ class ClassicGroupTest {
         }
 
         @Test
-        void silenceEndsAMembership() {
+        void aSessionTimeoutRemovesTheMember() {
             // given
-            var a = rig.client("a");
-            var b = rig.client("b");
+            var a = fixture.client("a");
+            var b = fixture.client("b");
             b.sessionMs = 60_000;
-            rig.stable(a, b);
+            fixture.stable(a, b);
 
             // when
-            rig.advance(GroupRig.SESSION_MS);
+            fixture.advance(ClassicGroupFixture.SESSION_MS);
 
             // then
             assertThat(a.heartbeats()).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
@@ -794,70 +794,70 @@ class ClassicGroupTest {
         }
 
         @Test
-        void silenceIsToldAsTheCause() {
+        void aSessionTimeoutIsReportedAsTheReason() {
             // given
-            var a = rig.client("a");
-            rig.stable(a);
+            var a = fixture.client("a");
+            fixture.stable(a);
 
             // when
-            rig.advance(GroupRig.SESSION_MS);
+            fixture.advance(ClassicGroupFixture.SESSION_MS);
 
             // then
-            assertThat(rig.rebalances.getLast().causes())
-                    .extracting(Cause::text)
+            assertThat(fixture.rebalances.getLast().reasons())
+                    .extracting(RebalanceReason::text)
                     .containsExactly("a-1 (client a /127.0.0.1) timed out: no heartbeat for 10000 ms");
         }
 
         @Test
-        void aMemberWhoseJoinWaitsHereIsAlive() {
+        void aMemberWithAPendingJoinDoesNotTimeOut() {
             // given
-            var a = rig.client("a");
-            var b = rig.client("b");
+            var a = fixture.client("a");
+            var b = fixture.client("b");
             b.sessionMs = 50_000;
-            rig.stable(a, b);
-            a.reading("t", "u").joins();
+            fixture.stable(a, b);
+            a.subscribedTo("t", "u").joins();
 
             // when
-            rig.advance(GroupRig.SESSION_MS * 4);
+            fixture.advance(ClassicGroupFixture.SESSION_MS * 4);
 
             // then
-            assertThat(a.join.waits()).isTrue();
+            assertThat(a.join.isPending()).isTrue();
         }
 
         @Test
-        void aNewMemberIsAskedToJoinAgainAfterFiveMinutes() {
+        void aNewMemberMustRejoinAfterFiveMinutes() {
             // given
-            var slow = rig.client("slow").withRebalanceMs(3_000_000);
+            var slow = fixture.client("slow").withRebalanceMs(3_000_000);
             slow.sessionMs = 1_800_000;
-            rig.stable(slow);
-            var b = rig.client("b").joins();
+            fixture.stable(slow);
+            var b = fixture.client("b").joins();
 
             // when
-            rig.advance(5 * 60_000);
+            fixture.advance(5 * 60_000);
 
             // then
             assertThat(b.join.error()).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
         }
 
         @Test
-        void twoWhoFallSilentTogetherMakeOneRebalance() {
+        void twoSimultaneousTimeoutsCauseOneRebalance() {
             // given
-            rig.stable(rig.client("a"), rig.client("b"));
-            int before = rig.group.generation();
+            fixture.stable(fixture.client("a"), fixture.client("b"));
+            int before = fixture.group.generation();
 
             // when
-            rig.advance(GroupRig.SESSION_MS);
+            fixture.advance(ClassicGroupFixture.SESSION_MS);
 
             // then
-            assertThat(rig.group.stateName()).isEqualTo("Empty");
-            assertThat(rig.group.generation()).isEqualTo(before + 1);
+            assertThat(fixture.group.stateName()).isEqualTo("Empty");
+            assertThat(fixture.group.generation()).isEqualTo(before + 1);
         }
 
         @Test
-        void anotherGenerationsHeartbeatIsRefused() {
+        void aHeartbeatWithAWrongGenerationIsRejected() {
             // given
-            var a = rig.client("a");
-            rig.stable(a);
+            var a = fixture.client("a");
+            fixture.stable(a);
 
             // when
             var next = a.heartbeats(a.generation() + 1);
@@ -871,7 +871,7 @@ class ClassicGroupTest {
         @Test
         void membersMayHeartbeatWhileTheLeaderAssigns() {
             // given
-            var a = rig.client("a").joins();
+            var a = fixture.client("a").joins();
 
             // when
             var error = a.heartbeats();
@@ -886,14 +886,14 @@ class ClassicGroupTest {
         /// Found by the simulation, seed 270: the rejoined count was decremented twice, so later
         /// join phases never saw all members as rejoined.
         @Test
-        void whoseJoinWaitsHoldsUpNobodyByLeaving() {
+        void aMemberThatLeavesWithAPendingJoinDoesNotBlockTheRebalance() {
             // given
-            var a = rig.client("a");
-            var b = rig.client("b");
-            rig.stable(a, b);
-            var c = rig.client("c");
+            var a = fixture.client("a");
+            var b = fixture.client("b");
+            fixture.stable(a, b);
+            var c = fixture.client("c");
             c.sendJoin();
-            c.takeId();
+            c.adoptMemberId();
             c.sendJoin();
 
             // when
@@ -902,16 +902,16 @@ class ClassicGroupTest {
             b.joins();
 
             // then
-            assertThat(a.join.waits()).isFalse();
+            assertThat(a.join.isPending()).isFalse();
             assertThat(b.generation()).isEqualTo(a.generation()).isGreaterThan(1);
         }
 
         @Test
-        void theOthersShareWhatItHad() {
+        void triggersARebalanceOfTheRemainingMembers() {
             // given
-            var a = rig.client("a");
-            var b = rig.client("b");
-            rig.stable(a, b);
+            var a = fixture.client("a");
+            var b = fixture.client("b");
+            fixture.stable(a, b);
 
             // when
             var error = a.leaves("done");
@@ -920,33 +920,33 @@ class ClassicGroupTest {
             assertThat(error).isEqualTo(Errors.NONE);
             assertThat(b.heartbeats()).isEqualTo(Errors.REBALANCE_IN_PROGRESS);
             b.joins();
-            assertThat(b.leads()).isTrue();
-            assertThat(rig.rebalances.getLast().causes())
-                    .extracting(Cause::text)
+            assertThat(b.isLeader()).isTrue();
+            assertThat(fixture.rebalances.getLast().reasons())
+                    .extracting(RebalanceReason::text)
                     .contains("a-1 (client a /127.0.0.1) left: done");
         }
 
         @Test
-        void theLastOneLeavesAnEmptyGroupThatIsSaved() {
+        void theEmptyGroupIsSavedWhenTheLastMemberLeaves() {
             // given
-            var a = rig.client("a");
-            rig.stable(a);
+            var a = fixture.client("a");
+            fixture.stable(a);
 
             // when
             a.leaves("");
 
             // then
-            assertThat(rig.group.stateName()).isEqualTo("Empty");
-            assertThat(rig.saved.getLast().members()).isEmpty();
-            assertThat(rig.saved.getLast().generation()).isEqualTo(2);
-            assertThat(rig.saved.getLast().stateTimestampMs()).isEqualTo(rig.nowMs);
+            assertThat(fixture.group.stateName()).isEqualTo("Empty");
+            assertThat(fixture.saved.getLast().members()).isEmpty();
+            assertThat(fixture.saved.getLast().generation()).isEqualTo(2);
+            assertThat(fixture.saved.getLast().stateTimestampMs()).isEqualTo(fixture.nowMs);
         }
 
         @Test
-        void aStrangerCannotLeave() {
+        void anUnknownMemberCannotLeave() {
             // given
-            var a = rig.client("a");
-            rig.stable(a);
+            var a = fixture.client("a");
+            fixture.stable(a);
             a.memberId = "made-up";
 
             // when
@@ -957,40 +957,40 @@ class ClassicGroupTest {
         }
 
         @Test
-        void severalLeaveAtOnceAndEachHearsItsOwn() {
+        void aBatchLeaveReturnsAnErrorCodePerMember() {
             // given
-            var a = rig.client("a");
-            var b = rig.staticClient("b");
-            rig.stable(a, b);
-            var ticket = new Ticket();
+            var a = fixture.client("a");
+            var b = fixture.staticClient("b");
+            fixture.stable(a, b);
+            var request = new RecordingCaller();
 
             // when
-            rig.step(
+            fixture.step(
                     new GroupEvent.Leave(
-                            ticket,
+                            request,
                             List.of(
-                                    new Leaver(a.memberId, Optional.empty(), ""),
-                                    new Leaver("", Optional.of("b"), ""),
-                                    new Leaver("made-up", Optional.empty(), ""),
-                                    new Leaver("", Optional.of("made-up"), ""))));
+                                    new LeavingMember(a.memberId, Optional.empty(), ""),
+                                    new LeavingMember("", Optional.of("b"), ""),
+                                    new LeavingMember("made-up", Optional.empty(), ""),
+                                    new LeavingMember("", Optional.of("made-up"), ""))));
 
             // then
-            assertThat(ticket.as(GroupAnswer.Left.class).outcomes())
-                    .extracting(GroupAnswer.LeaverOutcome::error)
+            assertThat(request.as(GroupResponse.LeaveGroupResult.class).members())
+                    .extracting(GroupResponse.MemberLeaveResult::error)
                     .containsExactly(
                             Errors.NONE,
                             Errors.NONE,
                             Errors.UNKNOWN_MEMBER_ID,
                             Errors.UNKNOWN_MEMBER_ID);
-            assertThat(rig.group.stateName()).isEqualTo("Empty");
+            assertThat(fixture.group.stateName()).isEqualTo("Empty");
         }
 
         @Test
-        void aMemberThatOnlyHasItsIdCanGiveItBack() {
+        void aPendingMemberCanLeave() {
             // given
-            var a = rig.client("a");
+            var a = fixture.client("a");
             a.sendJoin();
-            a.takeId();
+            a.adoptMemberId();
 
             // when
             var error = a.leaves("");
@@ -1001,12 +1001,12 @@ class ClassicGroupTest {
         }
 
         @Test
-        void leavingDuringARebalanceLetsTheOthersGoOn() {
+        void leavingDuringARebalanceCompletesTheJoinPhase() {
             // given
-            var a = rig.client("a");
-            var b = rig.client("b");
-            rig.stable(a, b);
-            var c = rig.client("c").joins();
+            var a = fixture.client("a");
+            var b = fixture.client("b");
+            fixture.stable(a, b);
+            var c = fixture.client("c").joins();
             a.joins();
 
             // when
@@ -1014,17 +1014,17 @@ class ClassicGroupTest {
 
             // then
             assertThat(c.join.error()).isEqualTo(Errors.NONE);
-            assertThat(rig.group.members()).hasSize(2);
+            assertThat(fixture.group.members()).hasSize(2);
         }
     }
 
     @Nested
     class Committing {
         @Test
-        void isForMembersOfTheGeneration() {
+        void requiresAMemberOfTheCurrentGeneration() {
             // given
-            var a = rig.client("a");
-            rig.stable(a);
+            var a = fixture.client("a");
+            fixture.stable(a);
 
             // then
             assertThat(a.commits()).isEqualTo(Errors.NONE);
@@ -1034,11 +1034,11 @@ class ClassicGroupTest {
         }
 
         @Test
-        void goesOnWhileMembersAreCalledBack() {
+        void isAllowedDuringTheJoinPhase() {
             // given
-            var a = rig.client("a");
-            rig.stable(a);
-            rig.client("b").joins();
+            var a = fixture.client("a");
+            fixture.stable(a);
+            fixture.client("b").joins();
 
             // when
             var error = a.commits();
@@ -1050,22 +1050,22 @@ class ClassicGroupTest {
         @Test
         void inATransactionDoesNotWaitForTheAssignment() {
             // given
-            var a = rig.client("a").joins();
-            var commit = new CommitOffsets(rig.group.groupId(), rig.nowMs, -1, List.of(), -1);
+            var a = fixture.client("a").joins();
+            var commit = new CommitOffsets(fixture.group.groupId(), fixture.nowMs, -1, List.of(), -1);
 
             // when
             var error =
-                    rig.group.admitTransactionalCommit(
-                            commit, a.memberId, Optional.empty(), a.generation(), rig.nowMs);
+                    fixture.group.validateTransactionalCommit(
+                            commit, a.memberId, Optional.empty(), a.generation(), fixture.nowMs);
 
             // then
             assertThat(error).isEqualTo(Errors.NONE);
         }
 
         @Test
-        void waitsUntilTheLeaderHasAssigned() {
+        void isRejectedDuringTheSyncPhase() {
             // given
-            var a = rig.client("a").joins();
+            var a = fixture.client("a").joins();
 
             // when
             var error = a.commits();
@@ -1075,7 +1075,7 @@ class ClassicGroupTest {
         }
 
         @Test
-        void isForAnyoneWithoutAGenerationWhileNobodyIsAMember() {
+        void isAllowedWithoutAGenerationInAnEmptyGroup() {
             // then
             assertThat(commit("", -1)).isEqualTo(Errors.NONE);
             assertThat(commit("somebody", -1)).isEqualTo(Errors.NONE);
@@ -1083,36 +1083,36 @@ class ClassicGroupTest {
         }
 
         private Errors commit(String memberId, int generation) {
-            return rig.group.admitCommit(memberId, Optional.empty(), generation, rig.nowMs);
+            return fixture.group.validateCommit(memberId, Optional.empty(), generation, fixture.nowMs);
         }
     }
 
     @Nested
     class Deleting {
         @Test
-        void isForGroupsWithoutMembers() {
+        void requiresAnEmptyGroup() {
             // given
-            var a = rig.client("a");
-            rig.stable(a);
+            var a = fixture.client("a");
+            fixture.stable(a);
 
             // when
-            var whileMembers = rig.group.delete();
+            var withMembers = fixture.group.delete();
             a.leaves("");
-            var empty = rig.group.delete();
+            var empty = fixture.group.delete();
 
             // then
-            assertThat(whileMembers).isEqualTo(Errors.NON_EMPTY_GROUP);
+            assertThat(withMembers).isEqualTo(Errors.NON_EMPTY_GROUP);
             assertThat(empty).isEqualTo(Errors.NONE);
-            assertThat(rig.group.delete()).isEqualTo(Errors.GROUP_ID_NOT_FOUND);
+            assertThat(fixture.group.delete()).isEqualTo(Errors.GROUP_ID_NOT_FOUND);
         }
 
         @Test
-        void sendsLateCallersToLookTheGroupUpAgain() {
+        void failsLaterRequestsWithCoordinatorNotAvailable() {
             // given
-            var a = rig.client("a");
-            rig.stable(a);
+            var a = fixture.client("a");
+            fixture.stable(a);
             a.leaves("");
-            rig.group.delete();
+            fixture.group.delete();
 
             // then
             assertThat(a.heartbeats(1)).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
@@ -1120,76 +1120,76 @@ class ClassicGroupTest {
         }
 
         @Test
-        void offsetsOfTopicsThatAreReadStay() {
+        void keepsOffsetsOfSubscribedTopics() {
             // given
-            rig.stable(rig.client("a").reading("t"), rig.client("b").reading("u"));
+            fixture.stable(fixture.client("a").subscribedTo("t"), fixture.client("b").subscribedTo("u"));
 
             // then
-            assertThat(rig.group.admitOffsetDelete()).isEqualTo(Errors.NONE);
-            assertThat(rig.group.reads("t")).isTrue();
-            assertThat(rig.group.reads("u")).isTrue();
-            assertThat(rig.group.reads("v")).isFalse();
+            assertThat(fixture.group.validateOffsetDelete()).isEqualTo(Errors.NONE);
+            assertThat(fixture.group.isSubscribedTo("t")).isTrue();
+            assertThat(fixture.group.isSubscribedTo("u")).isTrue();
+            assertThat(fixture.group.isSubscribedTo("v")).isFalse();
         }
 
         @Test
-        void offsetsOfMembersThatAreNoConsumersStay() {
+        void keepsOffsetsIfTheMembersAreNotConsumers() {
             // given
-            var worker = rig.client("worker");
+            var worker = fixture.client("worker");
             worker.protocolType = "connect";
-            rig.stable(worker);
+            fixture.stable(worker);
 
             // then
-            assertThat(rig.group.admitOffsetDelete()).isEqualTo(Errors.NON_EMPTY_GROUP);
+            assertThat(fixture.group.validateOffsetDelete()).isEqualTo(Errors.NON_EMPTY_GROUP);
         }
     }
 
     @Nested
-    class AfterARestartOfTheCoordinator {
+    class AfterCoordinatorRestart {
         @Test
-        void membersGoOnWithoutARebalance() {
+        void membersContinueWithoutARebalance() {
             // given
-            var a = rig.client("a");
-            var b = rig.client("b");
-            rig.stable(a, b);
+            var a = fixture.client("a");
+            var b = fixture.client("b");
+            fixture.stable(a, b);
 
             // when
-            rig.restart();
+            fixture.restart();
 
             // then
             assertThat(a.heartbeats()).isEqualTo(Errors.NONE);
             assertThat(b.commits()).isEqualTo(Errors.NONE);
             b.syncs();
             assertThat(b.assignment()).isEqualTo("assignment of " + b.memberId);
-            assertThat(rig.group.leaderId()).contains(a.memberId);
+            assertThat(fixture.group.leaderId()).contains(a.memberId);
         }
 
         @Test
-        void sessionsBeginAnew() {
+        void sessionsRestart() {
             // given
-            var a = rig.client("a");
-            rig.stable(a);
-            rig.advance(9_000);
-            rig.restart();
+            var a = fixture.client("a");
+            fixture.stable(a);
+            fixture.advance(9_000);
+            fixture.restart();
 
             // when
-            rig.advance(9_999);
-            var stillThere = a.heartbeats();
-            rig.advance(10_000);
+            fixture.advance(9_999);
+            var beforeTimeout = a.heartbeats();
+            fixture.advance(10_000);
 
             // then
-            assertThat(stillThere).isEqualTo(Errors.NONE);
-            assertThat(rig.group.stateName()).isEqualTo("Empty");
+            assertThat(beforeTimeout).isEqualTo(Errors.NONE);
+            assertThat(fixture.group.stateName()).isEqualTo("Empty");
         }
 
         @Test
-        void callsThatWaitWhenItStopsAreSentAway() {
+        void pendingRequestsFailWithNotCoordinator() {
             // given
-            var a = rig.client("a");
-            rig.stable(a);
-            var b = rig.client("b").joins();
+            var a = fixture.client("a");
+            fixture.stable(a);
+            var b = fixture.client("b").joins();
 
             // when
-            rig.step(new GroupEvent.Resign());
+            fixture.step(new GroupEvent.Resign());
 
             // then
             assertThat(b.join.error()).isEqualTo(Errors.NOT_COORDINATOR);

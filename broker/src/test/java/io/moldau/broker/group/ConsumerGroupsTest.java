@@ -1,12 +1,12 @@
 package io.moldau.broker.group;
 
-import static io.moldau.broker.group.GroupCalls.done;
+import static io.moldau.broker.group.ClassicGroupClient.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.broker.group.consumer.Answer;
-import io.moldau.broker.group.consumer.Heartbeat;
+import io.moldau.broker.group.consumer.ConsumerHeartbeat;
+import io.moldau.broker.group.consumer.ConsumerHeartbeatResult;
 import io.moldau.broker.shard.Shards;
 import io.moldau.env.Clock;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
@@ -30,13 +30,13 @@ import org.junit.jupiter.api.Test;
 /// is fenced, then node 2.
 class ConsumerGroupsTest {
     private final Shards shards = Shards.start(2, "test-consumers", Clock.system());
-    private final MemoryGroupStore store = new MemoryGroupStore();
+    private final InMemoryMetadataStore store = new InMemoryMetadataStore();
     private final GroupCoordinator first = coordinator(1);
     private final GroupCoordinator second = coordinator(2);
     private Uuid topicId;
 
     private GroupCoordinator coordinator(int node) {
-        var settings = GroupSettings.defaults().withInitialRebalanceDelayMs(0);
+        var settings = GroupCoordinatorSettings.defaults().withInitialRebalanceDelayMs(0);
         var coordinator = new GroupCoordinator(node, shards, store, settings, Clock.system());
         store.onPublished(coordinator);
         return coordinator;
@@ -57,25 +57,25 @@ class ConsumerGroupsTest {
         shards.close();
     }
 
-    private static CompletableFuture<Answer> report(GroupCoordinator at, String id, int epoch) {
-        boolean joins = epoch == Heartbeat.JOINING;
-        return at.heartbeat(
+    private static CompletableFuture<ConsumerHeartbeatResult> heartbeat(GroupCoordinator coordinator, String id, int epoch) {
+        boolean isJoining = epoch == ConsumerHeartbeat.JOINING;
+        return coordinator.heartbeat(
                 "orders",
-                new Heartbeat(
+                new ConsumerHeartbeat(
                         id,
                         epoch,
                         Optional.empty(),
                         Optional.empty(),
-                        joins ? 60_000 : -1,
-                        joins ? Optional.of(List.of("t")) : Optional.empty(),
+                        isJoining ? 60_000 : -1,
+                        isJoining ? Optional.of(List.of("t")) : Optional.empty(),
                         Optional.empty(),
                         Optional.empty(),
-                        joins ? Optional.of(Set.of()) : Optional.empty(),
+                        isJoining ? Optional.of(Set.of()) : Optional.empty(),
                         "client",
                         "/127.0.0.1"));
     }
 
-    private Set<PartitionId> all() {
+    private Set<PartitionId> allPartitions() {
         return Set.of(
                 new PartitionId(topicId, 0),
                 new PartitionId(topicId, 1),
@@ -83,35 +83,35 @@ class ConsumerGroupsTest {
     }
 
     @Test
-    void aMemberIsToldOnlyWhatANewCoordinatorWouldKnow() {
+    void aResponseIsSentOnlyAfterTheMemberIsSaved() {
         store.hold();
-        var joined = report(first, "anne", Heartbeat.JOINING);
+        var joined = heartbeat(first, "anne", ConsumerHeartbeat.JOINING);
         assertThat(joined).isNotDone();
 
         store.release();
 
-        assertThat(done(joined).assignment()).contains(all());
+        assertThat(resultOf(joined).assignment()).contains(allPartitions());
         assertThat(store.image().consumerGroup("orders").members().get("anne").partitions())
-                .isEqualTo(all());
+                .isEqualTo(allPartitions());
     }
 
     @Test
-    void whoseChangeNobodyKnowsTheFateOfIsToAskAgain() {
+    void aSaveWithUnknownOutcomeFailsTheHeartbeatWithARetriableError() {
         store.hold();
-        var joined = report(first, "anne", Heartbeat.JOINING);
-        await().until(() -> store.waiting() > 0);
+        var joined = heartbeat(first, "anne", ConsumerHeartbeat.JOINING);
+        await().until(() -> store.heldCount() > 0);
 
-        store.lose();
+        store.dropInFlight();
 
-        assertThatThrownBy(() -> done(joined))
+        assertThatThrownBy(() -> resultOf(joined))
                 .hasCauseInstanceOf(CoordinatorNotAvailableException.class);
         store.release();
-        assertThat(done(report(first, "anne", Heartbeat.JOINING)).assignment()).contains(all());
+        assertThat(resultOf(heartbeat(first, "anne", ConsumerHeartbeat.JOINING)).assignment()).contains(allPartitions());
     }
 
     @Test
-    void aGroupGoesByItsOwnSettingsFromTheNextReportOn() {
-        int epoch = done(report(first, "anne", Heartbeat.JOINING)).memberEpoch();
+    void groupConfigsApplyFromTheNextHeartbeat() {
+        int epoch = resultOf(heartbeat(first, "anne", ConsumerHeartbeat.JOINING)).memberEpoch();
 
         store.apply(
                 new AlterConfigs(
@@ -119,114 +119,114 @@ class ConsumerGroupsTest {
                         List.of(ConfigChange.set("consumer.heartbeat.interval.ms", "7000")),
                         false));
 
-        assertThat(done(report(first, "anne", epoch)).heartbeatIntervalMs()).isEqualTo(7_000);
+        assertThat(resultOf(heartbeat(first, "anne", epoch)).heartbeatIntervalMs()).isEqualTo(7_000);
     }
 
     @Test
-    void membersGoOnAtTheNextCoordinator() {
-        int epoch = done(report(first, "anne", Heartbeat.JOINING)).memberEpoch();
+    void membersContinueAtTheNewCoordinator() {
+        int epoch = resultOf(heartbeat(first, "anne", ConsumerHeartbeat.JOINING)).memberEpoch();
 
         store.fence(1);
-        var alive = done(report(second, "anne", epoch));
+        var response = resultOf(heartbeat(second, "anne", epoch));
 
-        assertThat(alive.error()).isEqualTo(Errors.NONE);
-        assertThat(alive.memberEpoch()).isEqualTo(epoch);
+        assertThat(response.error()).isEqualTo(Errors.NONE);
+        assertThat(response.memberEpoch()).isEqualTo(epoch);
     }
 
     /// Clients treat `GROUP_ID_NOT_FOUND` as fatal.
     @Test
-    void aCoordinatorThatHasNotHeardOfItsSuccessorMissesNoGroup() {
+    void aStaleCoordinatorDoesNotReturnGroupIdNotFound() {
         // given
         store.hold();
-        var reported = report(first, "anne", 3); // It joined at the new coordinator.
+        var response = heartbeat(first, "anne", 3); // It joined at the new coordinator.
 
         // when
         store.fence(1);
         store.release();
 
         // then
-        assertThatThrownBy(() -> done(reported)).hasCauseInstanceOf(NotCoordinatorException.class);
+        assertThatThrownBy(() -> resultOf(response)).hasCauseInstanceOf(NotCoordinatorException.class);
     }
 
     /// Found by the simulation, seed 91138364: the new coordinator had assigned the partitions to
     /// another member.
     @Test
-    void aCoordinatorThatHasNotHeardOfItsSuccessorGivesNobodyTheirPartitionsBack() {
+    void aStaleCoordinatorDoesNotAssignPartitionsToARejoiningMember() {
         // given
-        done(report(first, "anne", Heartbeat.JOINING));
+        resultOf(heartbeat(first, "anne", ConsumerHeartbeat.JOINING));
         store.hold();
-        var again = report(first, "anne", Heartbeat.JOINING); // The new coordinator removed it.
+        var rejoined = heartbeat(first, "anne", ConsumerHeartbeat.JOINING); // The new coordinator removed it.
 
         // when
         store.fence(1);
         store.release();
 
         // then
-        assertThatThrownBy(() -> done(again)).hasCauseInstanceOf(NotCoordinatorException.class);
+        assertThatThrownBy(() -> resultOf(rejoined)).hasCauseInstanceOf(NotCoordinatorException.class);
     }
 
     @Test
-    void whoWasPutOutNeitherCommitsNorFetches() {
-        int epoch = done(report(first, "anne", Heartbeat.JOINING)).memberEpoch();
-        var calls = new GroupCalls(first, Clock.system(), topicId);
-        assertThat(done(calls.commit("orders", 5, 0, "anne", epoch)))
+    void aRemovedMemberCannotCommitOrFetchOffsets() {
+        int epoch = resultOf(heartbeat(first, "anne", ConsumerHeartbeat.JOINING)).memberEpoch();
+        var client = new ClassicGroupClient(first, Clock.system(), topicId);
+        assertThat(resultOf(client.commit("orders", 5, 0, "anne", epoch)))
                 .isInstanceOf(Outcome.Accepted.class);
-        assertThat(done(first.admitFetch("orders", "anne", epoch))).isEqualTo(Errors.NONE);
+        assertThat(resultOf(first.validateOffsetFetch("orders", "anne", epoch))).isEqualTo(Errors.NONE);
 
-        done(report(first, "anne", Heartbeat.LEAVING));
-        done(report(first, "bert", Heartbeat.JOINING));
+        resultOf(heartbeat(first, "anne", ConsumerHeartbeat.LEAVING));
+        resultOf(heartbeat(first, "bert", ConsumerHeartbeat.JOINING));
 
-        assertThat(((Outcome.Refused) done(calls.commit("orders", 1, 0, "anne", epoch))).error())
+        assertThat(((Outcome.Rejected) resultOf(client.commit("orders", 1, 0, "anne", epoch))).error())
                 .isEqualTo(Errors.UNKNOWN_MEMBER_ID);
-        assertThat(done(first.admitFetch("orders", "anne", epoch)))
+        assertThat(resultOf(first.validateOffsetFetch("orders", "anne", epoch)))
                 .isEqualTo(Errors.UNKNOWN_MEMBER_ID);
         assertThat(store.offsets().get("orders", "t", 0).offset()).isEqualTo(5);
     }
 
     @Test
-    void aGroupWithoutMembersBecomesOneOfTheOtherKind() {
-        var calls = new GroupCalls(first, Clock.system(), topicId);
-        var classic = calls.settled("orders");
-        done(calls.leave("orders", classic.memberId()));
+    void anEmptyGroupChangesItsType() {
+        var client = new ClassicGroupClient(first, Clock.system(), topicId);
+        var classic = client.joinAndSync("orders");
+        resultOf(client.leave("orders", classic.memberId()));
 
-        assertThat(done(report(first, "anne", Heartbeat.JOINING)).error()).isEqualTo(Errors.NONE);
-        assertThat(done(first.describe("orders")).orElseThrow().type()).isEqualTo("consumer");
-        done(report(first, "anne", Heartbeat.LEAVING));
+        assertThat(resultOf(heartbeat(first, "anne", ConsumerHeartbeat.JOINING)).error()).isEqualTo(Errors.NONE);
+        assertThat(resultOf(first.describe("orders")).orElseThrow().type()).isEqualTo("consumer");
+        resultOf(heartbeat(first, "anne", ConsumerHeartbeat.LEAVING));
 
-        calls.settled("orders");
-        assertThat(done(first.describe("orders")).orElseThrow().type()).isEqualTo("classic");
+        client.joinAndSync("orders");
+        assertThat(resultOf(first.describe("orders")).orElseThrow().type()).isEqualTo("classic");
         assertThat(store.image().consumerGroups()).isEmpty();
     }
 
     @Test
     void onlyAGroupWithoutMembersIsDeleted() {
-        done(report(first, "anne", Heartbeat.JOINING));
-        assertThat(done(first.delete("orders"))).isEqualTo(Errors.NON_EMPTY_GROUP);
-        done(report(first, "anne", Heartbeat.LEAVING));
+        resultOf(heartbeat(first, "anne", ConsumerHeartbeat.JOINING));
+        assertThat(resultOf(first.delete("orders"))).isEqualTo(Errors.NON_EMPTY_GROUP);
+        resultOf(heartbeat(first, "anne", ConsumerHeartbeat.LEAVING));
 
-        assertThat(done(first.delete("orders"))).isEqualTo(Errors.NONE);
+        assertThat(resultOf(first.delete("orders"))).isEqualTo(Errors.NONE);
 
         assertThat(store.image().consumerGroups()).isEmpty();
-        assertThat(done(first.describe("orders"))).isEmpty();
+        assertThat(resultOf(first.describe("orders"))).isEmpty();
     }
 
     /// Found by the simulation: a deletion with an unknown outcome was retried, and deleted a group
     /// that had members by then, together with its offsets.
     @Test
-    void nobodyJoinsAGroupWhoseDeletionIsUnderWay() {
+    void aJoinIsRejectedWhileTheDeletionIsInFlight() {
         // given
-        done(report(first, "anne", Heartbeat.JOINING));
-        done(report(first, "anne", Heartbeat.LEAVING));
+        resultOf(heartbeat(first, "anne", ConsumerHeartbeat.JOINING));
+        resultOf(heartbeat(first, "anne", ConsumerHeartbeat.LEAVING));
         store.hold();
         var deleted = first.delete("orders");
-        await().until(() -> store.waiting() > 0);
-        store.lose();
-        assertThat(done(deleted)).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
+        await().until(() -> store.heldCount() > 0);
+        store.dropInFlight();
+        assertThat(resultOf(deleted)).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
 
         // when
         store.release();
-        var tooEarly = done(report(first, "bert", Heartbeat.JOINING));
-        await().until(() -> done(report(first, "bert", Heartbeat.JOINING)).error() == Errors.NONE);
+        var tooEarly = resultOf(heartbeat(first, "bert", ConsumerHeartbeat.JOINING));
+        await().until(() -> resultOf(heartbeat(first, "bert", ConsumerHeartbeat.JOINING)).error() == Errors.NONE);
 
         // then
         assertThat(tooEarly.error()).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);

@@ -1,6 +1,6 @@
 package io.moldau.broker.group;
 
-import static io.moldau.broker.group.GroupCalls.done;
+import static io.moldau.broker.group.ClassicGroupClient.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.shard.Shards;
@@ -34,23 +34,23 @@ class ExpiringOffsetsTest {
                 }
             };
     private final Shards shards = Shards.start(1, "test-group", clock);
-    private final MemoryGroupStore store = new MemoryGroupStore();
+    private final InMemoryMetadataStore store = new InMemoryMetadataStore();
     private final GroupCoordinator groups =
             new GroupCoordinator(
                     1,
                     shards,
                     store,
-                    GroupSettings.defaults().withInitialRebalanceDelayMs(0),
+                    GroupCoordinatorSettings.defaults().withInitialRebalanceDelayMs(0),
                     clock);
-    private GroupCalls calls;
+    private ClassicGroupClient client;
 
     @BeforeEach
     void commitOnce() {
         store.withOffsetsTopic(1);
         groups.start();
-        calls = new GroupCalls(groups, clock, store.withTopic("t", 3));
-        var commit = new CommitOffsets("orders", clock.wallMs(), -1, calls.topics(42, -1), -1);
-        done(groups.commit(commit, "", Optional.empty(), -1, true));
+        client = new ClassicGroupClient(groups, clock, store.withTopic("t", 3));
+        var commit = new CommitOffsets("orders", clock.wallMs(), -1, client.topics(42, -1), -1);
+        resultOf(groups.commit(commit, "", Optional.empty(), -1, true));
     }
 
     @AfterEach
@@ -59,28 +59,28 @@ class ExpiringOffsetsTest {
         shards.close();
     }
 
-    private List<Expiry> after(long passedMs) {
-        aheadMs.set(passedMs);
+    private List<UpcomingOffsetExpiry> expiringAfter(long elapsedMs) {
+        aheadMs.set(elapsedMs);
         groups.expireOffsets();
         for (int round = 0; round < 3; round++) {
-            shards.all().forEach(shard -> done(CompletableFuture.runAsync(() -> {}, shard)));
+            shards.all().forEach(shard -> resultOf(CompletableFuture.runAsync(() -> {}, shard)));
         }
-        return done(groups.expiring());
+        return resultOf(groups.expiringOffsets());
     }
 
     @Test
-    void areToldOnTheLastDay() {
-        var before = after(SIX_DAYS_MS - MINUTE_MS);
+    void areReportedOnTheLastDay() {
+        var before = expiringAfter(SIX_DAYS_MS - MINUTE_MS);
 
-        var told = after(SIX_DAYS_MS + MINUTE_MS);
+        var reported = expiringAfter(SIX_DAYS_MS + MINUTE_MS);
 
         assertThat(before).isEmpty();
-        assertThat(told)
+        assertThat(reported)
                 .singleElement()
                 .satisfies(expiry -> {
                     assertThat(expiry.groupId()).isEqualTo("orders");
                     assertThat(expiry.offsets()).isEqualTo(1);
-                    assertThat(expiry.leftMs())
+                    assertThat(expiry.expiresInMs())
                             .isBetween(
                                     TimeUnit.DAYS.toMillis(1) - 2 * MINUTE_MS,
                                     TimeUnit.DAYS.toMillis(1) - MINUTE_MS);
@@ -88,12 +88,12 @@ class ExpiringOffsetsTest {
     }
 
     @Test
-    void areNotToldAnyMoreOnceAMemberReadsThem() {
-        var before = after(SIX_DAYS_MS + MINUTE_MS);
+    void areNoLongerReportedOnceAMemberSubscribes() {
+        var before = expiringAfter(SIX_DAYS_MS + MINUTE_MS);
 
-        done(calls.sync("orders", done(calls.join("orders", 10_000))));
+        resultOf(client.sync("orders", resultOf(client.join("orders", 10_000))));
 
         assertThat(before).hasSize(1);
-        assertThat(done(groups.expiring())).isEmpty();
+        assertThat(resultOf(groups.expiringOffsets())).isEmpty();
     }
 }

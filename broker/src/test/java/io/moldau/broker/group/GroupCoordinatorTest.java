@@ -1,25 +1,25 @@
 package io.moldau.broker.group;
 
-import static io.moldau.broker.group.GroupCalls.done;
+import static io.moldau.broker.group.ClassicGroupClient.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.broker.group.GroupAnswer.Alive;
-import io.moldau.broker.group.GroupAnswer.Joined;
-import io.moldau.broker.group.GroupAnswer.Left;
-import io.moldau.broker.group.GroupAnswer.Synced;
+import io.moldau.broker.group.GroupResponse.HeartbeatResult;
+import io.moldau.broker.group.GroupResponse.JoinGroupResult;
+import io.moldau.broker.group.GroupResponse.LeaveGroupResult;
+import io.moldau.broker.group.GroupResponse.SyncGroupResult;
 import io.moldau.broker.group.consumer.ConsumerGroupSettings;
 import io.moldau.broker.shard.Shards;
 import io.moldau.env.Clock;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.MetadataCommand.BeginProducer;
-import io.moldau.metadata.MetadataCommand.CommitInTransaction;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
+import io.moldau.metadata.MetadataCommand.InitProducerId;
 import io.moldau.metadata.MetadataCommand.PartitionCommit;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.MetadataCommand.TopicCommits;
 import io.moldau.metadata.MetadataCommand.TopicPartitions;
+import io.moldau.metadata.MetadataCommand.TxnOffsetCommit;
 import io.moldau.metadata.OffsetBlock;
 import io.moldau.metadata.Outcome;
 import java.time.Duration;
@@ -54,7 +54,7 @@ class GroupCoordinatorTest {
                 }
             };
     private final Shards shards = Shards.start(2, "test-group", clock);
-    private final MemoryGroupStore store = new MemoryGroupStore();
+    private final InMemoryMetadataStore store = new InMemoryMetadataStore();
     private GroupCoordinator groups = coordinator();
     private Uuid topicId;
 
@@ -72,7 +72,7 @@ class GroupCoordinatorTest {
     }
 
     private GroupCoordinator coordinator() {
-        var settings = GroupSettings.defaults().withInitialRebalanceDelayMs(0);
+        var settings = GroupCoordinatorSettings.defaults().withInitialRebalanceDelayMs(0);
         return new GroupCoordinator(1, shards, store, settings, clock);
     }
 
@@ -86,41 +86,41 @@ class GroupCoordinatorTest {
     // ---- members ----
 
     @Test
-    void membersHearOfAnAssignmentOnceItIsDurable() {
+    void membersReceiveAnAssignmentOnceItIsDurable() {
         // given
-        var joined = done(join("orders", 10_000));
+        var joined = resultOf(join("orders", 10_000));
         store.hold();
 
         // when
         var synced = sync("orders", joined);
-        await().until(() -> store.waiting() == 1);
-        boolean answeredBefore = synced.isDone();
+        await().until(() -> store.heldCount() == 1);
+        boolean respondedBefore = synced.isDone();
         store.release();
 
         // then
-        assertThat(answeredBefore).isFalse();
-        assertThat(done(synced).assignment().toStringUtf8()).isEqualTo("all partitions");
+        assertThat(respondedBefore).isFalse();
+        assertThat(resultOf(synced).assignment().toStringUtf8()).isEqualTo("all partitions");
         assertThat(store.image().group("orders").members()).hasSize(1);
     }
 
     @Test
-    void membersGoOnAfterARestart() {
+    void membersContinueAfterARestart() {
         // given
-        var joined = done(join("orders", 10_000));
-        done(sync("orders", joined));
+        var joined = resultOf(join("orders", 10_000));
+        resultOf(sync("orders", joined));
 
         // when
         restart();
 
         // then
-        assertThat(done(heartbeat("orders", joined)).error()).isEqualTo(Errors.NONE);
+        assertThat(resultOf(heartbeat("orders", joined)).error()).isEqualTo(Errors.NONE);
     }
 
     @Test
-    void membersThatDoNotComeBackAfterARestartExpire() {
+    void membersThatDoNotReconnectAfterARestartExpire() {
         // given
         var settings =
-                new GroupSettings(
+                new GroupCoordinatorSettings(
                         1,
                         10_000,
                         0,
@@ -131,7 +131,7 @@ class GroupCoordinatorTest {
                         ConsumerGroupSettings.defaults());
         groups = new GroupCoordinator(1, shards, store, settings, clock);
         groups.start();
-        done(sync("orders", done(join("orders", 300))));
+        resultOf(sync("orders", resultOf(join("orders", 300))));
         groups.close();
 
         // when
@@ -144,10 +144,10 @@ class GroupCoordinatorTest {
     }
 
     @Test
-    void callsThatWaitAreAnsweredWhenItStops() {
+    void pendingRequestsFailOnShutdown() {
         // given
-        var joined = done(join("orders", 10_000));
-        done(sync("orders", joined));
+        var joined = resultOf(join("orders", 10_000));
+        resultOf(sync("orders", joined));
         var second = join("orders", 10_000);
         awaitState("orders", "PreparingRebalance");
 
@@ -155,22 +155,22 @@ class GroupCoordinatorTest {
         groups.close();
 
         // then
-        assertThat(done(second).error()).isEqualTo(Errors.NOT_COORDINATOR);
-        assertThatThrownBy(() -> done(heartbeat("orders", joined)))
+        assertThat(resultOf(second).error()).isEqualTo(Errors.NOT_COORDINATOR);
+        assertThatThrownBy(() -> resultOf(heartbeat("orders", joined)))
                 .hasCauseInstanceOf(CoordinatorNotAvailableException.class);
     }
 
     /// The group's state in the store is stale while a save is in flight.
     @Test
-    void aGroupStaysWhatItIsUntilTheStoreKnows() {
+    void aGroupIsNotReloadedWhileASaveIsInFlight() {
         // given
-        var joined = done(join("orders", 10_000));
-        done(sync("orders", joined));
+        var joined = resultOf(join("orders", 10_000));
+        resultOf(sync("orders", joined));
         store.hold();
 
         // when
-        done(leave("orders", joined.memberId()));
-        var described = done(groups.describe("orders")).orElseThrow();
+        resultOf(leave("orders", joined.memberId()));
+        var described = resultOf(groups.describe("orders")).orElseThrow();
         store.release();
 
         // then
@@ -180,17 +180,17 @@ class GroupCoordinatorTest {
     /// Found by the simulation, seed 3001496: after a save with an unknown outcome the coordinator
     /// reloaded the older state from the store, and the generation decreased.
     @Test
-    void aGroupStaysWhatItIsWhenASaveIsGivenUpThatMayStillBeDecided() {
+    void aGroupIsNotReloadedAfterASaveWithUnknownOutcome() {
         // given
-        var joined = done(join("orders", 10_000));
-        done(sync("orders", joined));
+        var joined = resultOf(join("orders", 10_000));
+        resultOf(sync("orders", joined));
         store.hold();
-        done(leave("orders", joined.memberId()));
+        resultOf(leave("orders", joined.memberId()));
 
         // when
-        store.giveUp();
+        store.failInFlight();
         shards.all().forEach(shard -> CompletableFuture.runAsync(() -> {}, shard).join());
-        var described = done(groups.describe("orders")).orElseThrow();
+        var described = resultOf(groups.describe("orders")).orElseThrow();
         store.release();
 
         // then
@@ -200,39 +200,39 @@ class GroupCoordinatorTest {
     /// Found by the simulation, seed 30015231: the coordinator reloaded the members that were still
     /// in the store, and they committed offsets to a group that was deleted a moment later.
     @Test
-    void nobodyIsAMemberOfAGroupWhoseDeletionIsGivenUpAndMayStillBeDecided() {
+    void membersAreNotRestoredAfterADeletionWithUnknownOutcome() {
         // given
-        var joined = done(join("orders", 10_000));
-        done(sync("orders", joined));
+        var joined = resultOf(join("orders", 10_000));
+        resultOf(sync("orders", joined));
         store.hold();
-        done(leave("orders", joined.memberId()));
+        resultOf(leave("orders", joined.memberId()));
         var deleted = groups.delete("orders");
-        await().until(() -> store.waiting() == 2);
+        await().until(() -> store.heldCount() == 2);
 
         // when
-        store.giveUp();
-        done(deleted);
-        var alive = done(heartbeat("orders", joined));
+        store.failInFlight();
+        resultOf(deleted);
+        var response = resultOf(heartbeat("orders", joined));
         store.release();
 
         // then
-        assertThat(alive.error()).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
+        assertThat(response.error()).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
         await().atMost(Duration.ofSeconds(10))
-                .until(() -> done(groups.describe("orders")).isEmpty());
-        assertThat(done(join("orders", 10_000)).generation()).isEqualTo(1);
+                .until(() -> resultOf(groups.describe("orders")).isEmpty());
+        assertThat(resultOf(join("orders", 10_000)).generation()).isEqualTo(1);
     }
 
     @Test
-    void aSaveThatIsGivenUpAndNeverDecidedIsMadeUpFor() {
+    void aLostSaveIsRetried() {
         // given
-        var joined = done(join("orders", 10_000));
-        done(sync("orders", joined));
+        var joined = resultOf(join("orders", 10_000));
+        resultOf(sync("orders", joined));
         store.hold();
-        done(leave("orders", joined.memberId()));
-        await().until(() -> store.waiting() == 1);
+        resultOf(leave("orders", joined.memberId()));
+        await().until(() -> store.heldCount() == 1);
 
         // when
-        store.lose();
+        store.dropInFlight();
         store.release();
 
         // then
@@ -242,46 +242,46 @@ class GroupCoordinatorTest {
     }
 
     @Test
-    void groupsDoNotDisturbOneAnother() {
+    void groupsAreIndependent() {
         // given
         var members =
                 List.of("a", "b", "c", "d").stream()
-                        .map(group -> Map.entry(group, done(join(group, 10_000))))
+                        .map(group -> Map.entry(group, resultOf(join(group, 10_000))))
                         .toList();
 
         // when
-        members.forEach(member -> done(sync(member.getKey(), member.getValue())));
+        members.forEach(member -> resultOf(sync(member.getKey(), member.getValue())));
 
         // then
         assertThat(members)
                 .allSatisfy(member ->
-                        assertThat(done(heartbeat(member.getKey(), member.getValue())))
-                                .isEqualTo(new Alive(Errors.NONE)));
+                        assertThat(resultOf(heartbeat(member.getKey(), member.getValue())))
+                                .isEqualTo(new HeartbeatResult(Errors.NONE)));
     }
 
     // ---- commits ----
 
     @Test
-    void aCommitIsAnsweredOnceItIsApplied() {
+    void aCommitIsAcknowledgedOnceItIsApplied() {
         // given
         store.hold();
 
         // when
         var committed = commit("simple", 42, "", -1);
-        await().until(() -> store.waiting() == 1);
-        boolean answeredBefore = committed.isDone();
+        await().until(() -> store.heldCount() == 1);
+        boolean respondedBefore = committed.isDone();
         store.release();
 
         // then
-        assertThat(answeredBefore).isFalse();
-        assertThat(done(committed)).isInstanceOf(Outcome.Accepted.class);
+        assertThat(respondedBefore).isFalse();
+        assertThat(resultOf(committed)).isInstanceOf(Outcome.Accepted.class);
         assertThat(store.offsets().get("simple", "t", 0).offset()).isEqualTo(42);
     }
 
     @Test
-    void aGenerationOfAGroupThatDoesNotExistIsRefused() {
+    void aCommitWithAGenerationIsRejectedForAnUnknownGroup() {
         // when
-        var outcome = done(commit("unknown", 42, "member", 3));
+        var outcome = resultOf(commit("unknown", 42, "member", 3));
 
         // then
         assertThat(error(outcome)).isEqualTo(Errors.GROUP_ID_NOT_FOUND);
@@ -289,12 +289,12 @@ class GroupCoordinatorTest {
     }
 
     @Test
-    void aStrangerMayNotCommitInAGroupOfOffsetsAlone() {
+    void anUnknownMemberCannotCommitToAGroupThatOnlyHasOffsets() {
         // given
-        done(commit("simple", 42, "", -1));
+        resultOf(commit("simple", 42, "", -1));
 
         // when
-        var outcome = done(commit("simple", 43, "member", 3));
+        var outcome = resultOf(commit("simple", 43, "member", 3));
 
         // then
         assertThat(error(outcome)).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
@@ -303,17 +303,17 @@ class GroupCoordinatorTest {
     @Test
     void committedOffsetsOutliveMembersAndRestarts() {
         // given
-        var joined = done(join("orders", 10_000));
-        done(sync("orders", joined));
-        done(commit("orders", 42, joined.memberId(), joined.generation()));
-        done(leave("orders", joined.memberId()));
+        var joined = resultOf(join("orders", 10_000));
+        resultOf(sync("orders", joined));
+        resultOf(commit("orders", 42, joined.memberId(), joined.generation()));
+        resultOf(leave("orders", joined.memberId()));
 
         // when
         restart();
 
         // then
         assertThat(store.offsets().get("orders", "t", 0).offset()).isEqualTo(42);
-        assertThat(done(groups.describe("orders")).orElseThrow().state()).isEqualTo("Empty");
+        assertThat(resultOf(groups.describe("orders")).orElseThrow().state()).isEqualTo("Empty");
     }
 
     // ---- administration ----
@@ -321,15 +321,15 @@ class GroupCoordinatorTest {
     @Test
     void listsEveryGroupThatHasMembersStateOrOffsets() {
         // given
-        done(sync("stable", done(join("stable", 10_000))));
-        var gone = done(join("gone", 10_000));
-        done(sync("gone", gone));
-        done(leave("gone", gone.memberId()));
+        resultOf(sync("stable", resultOf(join("stable", 10_000))));
+        var gone = resultOf(join("gone", 10_000));
+        resultOf(sync("gone", gone));
+        resultOf(leave("gone", gone.memberId()));
         await().until(() -> store.image().group("gone").members().isEmpty());
-        done(commit("simple", 1, "", -1));
+        resultOf(commit("simple", 1, "", -1));
 
         // when
-        var listed = done(groups.list());
+        var listed = resultOf(groups.list());
 
         // then
         assertThat(listed)
@@ -341,46 +341,46 @@ class GroupCoordinatorTest {
     }
 
     @Test
-    void doesNotRememberWhoOnlyAsked() {
+    void aHeartbeatDoesNotCreateAGroup() {
         // given
-        done(heartbeat("unknown", Joined.refused(Errors.NONE, "x")));
+        resultOf(heartbeat("unknown", JoinGroupResult.rejected(Errors.NONE, "x")));
 
         // when
-        var described = done(groups.describe("unknown"));
+        var described = resultOf(groups.describe("unknown"));
 
         // then
         assertThat(described).isEmpty();
-        assertThat(done(groups.list())).isEmpty();
+        assertThat(resultOf(groups.list())).isEmpty();
     }
 
     @Test
-    void deletesAGroupWithItsOffsetsWhenNobodyIsAMember() {
+    void deletesAnEmptyGroupWithItsOffsets() {
         // given
-        var joined = done(join("orders", 10_000));
-        done(sync("orders", joined));
-        done(commit("orders", 42, joined.memberId(), joined.generation()));
+        var joined = resultOf(join("orders", 10_000));
+        resultOf(sync("orders", joined));
+        resultOf(commit("orders", 42, joined.memberId(), joined.generation()));
 
         // when
-        var whileMembers = done(groups.delete("orders"));
-        done(leave("orders", joined.memberId()));
-        var empty = done(groups.delete("orders"));
+        var withMembers = resultOf(groups.delete("orders"));
+        resultOf(leave("orders", joined.memberId()));
+        var empty = resultOf(groups.delete("orders"));
 
         // then
-        assertThat(whileMembers).isEqualTo(Errors.NON_EMPTY_GROUP);
+        assertThat(withMembers).isEqualTo(Errors.NON_EMPTY_GROUP);
         assertThat(empty).isEqualTo(Errors.NONE);
         assertThat(store.image().group("orders")).isNull();
         assertThat(store.offsets().all("orders")).isEmpty();
-        assertThat(done(groups.delete("orders"))).isEqualTo(Errors.GROUP_ID_NOT_FOUND);
+        assertThat(resultOf(groups.delete("orders"))).isEqualTo(Errors.GROUP_ID_NOT_FOUND);
     }
 
     @Test
-    void aGroupCanBeBornAgainAfterItsDeletion() {
+    void aDeletedGroupCanBeCreatedAgain() {
         // given
-        done(commit("orders", 42, "", -1));
-        done(groups.delete("orders"));
+        resultOf(commit("orders", 42, "", -1));
+        resultOf(groups.delete("orders"));
 
         // when
-        var joined = done(join("orders", 10_000));
+        var joined = resultOf(join("orders", 10_000));
 
         // then
         assertThat(joined.error()).isEqualTo(Errors.NONE);
@@ -388,16 +388,16 @@ class GroupCoordinatorTest {
     }
 
     @Test
-    void offsetsOfATopicThatIsReadAreNotDeleted() {
+    void offsetsOfASubscribedTopicAreNotDeleted() {
         // given
         store.withTopic("u", 1);
-        var joined = done(join("orders", 10_000));
-        done(sync("orders", joined));
-        done(commit("orders", 42, joined.memberId(), joined.generation()));
+        var joined = resultOf(join("orders", 10_000));
+        resultOf(sync("orders", joined));
+        resultOf(commit("orders", 42, joined.memberId(), joined.generation()));
 
         // when
         var errors =
-                done(
+                resultOf(
                         groups.deleteOffsets(
                                 "orders",
                                 List.of(
@@ -414,12 +414,12 @@ class GroupCoordinatorTest {
     // ---- expiry ----
 
     @Test
-    void offsetsOfAGroupThatIsEmptyForLongExpireWithIt() {
+    void anEmptyGroupAndItsOffsetsExpireAfterTheRetentionPeriod() {
         // given
-        var joined = done(join("orders", 10_000));
-        done(sync("orders", joined));
-        done(commit("orders", 42, joined.memberId(), joined.generation()));
-        done(leave("orders", joined.memberId()));
+        var joined = resultOf(join("orders", 10_000));
+        resultOf(sync("orders", joined));
+        resultOf(commit("orders", 42, joined.memberId(), joined.generation()));
+        resultOf(leave("orders", joined.memberId()));
 
         // when
         expire(WEEK_MS - 60_000);
@@ -435,7 +435,7 @@ class GroupCoordinatorTest {
     @Test
     void offsetsOfAClientWithoutAGroupExpireAWeekAfterTheCommit() {
         // given
-        done(commit("simple", 42, "", -1));
+        resultOf(commit("simple", 42, "", -1));
 
         // when
         expire(WEEK_MS + 60_000);
@@ -448,12 +448,12 @@ class GroupCoordinatorTest {
     void aPendingTransactionalOffsetKeepsItsPartitionAndGroupFromExpiring() {
         // given
         store.apply(new RaiseFeatureLevel("", ClusterImage.FEATURE_LEVEL));
-        done(commit("simple", 42, "", -1));
+        resultOf(commit("simple", 42, "", -1));
         var producer =
-                ((Outcome.ProducerBegun) store.apply(new BeginProducer("x", 60_000, null, 1)))
+                ((Outcome.ProducerEpochAssigned) store.apply(new InitProducerId("x", 60_000, null, 1)))
                         .producer();
         var pending = new CommitOffsets("simple", clock.wallMs(), -1, topics(43), -1);
-        store.apply(new CommitInTransaction("x", producer, true, OffsetBlock.of(pending), 1));
+        store.apply(new TxnOffsetCommit("x", producer, true, OffsetBlock.of(pending), 1));
 
         // when
         expire(WEEK_MS + 60_000);
@@ -464,11 +464,11 @@ class GroupCoordinatorTest {
     }
 
     @Test
-    void offsetsWithATimeOfTheirOwnExpireThen() {
+    void offsetsExpireAtTheirExplicitExpireTimestamp() {
         // given
-        var wish =
+        var commit =
                 new CommitOffsets("simple", clock.wallMs(), clock.wallMs() + 1_000, topics(42), -1);
-        done(groups.commit(wish, "", Optional.empty(), -1, true));
+        resultOf(groups.commit(commit, "", Optional.empty(), -1, true));
 
         // when
         expire(2_000);
@@ -478,11 +478,11 @@ class GroupCoordinatorTest {
     }
 
     @Test
-    void offsetsOfMembersDoNotExpireHoweverOld() {
+    void offsetsOfSubscribedTopicsNeverExpire() {
         // given
-        var joined = done(join("orders", 10_000));
-        done(sync("orders", joined));
-        done(commit("orders", 42, joined.memberId(), joined.generation()));
+        var joined = resultOf(join("orders", 10_000));
+        resultOf(sync("orders", joined));
+        resultOf(commit("orders", 42, joined.memberId(), joined.generation()));
 
         // when
         expire(2 * WEEK_MS);
@@ -492,16 +492,16 @@ class GroupCoordinatorTest {
     }
 
     @Test
-    void offsetsOfATopicThatNoMemberReadsExpire() {
+    void offsetsOfAnUnsubscribedTopicExpire() {
         // given
         var other = store.withTopic("u", 1);
-        var joined = done(join("orders", 10_000));
-        done(sync("orders", joined));
+        var joined = resultOf(join("orders", 10_000));
+        resultOf(sync("orders", joined));
         var commits =
                 List.of(
                         topics(42).getFirst(),
                         new TopicCommits(other, "u", List.of(new PartitionCommit(0, 7, -1, ""))));
-        done(
+        resultOf(
                 groups.commit(
                         new CommitOffsets("orders", clock.wallMs(), -1, commits, -1),
                         joined.memberId(),
@@ -522,9 +522,9 @@ class GroupCoordinatorTest {
     @Test
     void offsetsDoNotExpireWhileTheGroupRebalances() {
         // given
-        var joined = done(join("orders", 10_000));
-        done(sync("orders", joined));
-        done(commit("orders", 42, joined.memberId(), joined.generation()));
+        var joined = resultOf(join("orders", 10_000));
+        resultOf(sync("orders", joined));
+        resultOf(commit("orders", 42, joined.memberId(), joined.generation()));
         var second = join("orders", 10_000);
         awaitState("orders", "PreparingRebalance");
 
@@ -537,20 +537,20 @@ class GroupCoordinatorTest {
     }
 
     @Test
-    void offsetsDoNotExpireUnderACommitThatIsUnderWay() {
+    void offsetsDoNotExpireWhileACommitIsInFlight() {
         // given
-        done(commit("simple", 42, "", -1));
+        resultOf(commit("simple", 42, "", -1));
         wallAheadMs.set(WEEK_MS + 60_000);
         store.hold();
         var renewed = commit("simple", 43, "", -1);
-        await().until(() -> store.waiting() == 1);
+        await().until(() -> store.heldCount() == 1);
 
         // when
         expire(WEEK_MS + 60_000);
         store.release();
 
         // then
-        assertThat(done(renewed)).isInstanceOf(Outcome.Accepted.class);
+        assertThat(resultOf(renewed)).isInstanceOf(Outcome.Accepted.class);
         assertThat(store.offsets().get("simple", "t", 0).offset()).isEqualTo(43);
     }
 
@@ -559,46 +559,46 @@ class GroupCoordinatorTest {
         wallAheadMs.set(aheadMs);
         groups.expireOffsets();
         for (int round = 0; round < 3; round++) {
-            shards.all().forEach(shard -> done(CompletableFuture.runAsync(() -> {}, shard)));
+            shards.all().forEach(shard -> resultOf(CompletableFuture.runAsync(() -> {}, shard)));
         }
     }
 
     // ---- requests ----
 
     private void awaitState(String group, String state) {
-        await().until(() -> done(groups.describe(group)).orElseThrow().state().equals(state));
+        await().until(() -> resultOf(groups.describe(group)).orElseThrow().state().equals(state));
     }
 
-    private GroupCalls calls() {
-        return new GroupCalls(groups, clock, topicId);
+    private ClassicGroupClient client() {
+        return new ClassicGroupClient(groups, clock, topicId);
     }
 
-    private CompletableFuture<Joined> join(String group, int sessionMs) {
-        return calls().join(group, sessionMs);
+    private CompletableFuture<JoinGroupResult> join(String group, int sessionMs) {
+        return client().join(group, sessionMs);
     }
 
-    private CompletableFuture<Synced> sync(String group, Joined joined) {
-        return calls().sync(group, joined);
+    private CompletableFuture<SyncGroupResult> sync(String group, JoinGroupResult joined) {
+        return client().sync(group, joined);
     }
 
-    private CompletableFuture<Alive> heartbeat(String group, Joined joined) {
-        return calls().heartbeat(group, joined);
+    private CompletableFuture<HeartbeatResult> heartbeat(String group, JoinGroupResult joined) {
+        return client().heartbeat(group, joined);
     }
 
-    private CompletableFuture<Left> leave(String group, String memberId) {
-        return calls().leave(group, memberId);
+    private CompletableFuture<LeaveGroupResult> leave(String group, String memberId) {
+        return client().leave(group, memberId);
     }
 
     private CompletableFuture<Outcome> commit(
             String group, long offset, String memberId, int generation) {
-        return calls().commit(group, offset, -1, memberId, generation);
+        return client().commit(group, offset, -1, memberId, generation);
     }
 
     private List<TopicCommits> topics(long offset) {
-        return calls().topics(offset, -1);
+        return client().topics(offset, -1);
     }
 
     private static Errors error(Outcome outcome) {
-        return ((Outcome.Refused) outcome).error();
+        return ((Outcome.Rejected) outcome).error();
     }
 }

@@ -8,12 +8,12 @@ import org.junit.jupiter.api.Test;
 
 /// Members with a `group.instance.id` (KIP-345).
 class StaticMembersTest {
-    private final GroupRig rig = GroupRig.undelayed();
+    private final ClassicGroupFixture fixture = ClassicGroupFixture.withoutInitialDelay();
 
     @Test
-    void joinWithTheirFirstCall() {
+    void joinWithTheirFirstRequest() {
         // given
-        var a = rig.staticClient("a");
+        var a = fixture.staticClient("a");
 
         // when
         a.sendJoin();
@@ -23,11 +23,11 @@ class StaticMembersTest {
     }
 
     @Test
-    void comeBackFromARestartWithoutARebalance() {
+    void rejoinAfterARestartWithoutARebalance() {
         // given
-        var a = rig.staticClient("a");
-        var b = rig.staticClient("b");
-        rig.stable(a, b);
+        var a = fixture.staticClient("a");
+        var b = fixture.staticClient("b");
+        fixture.stable(a, b);
         int generation = a.generation();
         var idBefore = b.memberId;
 
@@ -42,29 +42,29 @@ class StaticMembersTest {
     }
 
     @Test
-    void areToldTheirNewIdOnlyOnceItIsSaved() {
+    void receiveTheirNewIdOnlyOnceItIsSaved() {
         // given
-        var a = rig.staticClient("a");
-        rig.stable(a);
-        rig.holdSaves = true;
+        var a = fixture.staticClient("a");
+        fixture.stable(a);
+        fixture.holdSaves = true;
 
         // when
         a.restarts();
-        boolean waited = a.join.waits();
-        rig.completeSaves();
+        boolean waited = a.join.isPending();
+        fixture.completeSaves();
 
         // then
         assertThat(waited).isTrue();
-        assertThat(rig.saved.getLast().members().getFirst().memberId())
+        assertThat(fixture.saved.getLast().members().getFirst().memberId())
                 .isEqualTo(a.joined().memberId());
     }
 
     @Test
-    void fenceWhoStillActsInTheirName() {
+    void fenceTheirPreviousMemberId() {
         // given
-        var old = rig.staticClient("a");
-        rig.stable(old);
-        var restarted = rig.staticClient("a");
+        var old = fixture.staticClient("a");
+        fixture.stable(old);
+        var restarted = fixture.staticClient("a");
 
         // when
         restarted.joins();
@@ -78,43 +78,43 @@ class StaticMembersTest {
     }
 
     @Test
-    void fenceACallThatStillWaits() {
+    void fenceAPendingJoinOfTheirPreviousMemberId() {
         // given
-        var a = rig.client("a");
-        rig.stable(a);
-        var old = rig.staticClient("b").joins();
-        var restarted = rig.staticClient("b");
+        var a = fixture.client("a");
+        fixture.stable(a);
+        var old = fixture.staticClient("b").joins();
+        var restarted = fixture.staticClient("b");
 
         // when
         restarted.joins();
 
         // then
         assertThat(old.join.error()).isEqualTo(Errors.FENCED_INSTANCE_ID);
-        assertThat(restarted.join.waits()).isTrue();
+        assertThat(restarted.join.isPending()).isTrue();
     }
 
     @Test
-    void aLeaderThatComesBackIsToldToSkipTheAssignment() {
+    void aRestartedLeaderSkipsTheAssignment() {
         // given
-        var a = rig.staticClient("a");
-        var b = rig.staticClient("b");
-        rig.stable(a, b);
+        var a = fixture.staticClient("a");
+        var b = fixture.staticClient("b");
+        fixture.stable(a, b);
 
         // when
         a.restarts();
 
         // then
-        assertThat(a.leads()).isTrue();
+        assertThat(a.isLeader()).isTrue();
         assertThat(a.joined().skipAssignment()).isTrue();
         assertThat(a.joined().members()).hasSize(2);
     }
 
     @Test
-    void anOlderLeaderThatComesBackIsNotToldThatItLeads() {
+    void aRestartedLeaderWithoutSkipAssignmentReceivesTheOldLeaderId() {
         // given
-        var a = rig.staticClient("a");
-        a.skipsAssignment = false;
-        rig.stable(a);
+        var a = fixture.staticClient("a");
+        a.supportsSkipAssignment = false;
+        fixture.stable(a);
         var idBefore = a.memberId;
 
         // when
@@ -122,48 +122,48 @@ class StaticMembersTest {
 
         // then
         assertThat(a.joined().leaderId()).isEqualTo(idBefore);
-        assertThat(a.leads()).isFalse();
+        assertThat(a.isLeader()).isFalse();
         assertThat(a.joined().members()).isEmpty();
     }
 
     @Test
-    void rebalanceWhenTheyComeBackWithAnotherSubscription() {
+    void rebalanceWhenTheyRestartWithAnotherSubscription() {
         // given
-        var a = rig.staticClient("a");
-        var b = rig.staticClient("b");
-        rig.stable(a, b);
+        var a = fixture.staticClient("a");
+        var b = fixture.staticClient("b");
+        fixture.stable(a, b);
 
         // when
-        b.reading("t", "u").restarts();
+        b.subscribedTo("t", "u").restarts();
 
         // then
-        assertThat(b.join.waits()).isTrue();
+        assertThat(b.join.isPending()).isTrue();
         assertThat(a.heartbeats()).isEqualTo(Errors.REBALANCE_IN_PROGRESS);
     }
 
     @Test
-    void doNotRebalanceForAnAssignorsOwnNotes() {
+    void doNotRebalanceWhenOnlyUserDataChanges() {
         // given
-        var a = rig.staticClient("a");
-        a.protocols.put("range", GroupRig.subscription(ByteString.copyFromUtf8("owned t-0"), "t"));
-        rig.stable(a);
-        a.protocols.put("range", GroupRig.subscription("t"));
+        var a = fixture.staticClient("a");
+        a.protocols.put("range", ClassicGroupFixture.subscription(ByteString.copyFromUtf8("owned t-0"), "t"));
+        fixture.stable(a);
+        a.protocols.put("range", ClassicGroupFixture.subscription("t"));
 
         // when
         a.restarts();
 
         // then
-        assertThat(rig.group.isStable()).isTrue();
+        assertThat(fixture.group.isStable()).isTrue();
     }
 
     @Test
-    void rebalanceWhenTheyComeBackWithAnotherProtocol() {
+    void rebalanceWhenTheyRestartWithAnotherProtocol() {
         // given
-        var a = rig.staticClient("a").offering("range");
-        rig.stable(a);
+        var a = fixture.staticClient("a").withProtocols("range");
+        fixture.stable(a);
 
         // when
-        a.offering("sticky", "range").restarts();
+        a.withProtocols("sticky", "range").restarts();
 
         // then
         assertThat(a.joined().protocolName()).contains("sticky");
@@ -171,132 +171,132 @@ class StaticMembersTest {
     }
 
     @Test
-    void rebalanceWhenTheyComeBackWhileTheLeaderAssigns() {
+    void rebalanceWhenTheyRestartDuringTheSyncPhase() {
         // given
-        var a = rig.staticClient("a");
-        rig.stable(a);
-        var b = rig.staticClient("b").joins();
+        var a = fixture.staticClient("a");
+        fixture.stable(a);
+        var b = fixture.staticClient("b").joins();
         a.joins();
 
         // when
         b.restarts();
 
         // then
-        assertThat(b.join.waits()).isTrue();
-        assertThat(rig.group.stateName()).isEqualTo("PreparingRebalance");
+        assertThat(b.join.isPending()).isTrue();
+        assertThat(fixture.group.stateName()).isEqualTo("PreparingRebalance");
     }
 
     @Test
-    void keepTheirPlaceInARebalanceThatTheyMiss() {
+    void remainMembersWhenTheyMissARebalance() {
         // given
-        var a = rig.staticClient("a");
+        var a = fixture.staticClient("a");
         a.sessionMs = 600_000;
-        rig.stable(a);
-        var b = rig.client("b").joins();
+        fixture.stable(a);
+        var b = fixture.client("b").joins();
 
         // when
-        rig.advance(GroupRig.REBALANCE_MS);
+        fixture.advance(ClassicGroupFixture.REBALANCE_MS);
 
         // then
-        b.takeId();
-        assertThat(b.leads()).isTrue();
+        b.adoptMemberId();
+        assertThat(b.isLeader()).isTrue();
         assertThat(b.joined().members()).hasSize(2);
     }
 
     @Test
     void areNotExpectedToSyncAGenerationThatTheyMissed() {
         // given
-        var a = rig.staticClient("a");
+        var a = fixture.staticClient("a");
         a.sessionMs = 600_000;
-        rig.stable(a);
-        var b = rig.client("b");
+        fixture.stable(a);
+        var b = fixture.client("b");
         b.sessionMs = 600_000;
         b.joins();
-        rig.advance(GroupRig.REBALANCE_MS);
+        fixture.advance(ClassicGroupFixture.REBALANCE_MS);
         b.syncs();
 
         // when
-        rig.advance(GroupRig.REBALANCE_MS);
+        fixture.advance(ClassicGroupFixture.REBALANCE_MS);
 
         // then
         assertThat(b.heartbeats()).isEqualTo(Errors.NONE);
-        assertThat(rig.group.members()).hasSize(2);
+        assertThat(fixture.group.members()).hasSize(2);
     }
 
     @Test
-    void areNotOutForASyncOfTheGenerationBefore() {
+    void areNotRemovedForAMissingSyncOfThePreviousGeneration() {
         // given
-        var a = rig.staticClient("a");
+        var a = fixture.staticClient("a");
         a.sessionMs = 600_000;
         a.joins(); // It never sends SyncGroup.
-        var b = rig.client("b");
+        var b = fixture.client("b");
         b.sessionMs = 600_000;
         b.joins();
-        rig.advance(GroupRig.REBALANCE_MS);
+        fixture.advance(ClassicGroupFixture.REBALANCE_MS);
         b.syncs();
 
         // when
-        rig.advance(GroupRig.REBALANCE_MS);
+        fixture.advance(ClassicGroupFixture.REBALANCE_MS);
 
         // then
-        assertThat(rig.group.members()).hasSize(2);
+        assertThat(fixture.group.members()).hasSize(2);
     }
 
     @Test
-    void keepTheLeadOverARestartOfTheCoordinator() {
+    void remainLeaderAfterACoordinatorRestart() {
         // given
-        var a = rig.staticClient("a");
-        rig.stable(a, rig.staticClient("b"));
+        var a = fixture.staticClient("a");
+        fixture.stable(a, fixture.staticClient("b"));
         a.restarts();
 
         // when
-        rig.restart();
+        fixture.restart();
 
         // then
-        assertThat(rig.group.leaderId()).contains(a.memberId);
+        assertThat(fixture.group.leaderId()).contains(a.memberId);
     }
 
     @Test
-    void leaveWhenTheirSessionEnds() {
+    void areRemovedWhenTheirSessionExpires() {
         // given
-        var a = rig.staticClient("a");
-        rig.stable(a);
+        var a = fixture.staticClient("a");
+        fixture.stable(a);
 
         // when
-        rig.advance(GroupRig.SESSION_MS);
+        fixture.advance(ClassicGroupFixture.SESSION_MS);
 
         // then
-        assertThat(rig.group.stateName()).isEqualTo("Empty");
+        assertThat(fixture.group.stateName()).isEqualTo("Empty");
     }
 
     @Test
-    void aloneAndAllAwayKeepTheGroupWaiting() {
+    void extendTheJoinPhaseIfNoMemberHasRejoined() {
         // given
-        var a = rig.staticClient("a");
+        var a = fixture.staticClient("a");
         a.sessionMs = 600_000;
-        var b = rig.staticClient("b");
-        rig.stable(a, b);
+        var b = fixture.staticClient("b");
+        fixture.stable(a, b);
 
         // when
-        rig.advance(GroupRig.REBALANCE_MS + GroupRig.SESSION_MS);
+        fixture.advance(ClassicGroupFixture.REBALANCE_MS + ClassicGroupFixture.SESSION_MS);
 
         // then
-        assertThat(rig.group.stateName()).isEqualTo("PreparingRebalance");
-        assertThat(rig.group.members()).hasSize(1);
+        assertThat(fixture.group.stateName()).isEqualTo("PreparingRebalance");
+        assertThat(fixture.group.members()).hasSize(1);
     }
 
     @Test
     void anUnknownInstanceIsAnUnknownMember() {
         // given
-        var a = rig.client("a");
-        rig.stable(a);
-        var stranger = rig.staticClient("s");
-        stranger.memberId = "made-up";
+        var a = fixture.client("a");
+        fixture.stable(a);
+        var unknown = fixture.staticClient("s");
+        unknown.memberId = "made-up";
 
         // when
-        stranger.sendJoin();
+        unknown.sendJoin();
 
         // then
-        assertThat(stranger.join.error()).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
+        assertThat(unknown.join.error()).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
     }
 }

@@ -149,7 +149,7 @@ public class ListenerProtectionTest {
         var server = PeerServer.open(loopback, protection);
         opened.add(server);
         for (var service : List.of(METADATA, RECORDS)) {
-            server.serveQuick(
+            server.serveOnEventLoop(
                     ServerServiceDefinition.builder(service)
                             .addMethod(
                                     echo(service),
@@ -176,7 +176,7 @@ public class ListenerProtectionTest {
     }
 
     /// A fallback takes a second connection, so this retries.
-    private static void assertGets(
+    private static void assertStatus(
             Status.Code expected, PeerProtection from, PeerAddress to, String service) {
         try (var channels = PeerChannels.open(from)) {
             await().pollDelay(0, TimeUnit.SECONDS)
@@ -186,7 +186,7 @@ public class ListenerProtectionTest {
     }
 
     private static void assertAccepted(PeerProtection from, PeerAddress to) {
-        assertGets(Status.Code.OK, from, to, RECORDS);
+        assertStatus(Status.Code.OK, from, to, RECORDS);
     }
 
     private static void assertRejected(PeerProtection from, PeerAddress to) {
@@ -196,7 +196,7 @@ public class ListenerProtectionTest {
     }
 
     @Test
-    void requiredClientCertificatesKeepStrangersOut() {
+    void peersWithoutATrustedCertificateAreRejected() {
         var port = serve(node(MUTUAL, certificate("one")));
 
         assertAccepted(node(MUTUAL, certificate("two")), port);
@@ -223,7 +223,7 @@ public class ListenerProtectionTest {
     }
 
     @Test
-    void withAnAuthorizerAClientsCertificateIsNotANodes() {
+    void withAnAuthorizerAClientCertificateIsRejected() {
         var superUsers =
                 "ssl.principal.mapping.rules=RULE:^CN=(.*)$/$1/U\nsuper.users=User:a; User:TWO";
         var port = serve(node(MUTUAL, certificate("one"), AUTHORIZER, superUsers));
@@ -249,7 +249,7 @@ public class ListenerProtectionTest {
     }
 
     @Test
-    void aPrincipalBuilderNamesTheNodes() {
+    void aPrincipalBuilderIdentifiesNodes() {
         var builder = "super.users=Node:2\nprincipal.builder.class=" + Builder.class.getName();
         var port = serve(node(MUTUAL, certificate("one"), AUTHORIZER, builder));
 
@@ -326,7 +326,7 @@ public class ListenerProtectionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"mismatched", "foreign", "server"})
-    void aCertificateThatNodesWouldRejectStopsTheStart(String name) {
+    void aCertificateThatNodesWouldRejectFailsStartup(String name) {
         assertThatThrownBy(() -> node(MUTUAL, certificate(name)))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining("handshake of this node with itself");
@@ -406,7 +406,7 @@ public class ListenerProtectionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"SSL", "SASL_PLAINTEXT", "SASL_SSL"})
-    void besidePlaintextControllersOnlyReplicationIsProtected(String protocol) {
+    void withPlaintextControllersOnlyReplicationIsProtected(String protocol) {
         var controller = serve(anonymous());
         var settings =
                 String.join(
@@ -423,10 +423,10 @@ public class ListenerProtectionTest {
         assertRejected(broker, serve(anonymous()));
         assertRejected(anonymous(), port);
 
-        assertGets(Status.Code.OK, broker, controller, METADATA);
+        assertStatus(Status.Code.OK, broker, controller, METADATA);
 
-        assertGets(Status.Code.OK, anonymous(), port, METADATA);
-        assertGets(Status.Code.UNAUTHENTICATED, anonymous(), port, RECORDS);
+        assertStatus(Status.Code.OK, anonymous(), port, METADATA);
+        assertStatus(Status.Code.UNAUTHENTICATED, anonymous(), port, RECORDS);
         assertAccepted(node(settings), port);
     }
 

@@ -1,7 +1,7 @@
 package io.moldau.broker.internode;
 
 import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.Sources;
+import io.moldau.broker.config.SettingSources;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -20,7 +20,7 @@ final class NodeSettings {
     private NodeSettings() {}
 
     /// Later lines win; a key without `=` is removed.
-    static PeerPlan plan(Path data, String... lines) {
+    static PeerProtectionPlan plan(Path data, String... lines) {
         var settings = new HashMap<>(Map.of("log.dirs", data.toString()));
         (BASE + String.join("\n", lines))
                 .lines()
@@ -28,7 +28,7 @@ final class NodeSettings {
                 .map(line -> line.split("=", 2))
                 .forEach(pair ->
                         settings.compute(pair[0], (_, _) -> pair.length < 2 ? null : pair[1]));
-        return PeerPlan.of(BrokerConfig.load(Sources.of(settings)));
+        return PeerProtectionPlan.of(BrokerConfig.load(SettingSources.of(settings)));
     }
 
     static String internal(String protocol) {

@@ -3,9 +3,9 @@ package io.moldau.broker.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.Sources;
+import io.moldau.broker.config.SettingSources;
 import io.moldau.broker.group.GroupUsage;
-import io.moldau.broker.group.MemoryGroupStore;
+import io.moldau.broker.group.InMemoryMetadataStore;
 import io.moldau.env.Clock;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +18,7 @@ class GroupAdmissionTest {
     private GroupUsage usage = new GroupUsage(0, 0);
 
     private GroupAdmission admission(String limit, int value) throws Exception {
-        var config = BrokerConfig.load(Sources.of(Map.of(limit, String.valueOf(value))));
+        var config = BrokerConfig.load(SettingSources.of(Map.of(limit, String.valueOf(value))));
         var clock =
                 new Clock() {
                     @Override
@@ -32,7 +32,7 @@ class GroupAdmissionTest {
                     }
                 };
         return new GroupAdmission(
-                new MemoryGroupStore(),
+                new InMemoryMetadataStore(),
                 () -> CompletableFuture.completedFuture(usage),
                 () -> config,
                 clock);

@@ -15,24 +15,24 @@ import org.slf4j.event.Level;
 class EventFormatTest {
     private static final long TIME_MS = Instant.parse("2026-11-21T09:30:00.123Z").toEpochMilli();
 
-    private static Event event(String logger, String message, KeyValuePair... facts) {
-        return new Event(
-                TIME_MS, Level.WARN, logger, "shard-1", message, List.of(facts), Optional.empty());
+    private static LogEvent event(String logger, String message, KeyValuePair... keyValues) {
+        return new LogEvent(
+                TIME_MS, Level.WARN, logger, "shard-1", message, List.of(keyValues), Optional.empty());
     }
 
-    private static String text(Event event) {
+    private static String text(LogEvent event) {
         return new TextFormat(false).format(event);
     }
 
-    private static String json(Event event) {
+    private static String json(LogEvent event) {
         return new JsonFormat().format(event);
     }
 
     @Test
-    void writesTimeLevelPlaceMessageAndFactsAsText() {
+    void writesTimeLevelLoggerMessageAndKeyValuesAsText() {
         var event =
                 event(
-                        "io.moldau.broker.net.Endpoint",
+                        "io.moldau.broker.net.SocketServer",
                         "connection closed",
                         new KeyValuePair("client", "127.0.0.1:4711"),
                         new KeyValuePair("reason", "idle too long"),
@@ -48,7 +48,7 @@ class EventFormatTest {
     void writesTheSameAsJson() {
         var event =
                 event(
-                        "io.moldau.broker.net.Endpoint",
+                        "io.moldau.broker.net.SocketServer",
                         "connection \"closed\"",
                         new KeyValuePair("port", 9092),
                         new KeyValuePair("level", "x"),
@@ -57,13 +57,13 @@ class EventFormatTest {
         assertThat(json(event))
                 .isEqualTo(
                         "{\"time\":\"2026-11-21T09:30:00.123Z\",\"level\":\"WARN\","
-                                + "\"logger\":\"io.moldau.broker.net.Endpoint\","
+                                + "\"logger\":\"io.moldau.broker.net.SocketServer\","
                                 + "\"thread\":\"shard-1\",\"message\":\"connection \\\"closed\\\"\","
                                 + "\"port\":9092,\"_level\":\"x\",\"topic\":null}\n");
     }
 
     @Test
-    void colourStandsAroundTheLevelOnly() {
+    void coloursTheLevelButNotTheMessage() {
         var line = new TextFormat(true).format(event("a.B", "m"));
 
         assertThat(line).contains("\033[33mWARN \033[0m a.B  m");
@@ -72,7 +72,7 @@ class EventFormatTest {
     @Test
     void addsTheStackTraceOfAFailure() {
         var event =
-                new Event(
+                new LogEvent(
                         TIME_MS,
                         Level.ERROR,
                         "a.B",
@@ -89,7 +89,7 @@ class EventFormatTest {
 
     /// A client that chooses a client id or a topic name must not be able to forge a log line.
     @Property(tries = 200)
-    void nobodyForgesALine(@ForAll String message, @ForAll String key, @ForAll String value) {
+    void inputCannotForgeALine(@ForAll String message, @ForAll String key, @ForAll String value) {
         var event = event("a.B", message, new KeyValuePair(key, value));
 
         for (var line : List.of(text(event), json(event))) {
@@ -99,7 +99,7 @@ class EventFormatTest {
     }
 
     @Property(tries = 200)
-    void tellsTimeLikeTheJdk(@ForAll @LongRange(min = 0, max = 253402300799999L) long timeMs) {
+    void formatsTimestampsLikeTheJdk(@ForAll @LongRange(min = 0, max = 253402300799999L) long timeMs) {
         var out = new StringBuilder();
 
         Timestamps.append(out, timeMs);

@@ -23,7 +23,7 @@ class LoggingTest {
     private final ByteArrayOutputStream written = new ByteArrayOutputStream();
 
     @BeforeEach
-    void catchTheErrorStream() {
+    void captureStandardError() {
         System.setErr(new PrintStream(written, true, StandardCharsets.UTF_8));
     }
 
@@ -41,7 +41,7 @@ class LoggingTest {
     }
 
     @Test
-    void slf4jFindsUs() {
+    void slf4jLoadsTheProvider() {
         assertThat(LOGGER).isInstanceOf(EventLogger.class);
     }
 
@@ -58,7 +58,7 @@ class LoggingTest {
     }
 
     @Test
-    void takesTheLastArgumentForTheFailure() {
+    void treatsATrailingThrowableAsTheCause() {
         // when
         LOGGER.error("lost {}", "t-0", new IllegalStateException("planted"));
 
@@ -67,10 +67,10 @@ class LoggingTest {
     }
 
     @Test
-    void theLongestNameDecidesTheLevel() {
+    void theLongestPrefixDeterminesTheLevel() {
         // given
-        Logging.setLevel("moldau.test", Optional.of(Threshold.ERROR));
-        Logging.setLevel(NAME, Optional.of(Threshold.DEBUG));
+        Logging.setLevel("moldau.test", Optional.of(LogThreshold.ERROR));
+        Logging.setLevel(NAME, Optional.of(LogThreshold.DEBUG));
 
         // when
         LOGGER.debug("enabled");
@@ -82,9 +82,9 @@ class LoggingTest {
     }
 
     @Test
-    void followsTheNameAboveWhenItsOwnLevelIsTakenBack() {
+    void inheritsTheParentLevelWhenItsOwnIsRemoved() {
         // given
-        Logging.setLevel(NAME, Optional.of(Threshold.OFF));
+        Logging.setLevel(NAME, Optional.of(LogThreshold.OFF));
         Logging.setLevel(NAME, Optional.empty());
 
         // when
@@ -92,27 +92,27 @@ class LoggingTest {
 
         // then
         assertThat(lines()).contains("enabled");
-        assertThat(Logging.levels()).containsEntry(NAME, Threshold.INFO);
+        assertThat(Logging.levels()).containsEntry(NAME, LogThreshold.INFO);
     }
 
     @Test
-    void readsLevelsAsTheyStandInTheEnvironment() {
+    void parsesLevelsInTheFormatOfTheEnvironmentVariable() {
         // when
         Logging.setLevels("error, moldau.test.Here=trace, moldau.test=loud");
 
         // then
         assertThat(LOGGER.isTraceEnabled()).isTrue();
-        assertThat(Logging.levels()).containsEntry("root", Threshold.ERROR);
+        assertThat(Logging.levels()).containsEntry("root", LogThreshold.ERROR);
     }
 
     @Test
-    void keepsLibrariesQuiet() {
+    void disablesInfoForLibraries() {
         assertThat(LoggerFactory.getLogger("org.apache.ratis.server").isInfoEnabled()).isFalse();
         assertThat(LoggerFactory.getLogger("io.netty.util").isInfoEnabled()).isFalse();
     }
 
     @Test
-    void writesJsonWhenAsked() {
+    void writesJsonWhenConfigured() {
         // given
         Logging.setFormat(Logging.Format.JSON);
 
@@ -125,7 +125,7 @@ class LoggingTest {
 
     /// Runs in a separate process, because `java.util.logging` is configured only once.
     @Test
-    void bringsInTheLogOfTheJdk() throws Exception {
+    void forwardsJavaUtilLogging() throws Exception {
         // given
         var java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         var command =

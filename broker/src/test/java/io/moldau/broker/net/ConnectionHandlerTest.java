@@ -21,12 +21,12 @@ final class ConnectionHandlerTest {
             new ConnectionHandler(
                     ListenerSecurity.none("TEST"),
                     channel,
-                    new RequestDecoder(new RequestRouter(List.of(Toy.prompt(ApiKeys.METADATA)))),
+                    new RequestDecoder(new RequestRouter(List.of(StubRequestHandler.immediate(ApiKeys.METADATA)))),
                     budget,
                     NetConfig.of(List.of()));
 
     @AfterEach
-    void releaseAnswers() {
+    void releaseResponses() {
         channel.releaseOutbound();
     }
 
@@ -36,7 +36,7 @@ final class ConnectionHandlerTest {
     }
 
     @Test
-    void isClosedWhenItsHalfFrameStandsStill() {
+    void closesAConnectionWithAStalledPartialFrame() {
         // given
         connect();
         channel.writeInbound(Unpooled.wrappedBuffer(Arrays.copyOf(Frames.metadata(1), 10)));
@@ -52,7 +52,7 @@ final class ConnectionHandlerTest {
     }
 
     @Test
-    void isLeftAloneBetweenFrames() {
+    void keepsAConnectionOpenBetweenFrames() {
         // given
         connect();
         channel.writeInbound(Unpooled.wrappedBuffer(Frames.metadata(1)));
@@ -66,16 +66,16 @@ final class ConnectionHandlerTest {
 
     /// The connection is not stalled: other connections hold the memory that it needs.
     @Test
-    void isLeftAloneWhileItWaitsForMemoryItself() {
+    void keepsAConnectionOpenWhileItWaitsForMemory() {
         // given
-        budget.tryTake(BUDGET_BYTES);
+        budget.tryReserve(BUDGET_BYTES);
         connect();
         channel.writeInbound(Unpooled.wrappedBuffer(Frames.metadata(1)));
 
         // when
         handler.closeIfStalled(0);
         boolean readWhileWaiting = channel.config().isAutoRead();
-        budget.giveBack(BUDGET_BYTES);
+        budget.release(BUDGET_BYTES);
         channel.runPendingTasks();
 
         // then

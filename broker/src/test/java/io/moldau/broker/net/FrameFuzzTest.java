@@ -2,10 +2,10 @@ package io.moldau.broker.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.api.ApiVersionsHandler;
-import io.moldau.broker.api.BrokerFeatures;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.api.RequestRouter;
+import io.moldau.broker.api.cluster.ApiVersionsHandler;
+import io.moldau.broker.api.cluster.BrokerFeatures;
 import io.moldau.broker.security.ListenerSecurity;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -44,11 +44,11 @@ final class FrameFuzzTest {
     private final NetConfig config =
             NetConfig.of(List.of()).withRequestBytesMax(1024 * 1024).withIdleMsMax(-1);
 
-    private int answers;
+    private int responses;
     private int closes;
 
     @Test
-    void survivesBrokenFrames() {
+    void survivesMalformedFrames() {
         long startNanos = System.nanoTime();
         EmbeddedChannel channel = null;
         for (int i = 0; i < INPUTS; i++) {
@@ -64,8 +64,8 @@ final class FrameFuzzTest {
         double seconds = (System.nanoTime() - startNanos) / 1e9;
         System.out.printf(
                 "frame fuzzing: %s inputs, %.0f per second, %s responses, %s connections closed%n",
-                INPUTS, INPUTS / seconds, answers, closes);
-        assertThat(answers).isPositive();
+                INPUTS, INPUTS / seconds, responses, closes);
+        assertThat(responses).isPositive();
         assertThat(closes).isPositive();
     }
 
@@ -75,7 +75,7 @@ final class FrameFuzzTest {
         var handlers = new ArrayList<RequestHandler<?, ?>>();
         for (var key : ApiKeys.values()) {
             if (key.hasValidVersion() && key != ApiKeys.API_VERSIONS) {
-                handlers.add(new Toy<>(key, (_, _) -> answer(key)));
+                handlers.add(new StubRequestHandler<>(key, (_, _) -> respond(key)));
             }
         }
         handlers.add(
@@ -83,7 +83,7 @@ final class FrameFuzzTest {
         return new RequestRouter(handlers);
     }
 
-    private CompletableFuture<ApiMessage> answer(ApiKeys key) {
+    private CompletableFuture<ApiMessage> respond(ApiKeys key) {
         var future = new CompletableFuture<ApiMessage>();
         Runnable done =
                 random.nextInt(20) == 0
@@ -116,8 +116,8 @@ final class FrameFuzzTest {
             case 0 -> Frames.withLength(frame);
             case 1, 2, 3 -> Frames.withLength(flipped(frame));
             case 4 -> Frames.withLength(Arrays.copyOf(frame, random.nextInt(frame.length + 1)));
-            case 5 -> Frames.withLength(withLie(frame));
-            case 6 -> mislabelled(frame);
+            case 5 -> Frames.withLength(withExtremeValue(frame));
+            case 6 -> withWrongLength(frame);
             case 7 -> Arrays.copyOf(Frames.withLength(frame), random.nextInt(frame.length + 4));
             case 8 -> Frames.withLength(noise(random.nextInt(1, 300)));
             default -> noise(random.nextInt(1, 300));
@@ -133,16 +133,16 @@ final class FrameFuzzTest {
     }
 
     /// Overwrites four bytes at a random position with an extreme count or length.
-    private byte[] withLie(byte[] frame) {
-        int[] lies = {Integer.MAX_VALUE, Integer.MIN_VALUE, -1, 1_000_001, 0x00ffffff, 10_001};
+    private byte[] withExtremeValue(byte[] frame) {
+        int[] values = {Integer.MAX_VALUE, Integer.MIN_VALUE, -1, 1_000_001, 0x00ffffff, 10_001};
         if (frame.length > 14) {
-            int where = random.nextInt(10, frame.length - 3);
-            ByteBuffer.wrap(frame).putInt(where, lies[random.nextInt(lies.length)]);
+            int position = random.nextInt(10, frame.length - 3);
+            ByteBuffer.wrap(frame).putInt(position, values[random.nextInt(values.length)]);
         }
         return frame;
     }
 
-    private byte[] mislabelled(byte[] frame) {
+    private byte[] withWrongLength(byte[] frame) {
         var whole = Frames.withLength(frame);
         int[] lengths = {-1, 0, Integer.MAX_VALUE, frame.length - 1, frame.length + 1};
         ByteBuffer.wrap(whole).putInt(0, lengths[random.nextInt(lengths.length)]);
@@ -178,7 +178,7 @@ final class FrameFuzzTest {
 
     private void drain(EmbeddedChannel channel) {
         for (ByteBuf part = channel.readOutbound(); part != null; part = channel.readOutbound()) {
-            answers += part.isReadable() ? 1 : 0;
+            responses += part.isReadable() ? 1 : 0;
             part.release();
         }
     }

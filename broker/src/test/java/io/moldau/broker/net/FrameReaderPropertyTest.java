@@ -48,12 +48,12 @@ final class FrameReaderPropertyTest {
             random.nextBytes(frame);
             frames.add(frame);
         }
-        var socket = new ToySocket(random);
+        var socket = new FakeSocket(random);
 
         for (var segment : segments(frames, random)) {
-            socket.arrive(segment);
+            socket.receive(segment);
         }
-        socket.openTheGate();
+        socket.openGate();
 
         assertThat(socket.received).hasSameSizeAs(frames);
         for (int i = 0; i < frames.size(); i++) {
@@ -65,14 +65,14 @@ final class FrameReaderPropertyTest {
     /// All memory is released, whatever the position at which the connection closes.
     @Property(tries = 200)
     void holdsNothingOnceClosed(
-            @ForAll("sizes") List<Integer> sizes, @ForAll long seed, @ForAll double where) {
+            @ForAll("sizes") List<Integer> sizes, @ForAll long seed, @ForAll double fraction) {
         var random = new Random(seed);
         var frames = sizes.stream().map(byte[]::new).toList();
         var segments = segments(frames, random);
-        var socket = new ToySocket(random);
+        var socket = new FakeSocket(random);
 
-        int until = (int) (segments.size() * Math.abs(where % 1));
-        segments.subList(0, until).forEach(socket::arrive);
+        int until = (int) (segments.size() * Math.abs(fraction % 1));
+        segments.subList(0, until).forEach(socket::receive);
 
         socket.close();
     }
@@ -95,7 +95,7 @@ final class FrameReaderPropertyTest {
 
     /// Reads as a Netty channel does: allocates a buffer, fills it with the available bytes and
     /// passes it to the reader.
-    private static final class ToySocket implements FrameReader.Receiver {
+    private static final class FakeSocket implements FrameReader.Receiver {
         private final EmbeddedChannel channel = new EmbeddedChannel();
         private final MemoryBudget budget = new MemoryBudget(BUDGET_BYTES);
         private final ReadGate gate;
@@ -105,7 +105,7 @@ final class FrameReaderPropertyTest {
         private final ChannelHandlerContext context;
         final List<byte[]> received = new ArrayList<>();
 
-        ToySocket(Random random) {
+        FakeSocket(Random random) {
             this.random = random;
             channel.config().setAllocator(POOL);
             channel.pipeline().addLast("reader", new ChannelInboundHandlerAdapter());
@@ -115,11 +115,11 @@ final class FrameReaderPropertyTest {
             handle = reader.allocator().newHandle();
         }
 
-        void arrive(byte[] segment) {
+        void receive(byte[] segment) {
             int position = 0;
             while (position < segment.length) {
                 if (!gate.isOpen()) {
-                    openTheGate();
+                    openGate();
                 }
                 handle.reset(channel.config());
                 var buffer = handle.allocate(POOL);
@@ -134,10 +134,10 @@ final class FrameReaderPropertyTest {
         }
 
         /// Every frame is released immediately, so lack of memory never keeps the gate closed.
-        void openTheGate() {
+        void openGate() {
             while (!gate.isOpen()) {
                 channel.runPendingTasks();
-                if (gate.open(ReadGate.REQUESTS_PILE_UP)) {
+                if (gate.open(ReadGate.REQUEST_BACKLOG)) {
                     reader.resume(context);
                 }
             }
@@ -149,9 +149,9 @@ final class FrameReaderPropertyTest {
             received.add(ByteBufUtil.getBytes(frame));
             int bytes = frame.capacity();
             frame.release();
-            budget.giveBack(bytes);
+            budget.release(bytes);
             if (random.nextInt(3) == 0) {
-                gate.close(ReadGate.REQUESTS_PILE_UP);
+                gate.close(ReadGate.REQUEST_BACKLOG);
             }
         }
 

@@ -33,7 +33,7 @@ final class FrameReaderTest implements FrameReader.Receiver {
     @Override
     public void onFrame(ByteBuf frame) {
         frames.add(frame.readableBytes());
-        budget.giveBack(frame.capacity());
+        budget.release(frame.capacity());
         frame.release();
     }
 
@@ -55,24 +55,24 @@ final class FrameReaderTest implements FrameReader.Receiver {
         assertThat(POOL.pinnedDirectMemory()).isZero();
     }
 
-    private void promise(int bytes) {
+    private void startFrame(int bytes) {
         reader.onBytes(context, Unpooled.buffer(Integer.BYTES + 1).writeInt(bytes).writeByte(0));
     }
 
     /// Reads into the buffer that the allocator provides, as the socket does.
     private void read(int bytes) {
-        int left = bytes;
-        while (left > 0) {
+        int remaining = bytes;
+        while (remaining > 0) {
             var buffer = reader.allocator().newHandle().allocate(POOL);
-            int count = Math.min(left, buffer.writableBytes());
+            int count = Math.min(remaining, buffer.writableBytes());
             reader.onBytes(context, buffer.writeZero(count));
-            left -= count;
+            remaining -= count;
         }
     }
 
     /// Kerberos uses empty tokens.
     @Test
-    void anEmptyFrameIsThereWithItsLength() {
+    void deliversAnEmptyFrameAsSoonAsItsLengthIsRead() {
         // when
         reader.onBytes(context, Unpooled.buffer(Integer.BYTES).writeInt(0));
 
@@ -81,18 +81,18 @@ final class FrameReaderTest implements FrameReader.Receiver {
     }
 
     @Test
-    void takesLittleOnALengthAlone() {
+    void reservesLittleMemoryForALengthPrefix() {
         // when
-        promise(3 * MIB);
+        startFrame(3 * MIB);
 
         // then
-        assertThat(budget.usedBytes()).isEqualTo(FrameReader.UNPROVEN_BYTES);
+        assertThat(budget.usedBytes()).isEqualTo(FrameReader.INITIAL_BUFFER_BYTES_MAX);
     }
 
     @Test
-    void neverHoldsMoreThanTwiceOfWhatHasCome() {
+    void reservesAtMostTwiceTheReceivedBytes() {
         // given
-        promise(3 * MIB);
+        startFrame(3 * MIB);
 
         // when
         read(300_000);
@@ -103,19 +103,19 @@ final class FrameReaderTest implements FrameReader.Receiver {
     }
 
     @Test
-    void givesAProvenConnectionTheWholeFrameAtOnce() {
+    void allocatesAFrameInFullAfterOneOfSimilarSize() {
         // given
-        promise(MIB);
+        startFrame(MIB);
         read(MIB - 1);
 
         // when
-        promise(MIB + 100_000);
-        var lent = reader.allocator().newHandle().allocate(POOL);
-        int room = lent.writableBytes();
-        lent.release();
+        startFrame(MIB + 100_000);
+        var buffer = reader.allocator().newHandle().allocate(POOL);
+        int writableBytes = buffer.writableBytes();
+        buffer.release();
 
         // then
         assertThat(frames).containsExactly(MIB);
-        assertThat(room).isEqualTo(MIB + 100_000 - 1);
+        assertThat(writableBytes).isEqualTo(MIB + 100_000 - 1);
     }
 }

@@ -42,7 +42,7 @@ final class Frames {
                 .array();
     }
 
-    static byte[] joined(byte[]... frames) {
+    static byte[] concat(byte[]... frames) {
         var all = new ByteArrayOutputStream();
         for (var frame : frames) {
             all.writeBytes(frame);
@@ -54,12 +54,12 @@ final class Frames {
         return MessageUtil.toByteBufferAccessor(message, version).buffer();
     }
 
-    /// Decodes `content`, a frame without its length prefix, into `answer`.
-    static <S extends ApiMessage> S answer(S answer, int version, ByteBuffer content) {
-        var key = ApiKeys.forId(answer.apiKey());
+    /// Decodes `content`, a frame without its length prefix, into `response`.
+    static <S extends ApiMessage> S parseResponse(S response, int version, ByteBuffer content) {
+        var key = ApiKeys.forId(response.apiKey());
         content.position(key.responseHeaderVersion((short) version) == 0 ? 4 : 5);
-        answer.read(new ByteBufferAccessor(content), (short) version);
-        return answer;
+        response.read(new ByteBufferAccessor(content), (short) version);
+        return response;
     }
 
     static byte[] metadata(int correlationId) {

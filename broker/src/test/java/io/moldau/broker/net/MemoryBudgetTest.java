@@ -10,21 +10,21 @@ final class MemoryBudgetTest {
     private final MemoryBudget budget = new MemoryBudget(100);
     private final List<String> granted = new ArrayList<>();
 
-    private MemoryBudget.Leave await(String name, long bytes) {
-        return budget.await(bytes, 0, Runnable::run, () -> granted.add(name));
+    private MemoryBudget.PendingReservation enqueue(String name, long bytes) {
+        return budget.enqueue(bytes, 0, Runnable::run, () -> granted.add(name));
     }
 
     @Test
-    void grantsInTheOrderOfTheLine() {
+    void grantsInQueueOrder() {
         // given
-        budget.tryTake(100);
-        await("large", 60);
-        await("small", 10);
+        budget.tryReserve(100);
+        enqueue("large", 60);
+        enqueue("small", 10);
 
         // when
-        budget.giveBack(50); // Enough only for the small one, which is second in the queue.
+        budget.release(50); // Enough only for the small one, which is second in the queue.
         var early = List.copyOf(granted);
-        budget.giveBack(50);
+        budget.release(50);
 
         // then
         assertThat(early).isEmpty();
@@ -33,73 +33,73 @@ final class MemoryBudgetTest {
     }
 
     @Test
-    void letsNobodyPassTheLine() {
+    void aNewReservationDoesNotOvertakeWaiters() {
         // given
-        budget.tryTake(60);
-        await("first", 50);
+        budget.tryReserve(60);
+        enqueue("first", 50);
 
         // when
-        boolean taken = budget.tryTake(10);
+        boolean reserved = budget.tryReserve(10);
 
         // then
-        assertThat(taken).isFalse();
+        assertThat(reserved).isFalse();
     }
 
     @Test
-    void servesTheNextWhenTheFirstLeaves() {
+    void grantsToTheNextWaiterWhenTheFirstCancels() {
         // given
-        budget.tryTake(60);
-        var first = await("first", 90);
-        await("second", 30);
+        budget.tryReserve(60);
+        var first = enqueue("first", 90);
+        enqueue("second", 30);
 
         // when
-        boolean left = first.leave();
+        boolean cancelled = first.cancel();
 
         // then
-        assertThat(left).isTrue();
+        assertThat(cancelled).isTrue();
         assertThat(granted).containsExactly("second");
-        assertThat(budget.tryTake(10)).isTrue();
+        assertThat(budget.tryReserve(10)).isTrue();
     }
 
     @Test
-    void tellsWhoLeavesTooLateThatTheBytesAreHis() {
+    void cancellingFailsAfterTheGrant() {
         // given
-        budget.tryTake(100);
-        var place = await("late", 10);
-        budget.giveBack(100);
+        budget.tryReserve(100);
+        var reservation = enqueue("late", 10);
+        budget.release(100);
 
         // when
-        boolean left = place.leave();
+        boolean cancelled = reservation.cancel();
 
         // then
-        assertThat(left).isFalse();
+        assertThat(cancelled).isFalse();
         assertThat(budget.usedBytes()).isEqualTo(10);
     }
 
     @Test
-    void grantsMoreThanItHasToOneAlone() {
+    void aSingleReservationMayExceedTheLimit() {
         // given
-        boolean taken = budget.tryTake(1_000);
+        boolean reserved = budget.tryReserve(1_000);
 
         // when
-        await("next", 1);
-        budget.giveBack(1_000);
+        enqueue("next", 1);
+        budget.release(1_000);
 
         // then
-        assertThat(taken).isTrue();
+        assertThat(reserved).isTrue();
         assertThat(granted).containsExactly("next");
     }
 
     @Test
-    void servesWhoHoldsSomethingFirst() {
+    void grantsFirstToAWaiterThatHoldsMemory() {
         // given
-        budget.tryTake(60);
-        budget.tryTake(40);
-        await("newcomer", 30);
-        budget.await(40, 40, Runnable::run, () -> granted.add("grower"));
+        budget.tryReserve(60);
+        budget.tryReserve(40);
+        enqueue("newcomer", 30);
+        budget.enqueue(40, 40, Runnable::run, () -> granted.add("grower"));
 
         // when
-        budget.giveBack(60);
+        budget.release(60);
 
         // then
         assertThat(granted).containsExactly("grower");
@@ -107,17 +107,17 @@ final class MemoryBudgetTest {
 
     /// Otherwise the waiters would deadlock.
     @Test
-    void letsOneOfThoseWhoHoldItAllGoBeyondTheBound() {
+    void oneWaiterExceedsTheLimitWhenWaitersHoldAllMemory() {
         // given
-        budget.tryTake(50);
-        budget.tryTake(50);
-        budget.await(30, 50, Runnable::run, () -> granted.add("one"));
+        budget.tryReserve(50);
+        budget.tryReserve(50);
+        budget.enqueue(30, 50, Runnable::run, () -> granted.add("one"));
         var before = List.copyOf(granted);
 
         // when
-        budget.await(30, 50, Runnable::run, () -> granted.add("other"));
+        budget.enqueue(30, 50, Runnable::run, () -> granted.add("other"));
         var beyond = List.copyOf(granted);
-        budget.giveBack(80);
+        budget.release(80);
 
         // then
         assertThat(before).isEmpty();

@@ -35,19 +35,19 @@ final class ResponseEncoderTest {
         for (short version : key.allVersions()) {
             for (int i = 0; i < MESSAGES_PER_VERSION; i++) {
                 var body = random.body(key.messageType.responseSchemas()[version]);
-                var answer = key.messageType.newResponse();
-                answer.read(new ByteBufferAccessor(body), version);
+                var response = key.messageType.newResponse();
+                response.read(new ByteBufferAccessor(body), version);
 
-                assertThat(encoded(key, version, answer))
+                assertThat(encoded(key, version, response))
                         .as("%s version %s", key, version)
-                        .isEqualTo(expected(key, version, answer));
+                        .isEqualTo(expected(key, version, response));
             }
         }
     }
 
-    private static byte[] encoded(ApiKeys key, short version, ApiMessage answer) {
+    private static byte[] encoded(ApiKeys key, short version, ApiMessage response) {
         var context = new RequestContext(key, version, CORRELATION_ID, "", null);
-        List<Object> parts = ResponseEncoder.encode(POOL, context, version, answer);
+        List<Object> parts = ResponseEncoder.encode(POOL, context, version, response);
         var whole = Unpooled.wrappedBuffer(parts.toArray(ByteBuf[]::new));
         var bytes = ByteBufUtil.getBytes(whole);
         whole.release();
@@ -55,13 +55,13 @@ final class ResponseEncoderTest {
         return bytes;
     }
 
-    private static byte[] expected(ApiKeys key, short version, ApiMessage answer) {
+    private static byte[] expected(ApiKeys key, short version, ApiMessage response) {
         var header =
                 MessageUtil.toByteBufferAccessor(
                                 new ResponseHeaderData().setCorrelationId(CORRELATION_ID),
                                 key.responseHeaderVersion(version))
                         .buffer();
-        var body = MessageUtil.toByteBufferAccessor(answer, version).buffer();
+        var body = MessageUtil.toByteBufferAccessor(response, version).buffer();
         return Frames.withLength(
                 ByteBuffer.allocate(header.remaining() + body.remaining())
                         .put(header)

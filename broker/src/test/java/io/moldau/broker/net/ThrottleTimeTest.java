@@ -12,17 +12,17 @@ class ThrottleTimeTest {
     /// Old versions, and some responses in all versions, have no throttle time field.
     @ParameterizedTest
     @EnumSource(ApiKeys.class)
-    void everyAnswerCanBeWrittenAfterwards(ApiKeys key) {
+    void everyResponseIsSerializableAfterSettingTheThrottleTime(ApiKeys key) {
         for (short version = key.messageType.lowestSupportedVersion();
                 version <= key.messageType.highestSupportedVersion(true);
                 version++) {
-            var answer = key.messageType.newResponse();
+            var response = key.messageType.newResponse();
             short tried = version;
 
-            ThrottleTime.tell(answer, 100);
+            ThrottleTime.set(response, 100);
 
             assertThatCode(() ->
-                            answer.addSize(
+                            response.addSize(
                                     new MessageSizeAccumulator(),
                                     new ObjectSerializationCache(),
                                     tried))

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class TlsEventsTest {
     @Test
-    void aPasswordSentInTheClearToATlsPortIsNotLogged() {
+    void aPlaintextPasswordSentToATlsPortIsNotLogged() {
         var cause = new NotSslRecordException("not an SSL/TLS record: 68756e74657232");
 
         assertThat(TlsEvents.reason(cause)).isEqualTo("the client does not speak TLS");

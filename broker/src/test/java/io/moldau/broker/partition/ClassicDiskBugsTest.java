@@ -1,13 +1,13 @@
 package io.moldau.broker.partition;
 
-import static io.moldau.broker.partition.Answers.eventually;
+import static io.moldau.broker.partition.AppendResponses.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.replication.ReplicationSettings;
 import io.moldau.log.AppendResult;
 import io.moldau.log.AppendResult.Appended;
 import io.moldau.log.AppendResult.Duplicate;
-import io.moldau.log.AppendResult.Refused;
+import io.moldau.log.AppendResult.Rejected;
 import io.moldau.log.batch.TestBatches;
 import io.moldau.metadata.PartitionImage;
 import java.nio.file.Path;
@@ -27,46 +27,46 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Reproduces, with real logs, known bugs of other systems in which disks and leaders failed
 /// together: classic bugs 12, 17 and 18 in `docs/reliability.md`.
 class ClassicDiskBugsTest {
-    private static final String SEGMENT = ReplicationRig.TOPIC + "-0/00000000000000000000.log";
+    private static final String SEGMENT = ReplicationTestCluster.TOPIC + "-0/00000000000000000000.log";
     private static final long PRODUCER = 77;
 
     @TempDir Path root;
-    private ReplicationRig rig;
+    private ReplicationTestCluster cluster;
 
     @BeforeEach
     void open() {
-        rig = new ReplicationRig(root, ReplicationSettings.DEFAULT);
+        cluster = new ReplicationTestCluster(root, ReplicationSettings.DEFAULT);
     }
 
     @AfterEach
     void close() {
-        rig.close();
+        cluster.close();
     }
 
-    private static void acknowledged(CompletableFuture<AppendResult> answer) {
-        assertThat(Answers.of(answer)).isInstanceOf(Appended.class);
+    private static void assertAcknowledged(CompletableFuture<AppendResult> response) {
+        assertThat(AppendResponses.of(response)).isInstanceOf(Appended.class);
     }
 
-    private static AppendResult send(ReplicationRig.Node leader, int sequence, int records) {
+    private static AppendResult send(ReplicationTestCluster.Node leader, int sequence, int records) {
         var batch = TestBatches.batch().producer(PRODUCER, 0, sequence).records(records).build();
-        return Answers.of(leader.produce(true, 10_000, batch));
+        return AppendResponses.of(leader.produce(true, 10_000, batch));
     }
 
     private void awaitIsr(Integer... nodes) {
-        eventually(() -> assertThat(rig.metadata().isr()).containsExactlyInAnyOrder(nodes));
+        eventually(() -> assertThat(cluster.metadata().isr()).containsExactlyInAnyOrder(nodes));
     }
 
     /// Classic bug 12: the produce response was lost when the leader failed. The next leader has
     /// the producer state from the records that it replicated as a follower.
     @Test
-    void aRetryAtTheNextLeaderIsAnsweredWithTheFirstOffset() {
+    void aRetryAtTheNextLeaderReturnsTheOriginalOffset() {
         // given
-        var first = rig.start(1);
-        var second = rig.start(2);
-        rig.createTopic(1, 2);
+        var first = cluster.start(1);
+        var second = cluster.start(2);
+        cluster.createTopic(1, 2);
         send(first, 0, 3);
         send(first, 3, 2);
-        rig.fence(1);
+        cluster.fence(1);
 
         // when
         var oldest = send(second, 0, 3);
@@ -76,7 +76,7 @@ class ClassicDiskBugsTest {
         assertThat(oldest).isEqualTo(new Duplicate(0, 2, -1));
         assertThat(newest).isEqualTo(new Duplicate(3, 4, -1));
         assertThat(second.logEndOffset()).isEqualTo(5);
-        assertThat(((Refused) send(second, 6, 1)).error())
+        assertThat(((Rejected) send(second, 6, 1)).error())
                 .isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
         assertThat(send(second, 5, 1)).isInstanceOf(Appended.class);
     }
@@ -84,24 +84,24 @@ class ClassicDiskBugsTest {
     /// Classic bug 12: a client has up to five batches in flight per node. It sent five more to the
     /// next leader before it learned that those sent to the previous leader must be retried.
     @Test
-    void theOldestOfTwiceFiveBatchesUnderWayIsStillKnown() {
+    void theOldestOfTenInFlightBatchesIsStillDeduplicated() {
         // given
-        var first = rig.start(1);
-        var second = rig.start(2);
-        rig.createTopic(1, 2);
+        var first = cluster.start(1);
+        var second = cluster.start(2);
+        cluster.createTopic(1, 2);
         for (int i = 0; i < 5; i++) {
             send(first, i, 1);
         }
-        rig.fence(1);
+        cluster.fence(1);
         for (int i = 5; i < 10; i++) {
             send(second, i, 1);
         }
 
         // when
-        var again = IntStream.range(0, 5).mapToObj(i -> send(second, i, 1)).toList();
+        var retries = IntStream.range(0, 5).mapToObj(i -> send(second, i, 1)).toList();
 
         // then
-        assertThat(again)
+        assertThat(retries)
                 .isEqualTo(IntStream.range(0, 5).mapToObj(i -> new Duplicate(i, i, -1)).toList());
     }
 
@@ -109,22 +109,22 @@ class ClassicDiskBugsTest {
     /// from a snapshot and the later records, or from the records alone.
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aRetryAtALeaderThatHasRestartedIsAnsweredWithTheFirstOffset(boolean orderly) {
+    void aRetryAtARestartedLeaderReturnsTheOriginalOffset(boolean cleanShutdown) {
         // given
-        var first = rig.start(1);
-        var second = rig.start(2);
-        rig.createTopic(1, 2);
+        var first = cluster.start(1);
+        var second = cluster.start(2);
+        cluster.createTopic(1, 2);
         send(first, 0, 3);
-        var killed = rig.diskOf(2);
+        var killed = cluster.diskImageOf(2);
         second.close();
-        rig.fence(2);
-        if (!orderly) {
-            killed.putBack();
+        cluster.fence(2);
+        if (!cleanShutdown) {
+            killed.restore();
         }
-        var restarted = rig.start(2);
+        var restarted = cluster.start(2);
         awaitIsr(1, 2);
         send(first, 3, 2);
-        rig.fence(1);
+        cluster.fence(1);
 
         // when
         var beforeTheRestart = send(restarted, 0, 3);
@@ -150,35 +150,35 @@ class ClassicDiskBugsTest {
 
     /// Classic bug 17: the second half of the segment file is lost.
     @Test
-    void aCutIsRepairedFromThePeers() {
+    void aTruncatedSegmentIsRepairedFromThePeers() {
         repairsFromItsPeers(disk -> {
             var bytes = disk.bytes(SEGMENT);
             return disk.with(SEGMENT, Arrays.copyOf(bytes, bytes.length / 2));
         });
     }
 
-    private void repairsFromItsPeers(UnaryOperator<DiskImage> damage) {
+    private void repairsFromItsPeers(UnaryOperator<DiskImage> corrupt) {
         // given
-        rig.requireInSync(2);
-        var first = rig.start(1);
-        rig.start(2);
-        var third = rig.start(3);
-        rig.createTopic(3, 1, 2);
+        cluster.setMinIsr(2);
+        var first = cluster.start(1);
+        cluster.start(2);
+        var third = cluster.start(3);
+        cluster.createTopic(3, 1, 2);
         var values = IntStream.range(0, 20).mapToObj(i -> "value-" + i).toList();
-        values.forEach(value -> acknowledged(third.produce(true, value)));
-        var disk = rig.diskOf(3);
+        values.forEach(value -> assertAcknowledged(third.produce(true, value)));
+        var disk = cluster.diskImageOf(3);
         third.close();
-        rig.fence(3);
-        damage.apply(disk).putBack();
+        cluster.fence(3);
+        corrupt.apply(disk).restore();
 
         // when
-        var damaged = rig.start(3, false);
+        var corruptNode = cluster.start(3, false);
 
         // then
         awaitIsr(1, 2, 3);
-        assertThat(rig.metadata().leader()).isEqualTo(1);
-        assertThat(damaged.values()).isEqualTo(values);
-        assertThat(rig.diskOf(3).bytes(SEGMENT)).isEqualTo(rig.diskOf(1).bytes(SEGMENT));
+        assertThat(cluster.metadata().leader()).isEqualTo(1);
+        assertThat(corruptNode.values()).isEqualTo(values);
+        assertThat(cluster.diskImageOf(3).bytes(SEGMENT)).isEqualTo(cluster.diskImageOf(1).bytes(SEGMENT));
         assertThat(first.values()).isEqualTo(values);
     }
 
@@ -186,61 +186,61 @@ class ClassicDiskBugsTest {
     /// committed records, so it does not become the leader, even though the partition stays
     /// offline.
     @Test
-    void aDamagedNodeDoesNotLeadThoughItIsTheOnlyOneThere() {
+    void aCorruptNodeIsNotElectedEvenIfItIsTheOnlyLiveNode() {
         // given
-        rig.requireInSync(2);
-        var first = rig.start(1);
-        rig.start(2);
-        rig.start(3).close();
-        rig.createTopic(1, 2);
-        acknowledged(first.produce(true, "a"));
-        acknowledged(first.produce(true, "b"));
-        var disk = rig.diskOf(1);
-        rig.fence(2);
+        cluster.setMinIsr(2);
+        var first = cluster.start(1);
+        cluster.start(2);
+        cluster.start(3).close();
+        cluster.createTopic(1, 2);
+        assertAcknowledged(first.produce(true, "a"));
+        assertAcknowledged(first.produce(true, "b"));
+        var disk = cluster.diskImageOf(1);
+        cluster.fence(2);
         first.close();
-        rig.fence(1);
+        cluster.fence(1);
         var bytes = disk.bytes(SEGMENT);
-        disk.with(SEGMENT, Arrays.copyOf(bytes, bytes.length - 1)).putBack();
+        disk.with(SEGMENT, Arrays.copyOf(bytes, bytes.length - 1)).restore();
 
         // when
-        var damaged = rig.start(1, false);
-        int alone = rig.metadata().leader();
-        rig.unfence(2);
+        var corruptNode = cluster.start(1, false);
+        int leaderWithoutPeers = cluster.metadata().leader();
+        cluster.unfence(2);
 
         // then
-        assertThat(alone).isEqualTo(PartitionImage.NO_LEADER);
-        assertThat(rig.metadata().leader()).isEqualTo(2);
+        assertThat(leaderWithoutPeers).isEqualTo(PartitionImage.NO_LEADER);
+        assertThat(cluster.metadata().leader()).isEqualTo(2);
         awaitIsr(1, 2);
-        assertThat(damaged.values()).containsExactly("a", "b");
+        assertThat(corruptNode.values()).containsExactly("a", "b");
     }
 
     /// Classic bug 17: the process was only killed, so the node registers without reporting data
     /// loss. However, its log ends below its checkpointed high watermark.
     @Test
-    void aNodeThatMissesCommittedRecordsAfterAKillMakesWay() {
+    void aNodeThatLacksCommittedRecordsAfterAKillResigns() {
         // given
-        rig.requireInSync(2);
-        var first = rig.start(1);
-        rig.start(2);
-        rig.createTopic(1, 2);
-        acknowledged(first.produce(true, "a"));
-        acknowledged(first.produce(true, "b"));
-        var disk = rig.diskOf(1);
-        rig.fence(2);
+        cluster.setMinIsr(2);
+        var first = cluster.start(1);
+        cluster.start(2);
+        cluster.createTopic(1, 2);
+        assertAcknowledged(first.produce(true, "a"));
+        assertAcknowledged(first.produce(true, "b"));
+        var disk = cluster.diskImageOf(1);
+        cluster.fence(2);
         first.close();
-        rig.fence(1);
+        cluster.fence(1);
         var bytes = disk.bytes(SEGMENT);
-        disk.with(SEGMENT, Arrays.copyOf(bytes, bytes.length - 1)).putBack();
+        disk.with(SEGMENT, Arrays.copyOf(bytes, bytes.length - 1)).restore();
 
         // when
-        var damaged = rig.start(1);
-        eventually(() -> assertThat(rig.metadata().leader()).isEqualTo(PartitionImage.NO_LEADER));
-        rig.unfence(2);
+        var corruptNode = cluster.start(1);
+        eventually(() -> assertThat(cluster.metadata().leader()).isEqualTo(PartitionImage.NO_LEADER));
+        cluster.unfence(2);
 
         // then
-        eventually(() -> assertThat(rig.metadata().leader()).isEqualTo(2));
+        eventually(() -> assertThat(cluster.metadata().leader()).isEqualTo(2));
         awaitIsr(1, 2);
-        assertThat(damaged.values()).containsExactly("a", "b");
+        assertThat(corruptNode.values()).containsExactly("a", "b");
     }
 
     /// Classic bug 18: one node is partitioned, one is paused, and the third loses power with
@@ -249,33 +249,33 @@ class ClassicDiskBugsTest {
     @Test
     void unsyncedLossTogetherWithAPauseLosesNothing() {
         // given
-        rig.requireInSync(2);
-        var first = rig.start(1);
-        var second = rig.start(2);
-        var third = rig.start(3);
-        rig.createTopic(1, 2, 3);
-        acknowledged(first.produce(true, "a"));
-        var synced = rig.diskOf(2);
-        third.cut();
-        rig.fence(3);
-        acknowledged(first.produce(true, "b", "c"));
+        cluster.setMinIsr(2);
+        var first = cluster.start(1);
+        var second = cluster.start(2);
+        var third = cluster.start(3);
+        cluster.createTopic(1, 2, 3);
+        assertAcknowledged(first.produce(true, "a"));
+        var synced = cluster.diskImageOf(2);
+        third.disconnect();
+        cluster.fence(3);
+        assertAcknowledged(first.produce(true, "b", "c"));
 
         // when
-        rig.fence(1); // The node is paused and stops sending heartbeats.
+        cluster.fence(1); // The node is paused and stops sending heartbeats.
         second.close();
-        rig.fence(2);
-        synced.putBack();
-        var forgetful = rig.start(2, false);
+        cluster.fence(2);
+        synced.restore();
+        var truncatedNode = cluster.start(2, false);
         third.close();
-        var behind = rig.start(3);
-        int withoutThePaused = rig.metadata().leader();
-        rig.unfence(1);
+        var behind = cluster.start(3);
+        int withoutThePaused = cluster.metadata().leader();
+        cluster.unfence(1);
 
         // then
         assertThat(withoutThePaused).isEqualTo(PartitionImage.NO_LEADER);
-        assertThat(rig.metadata().leader()).isEqualTo(1);
+        assertThat(cluster.metadata().leader()).isEqualTo(1);
         awaitIsr(1, 2, 3);
-        for (var node : List.of(first, forgetful, behind)) {
+        for (var node : List.of(first, truncatedNode, behind)) {
             assertThat(node.values()).containsExactly("a", "b", "c");
         }
     }
@@ -283,27 +283,27 @@ class ClassicDiskBugsTest {
     /// Classic bug 18: the leader's machine crashes and restarts before the failure is detected.
     /// Its log lacks acknowledged records, so another replica becomes the leader.
     @Test
-    void aLeaderThatLostItsTailWhileAFollowerIsCutOffDoesNotGoOn() {
+    void aLeaderThatLostItsTailWhileAFollowerIsPartitionedIsReplaced() {
         // given
-        rig.requireInSync(2);
-        var first = rig.start(1);
-        rig.start(2);
-        var third = rig.start(3);
-        rig.createTopic(1, 2, 3);
-        acknowledged(first.produce(true, "a"));
-        var synced = rig.diskOf(1);
-        third.cut();
-        rig.fence(3);
-        acknowledged(first.produce(true, "b"));
+        cluster.setMinIsr(2);
+        var first = cluster.start(1);
+        cluster.start(2);
+        var third = cluster.start(3);
+        cluster.createTopic(1, 2, 3);
+        assertAcknowledged(first.produce(true, "a"));
+        var synced = cluster.diskImageOf(1);
+        third.disconnect();
+        cluster.fence(3);
+        assertAcknowledged(first.produce(true, "b"));
 
         // when
         first.close();
-        synced.putBack();
-        var back = rig.start(1, false);
+        synced.restore();
+        var restarted = cluster.start(1, false);
 
         // then
-        assertThat(rig.metadata().leader()).isEqualTo(2);
+        assertThat(cluster.metadata().leader()).isEqualTo(2);
         awaitIsr(1, 2);
-        assertThat(back.values()).containsExactly("a", "b");
+        assertThat(restarted.values()).containsExactly("a", "b");
     }
 }

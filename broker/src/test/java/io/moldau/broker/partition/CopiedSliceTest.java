@@ -9,26 +9,26 @@ import java.nio.channels.FileChannel;
 import org.junit.jupiter.api.Test;
 
 class CopiedSliceTest {
-    private final Held held = new Held("abcdef".getBytes(UTF_8));
+    private final CountingSlice source = new CountingSlice("abcdef".getBytes(UTF_8));
 
     @Test
-    void letsGoOfTheFileAtOnce() {
-        CopiedSlice.of(held);
+    void releasesTheFileImmediately() {
+        CopiedSlice.of(source);
 
-        assertThat(held.references).isZero();
+        assertThat(source.references).isZero();
     }
 
     @Test
-    void givesTheSameBytesAsOftenAsAsked() {
-        var copied = CopiedSlice.of(held);
+    void returnsTheSameBytesOnEveryRead() {
+        var copied = CopiedSlice.of(source);
 
         assertThat(read(copied, 6)).isEqualTo("abcdef");
         assertThat(read(copied, 6)).isEqualTo("abcdef");
     }
 
     @Test
-    void givesItsBeginningWhereAnAnswerHasNoRoomForAll() {
-        var shortened = new ShortenedSlice(CopiedSlice.of(held), 4);
+    void returnsAPrefixWhenShortened() {
+        var shortened = new ShortenedSlice(CopiedSlice.of(source), 4);
 
         assertThat(read(shortened, 4)).isEqualTo("abcd");
     }
@@ -39,11 +39,11 @@ class CopiedSliceTest {
         return new String(into.array(), 0, into.position(), UTF_8);
     }
 
-    private static final class Held implements FileSlice {
+    private static final class CountingSlice implements FileSlice {
         private final byte[] bytes;
         private int references = 1;
 
-        private Held(byte[] bytes) {
+        private CountingSlice(byte[] bytes) {
             this.bytes = bytes;
         }
 

@@ -15,26 +15,26 @@ import java.util.TreeMap;
 final class DiskImage {
     private static final String LOCK = ".lock";
 
-    private final Path folder;
+    private final Path directory;
     private final Map<Path, byte[]> files;
 
-    private DiskImage(Path folder, Map<Path, byte[]> files) {
-        this.folder = folder;
+    private DiskImage(Path directory, Map<Path, byte[]> files) {
+        this.directory = directory;
         this.files = files;
     }
 
-    static DiskImage of(Path folder) {
+    static DiskImage of(Path directory) {
         var files = new TreeMap<Path, byte[]>();
-        try (var walk = Files.walk(folder)) {
+        try (var walk = Files.walk(directory)) {
             for (var file : walk.filter(Files::isRegularFile).toList()) {
                 if (!file.endsWith(LOCK)) {
-                    files.put(folder.relativize(file), Files.readAllBytes(file));
+                    files.put(directory.relativize(file), Files.readAllBytes(file));
                 }
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return new DiskImage(folder, files);
+        return new DiskImage(directory, files);
     }
 
     byte[] bytes(String file) {
@@ -45,19 +45,19 @@ final class DiskImage {
     DiskImage with(String file, byte[] content) {
         var changed = new TreeMap<>(files);
         changed.put(Path.of(file), content);
-        return new DiskImage(folder, changed);
+        return new DiskImage(directory, changed);
     }
 
     /// Replaces the directory's contents with this copy.
-    void putBack() {
+    void restore() {
         try {
-            try (var walk = Files.walk(folder)) {
+            try (var walk = Files.walk(directory)) {
                 for (var path : walk.sorted(Comparator.reverseOrder()).toList()) {
                     Files.delete(path);
                 }
             }
             for (var file : files.entrySet()) {
-                var path = folder.resolve(file.getKey());
+                var path = directory.resolve(file.getKey());
                 Files.createDirectories(path.getParent());
                 Files.write(path, file.getValue());
             }

@@ -1,13 +1,13 @@
 package io.moldau.broker.partition;
 
-import static io.moldau.broker.partition.Answers.eventually;
+import static io.moldau.broker.partition.AppendResponses.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.api.LogDirs;
+import io.moldau.broker.api.cluster.LogDirs;
 import io.moldau.broker.disk.DataDir;
-import io.moldau.broker.disk.DiskWatch;
+import io.moldau.broker.disk.DiskMonitor;
+import io.moldau.broker.disk.DiskSpaceThresholds;
 import io.moldau.broker.disk.FaultyDisk;
-import io.moldau.broker.disk.Watermarks;
 import io.moldau.env.Clock;
 import io.moldau.log.AppendResult;
 import io.moldau.log.LogDirectory;
@@ -29,23 +29,23 @@ class FailingDirectoryTest {
     @TempDir Path root;
     private final FaultyDisk disk = new FaultyDisk();
     private List<DataDir> dirs;
-    private PartitionsFixture fixture;
-    private DiskWatch watch;
+    private ReplicaManagerFixture fixture;
+    private DiskMonitor watch;
 
     @BeforeEach
     void open() {
         dirs = List.of(dir("a"), dir("b"));
-        fixture = new PartitionsFixture(dirs);
+        fixture = new ReplicaManagerFixture(dirs);
         fixture.createTopic(TOPIC, 4);
         for (int i = 0; i < 4; i++) {
             assertThat(produce(i, "first")).isEqualTo(Errors.NONE);
         }
-        watch = DiskWatch.start(dirs, Clock.system(), fixture.partitions()::onDisk);
+        watch = DiskMonitor.start(dirs, Clock.system(), fixture.replicaManager()::onDiskStateChanged);
     }
 
     private DataDir dir(String name) {
         var logs = LogDirectory.open(root.resolve(name), disk, Clock.system(), 64);
-        return DataDir.of(logs, disk, new Watermarks(1_000, 500, 1_250), 0);
+        return DataDir.of(logs, disk, new DiskSpaceThresholds(1_000, 500, 1_250), 0);
     }
 
     @AfterEach
@@ -60,11 +60,11 @@ class FailingDirectoryTest {
     }
 
     private static Errors produce(Partition partition, String value) {
-        var answer = new CompletableFuture<AppendResult>();
-        var batch = PartitionsFixture.batch(value);
-        partition.shard().execute(() -> partition.append(batch, true, 1_000, answer::complete));
-        var result = answer.orTimeout(20, TimeUnit.SECONDS).join();
-        return result instanceof AppendResult.Refused refused ? refused.error() : Errors.NONE;
+        var response = new CompletableFuture<AppendResult>();
+        var batch = ReplicaManagerFixture.batch(value);
+        partition.shard().execute(() -> partition.append(batch, true, 1_000, response::complete));
+        var result = response.orTimeout(20, TimeUnit.SECONDS).join();
+        return result instanceof AppendResult.Rejected rejected ? rejected.error() : Errors.NONE;
     }
 
     private Errors read(int index) {
@@ -81,50 +81,50 @@ class FailingDirectoryTest {
         return error;
     }
 
-    private boolean livesIn(int index, String name) {
-        var dir = fixture.partitions().store().directoryOf(new TopicPartition(TOPIC, index));
+    private boolean isInDirectory(int index, String name) {
+        var dir = fixture.replicaManager().logManager().directoryOf(new TopicPartition(TOPIC, index));
         return dir.root().endsWith(name);
     }
 
     private long partitionCount(String name) {
-        return fixture.partitions().all().stream()
+        return fixture.replicaManager().all().stream()
                 .filter(partition -> partition.name().topic().equals(name))
                 .count();
     }
 
     @Test
-    void newPartitionsGoWhereThereAreFewest() {
-        assertThat(List.of(0, 1, 2, 3)).filteredOn(i -> livesIn(i, "a")).hasSize(2);
+    void newPartitionsGoToTheDirectoryWithTheFewestPartitions() {
+        assertThat(List.of(0, 1, 2, 3)).filteredOn(i -> isInDirectory(i, "a")).hasSize(2);
     }
 
     @Test
     void aDirectoryThatFailsTakesItsOwnPartitionsOfflineAndNoOthers() throws Exception {
-        disk.refuse(root.resolve("a"), FaultyDisk.BROKEN);
+        disk.injectError(root.resolve("a"), FaultyDisk.IO_ERROR);
 
         for (int i = 0; i < 4; i++) {
             assertThat(produce(i, "second"))
                     .as("partition %s", i)
-                    .isEqualTo(livesIn(i, "a") ? Errors.KAFKA_STORAGE_ERROR : Errors.NONE);
+                    .isEqualTo(isInDirectory(i, "a") ? Errors.KAFKA_STORAGE_ERROR : Errors.NONE);
         }
 
         eventually(() -> {
             assertThat(dirs.getFirst().isOnline()).isFalse();
             for (int i = 0; i < 4; i++) {
                 assertThat(read(i))
-                        .isEqualTo(livesIn(i, "a") ? Errors.KAFKA_STORAGE_ERROR : Errors.NONE);
+                        .isEqualTo(isInDirectory(i, "a") ? Errors.KAFKA_STORAGE_ERROR : Errors.NONE);
             }
         });
-        var views = LogDirs.of(fixture.partitions()).describe(_ -> true).get();
-        assertThat(views.getFirst().failure()).contains("offline").contains(FaultyDisk.BROKEN);
+        var views = LogDirs.of(fixture.replicaManager()).describe(_ -> true).get();
+        assertThat(views.getFirst().failure()).contains("offline").contains(FaultyDisk.IO_ERROR);
         assertThat(views.getFirst().partitions()).isEmpty();
         assertThat(views.getLast().failure()).isNull();
         assertThat(views.getLast().partitions()).hasSize(2);
     }
 
     @Test
-    void aPartitionMadeMeanwhileGoesToTheOneThatWorks() {
-        disk.refuse(root.resolve("a"), FaultyDisk.BROKEN);
-        dirs.getFirst().suspect();
+    void aNewPartitionGoesToTheHealthyDirectory() {
+        disk.injectError(root.resolve("a"), FaultyDisk.IO_ERROR);
+        dirs.getFirst().requestProbe();
         eventually(() -> assertThat(dirs.getFirst().isOnline()).isFalse());
 
         fixture.createTopic("late", 3);
@@ -136,14 +136,14 @@ class FailingDirectoryTest {
     }
 
     @Test
-    void whatWasAcknowledgedIsThereWhenTheDiskWorksAgain() {
-        disk.refuse(root.resolve("a"), FaultyDisk.BROKEN);
-        int index = livesIn(0, "a") ? 0 : 1;
-        assertThat(livesIn(index, "a")).isTrue();
+    void acknowledgedRecordsSurviveADiskFailure() {
+        disk.injectError(root.resolve("a"), FaultyDisk.IO_ERROR);
+        int index = isInDirectory(0, "a") ? 0 : 1;
+        assertThat(isInDirectory(index, "a")).isTrue();
         produce(index, "rejected");
         eventually(() -> assertThat(dirs.getFirst().isOnline()).isFalse());
 
-        disk.heal(root.resolve("a"));
+        disk.clearError(root.resolve("a"));
 
         eventually(() -> assertThat(produce(index, "second")).isEqualTo(Errors.NONE));
         long end =
@@ -155,14 +155,14 @@ class FailingDirectoryTest {
     }
 
     @Test
-    void aFullDiskRefusesProducersAndNothingElse() {
+    void aFullDiskRejectsOnlyProduceRequests() {
         disk.setUsable(900);
         eventually(() -> assertThat(produce(0, "more")).isEqualTo(Errors.KAFKA_STORAGE_ERROR));
 
         assertThat(read(0)).isEqualTo(Errors.NONE);
         var partition = fixture.partition(TOPIC, 0);
-        var deleted = new CompletableFuture<DeletedUpTo>();
-        partition.shard().execute(() -> partition.deletions().delete(1, 1_000, deleted::complete));
+        var deleted = new CompletableFuture<RecordDeletionResult>();
+        partition.shard().execute(() -> partition.recordDeleter().delete(1, 1_000, deleted::complete));
         assertThat(deleted.orTimeout(20, TimeUnit.SECONDS).join().error()).isEqualTo(Errors.NONE);
 
         disk.setUsable(5_000);
@@ -171,9 +171,9 @@ class FailingDirectoryTest {
 
     /// The free space check had reported enough space, so the file may contain a partial batch.
     @Test
-    void anAppendThatFindsNoRoomIsRefusedAndTheLogGoesOnReading() {
-        disk.refuse(root.resolve("a"), FaultyDisk.FULL);
-        int index = livesIn(0, "a") ? 0 : 1;
+    void anAppendThatRunsOutOfSpaceFailsAndTheLogStaysReadable() {
+        disk.injectError(root.resolve("a"), FaultyDisk.FULL);
+        int index = isInDirectory(0, "a") ? 0 : 1;
 
         assertThat(produce(index, "more")).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
 
@@ -182,12 +182,12 @@ class FailingDirectoryTest {
     }
 
     @Test
-    void wantOfDescriptorsRefusesOneAppendAndTakesNothingOffline() {
-        disk.refuse(root.resolve("a"), FaultyDisk.TOO_MANY);
-        int index = livesIn(0, "a") ? 0 : 1;
+    void runningOutOfFileDescriptorsFailsOneAppendAndTakesNothingOffline() {
+        disk.injectError(root.resolve("a"), FaultyDisk.TOO_MANY_FILES);
+        int index = isInDirectory(0, "a") ? 0 : 1;
         assertThat(produce(index, "more")).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
 
-        disk.heal(root.resolve("a"));
+        disk.clearError(root.resolve("a"));
 
         assertThat(produce(index, "more")).isEqualTo(Errors.NONE);
         assertThat(fixture.partition(TOPIC, index).isOffline()).isFalse();

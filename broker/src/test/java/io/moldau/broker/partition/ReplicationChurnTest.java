@@ -1,12 +1,12 @@
 package io.moldau.broker.partition;
 
-import static io.moldau.broker.partition.Answers.eventually;
+import static io.moldau.broker.partition.AppendResponses.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.replication.ReplicationSettings;
 import io.moldau.log.AppendResult;
-import io.moldau.log.segment.LogDamage;
+import io.moldau.log.segment.LogCorruption;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -28,37 +28,37 @@ import org.junit.jupiter.api.io.TempDir;
 /// many requests in flight.
 class ReplicationChurnTest {
     private static final int ROUNDS = 15;
-    private static final int UNDER_WAY_MAX = 20;
+    private static final int IN_FLIGHT_MAX = 20;
     private static final List<Integer> ALL = List.of(1, 2, 3);
 
     @TempDir Path root;
-    private final Map<Integer, ReplicationRig.Node> live = new ConcurrentHashMap<>();
+    private final Map<Integer, ReplicationTestCluster.Node> live = new ConcurrentHashMap<>();
     private final Queue<String> acknowledged = new ConcurrentLinkedQueue<>();
     private final Queue<String> unknown = new ConcurrentLinkedQueue<>();
     private final long seed = Long.getLong("moldau.seed", System.nanoTime());
     private final Random random = new Random(seed);
-    private ReplicationRig rig;
+    private ReplicationTestCluster cluster;
     private volatile boolean stopped;
 
     @AfterEach
     void close() {
         stopped = true;
-        rig.close();
+        cluster.close();
     }
 
     @Test
-    void whatWasAcknowledgedIsOnEveryReplicaInTheEnd() throws InterruptedException {
+    void acknowledgedRecordsEndUpOnEveryReplica() throws InterruptedException {
         // given
-        rig = new ReplicationRig(root, ReplicationSettings.DEFAULT);
-        ALL.forEach(id -> live.put(id, rig.start(id)));
-        rig.requireInSync(2);
-        rig.createTopic(1, 2, 3);
+        cluster = new ReplicationTestCluster(root, ReplicationSettings.DEFAULT);
+        ALL.forEach(id -> live.put(id, cluster.start(id)));
+        cluster.setMinIsr(2);
+        cluster.createTopic(1, 2, 3);
         var producer = Thread.ofVirtual().start(this::produce);
 
         // when
         for (int round = 0; round < ROUNDS; round++) {
-            disturb(1 + random.nextInt(ALL.size()));
-            awaitSome();
+            injectFault(1 + random.nextInt(ALL.size()));
+            awaitProgress();
         }
         stopped = true;
         producer.join();
@@ -66,61 +66,61 @@ class ReplicationChurnTest {
         // then
         await().atMost(Duration.ofSeconds(30))
                 .untilAsserted(() ->
-                        assertThat(rig.metadata().isr())
+                        assertThat(cluster.metadata().isr())
                                 .as("seed %s", seed)
                                 .containsExactlyInAnyOrderElementsOf(ALL));
         var first = live.get(1).values();
         assertThat(unknown)
                 .as("requests without a response")
-                .hasSizeLessThan(2 * ROUNDS * UNDER_WAY_MAX);
+                .hasSizeLessThan(2 * ROUNDS * IN_FLIGHT_MAX);
         assertThat(first).as("seed %s", seed).containsAll(acknowledged).doesNotHaveDuplicates();
         assertThat(live.get(2).values()).as("seed %s", seed).isEqualTo(first);
         assertThat(live.get(3).values()).as("seed %s", seed).isEqualTo(first);
     }
 
-    private void disturb(int id) {
+    private void injectFault(int id) {
         switch (random.nextInt(4)) {
             case 0, 1 -> {
                 live.remove(id).close();
-                rig.fence(id);
+                cluster.fence(id);
                 if (random.nextBoolean()) {
-                    awaitSome();
+                    awaitProgress();
                 }
-                live.put(id, rig.start(id));
+                live.put(id, cluster.start(id));
             }
             case 2 -> {
-                rig.fence(id); // The node is still running.
+                cluster.fence(id); // The node is still running.
                 if (random.nextBoolean()) {
-                    awaitSome();
+                    awaitProgress();
                 }
-                rig.unfence(id);
+                cluster.unfence(id);
             }
             default -> {
                 // The other replicas must be complete before the leader's log fails.
-                eventually(() -> assertThat(rig.metadata().isr()).hasSize(ALL.size()));
-                awaitSome();
-                int leader = rig.metadata().leader();
-                var _ = live.get(leader).ask(partition -> spoil(partition, rig.folder(leader)));
+                eventually(() -> assertThat(cluster.metadata().isr()).hasSize(ALL.size()));
+                awaitProgress();
+                int leader = cluster.metadata().leader();
+                var _ = live.get(leader).onShard(partition -> injectLogFault(partition, cluster.directoryOf(leader)));
             }
         }
     }
 
     /// Injects either a disk failure or detected corruption.
-    private boolean spoil(Partition partition, Path folder) {
+    private boolean injectLogFault(Partition partition, Path directory) {
         long offset = random.nextLong(partition.log().logEndOffset() + 1);
         if (random.nextBoolean()) {
-            partition.replica().keeper().fail(new UncheckedIOException(new IOException("a test")));
+            partition.replica().logHandle().fail(new UncheckedIOException(new IOException("a test")));
         } else {
             partition
                     .replica()
-                    .keeper()
-                    .onDamage(new LogDamage(folder, 0, offset, -1, "a test"), false);
+                    .logHandle()
+                    .onCorruption(new LogCorruption(directory, 0, offset, -1, "a test"), false);
         }
         return true;
     }
 
     /// Waits briefly for the producer to make progress, which requires two in-sync replicas.
-    private void awaitSome() {
+    private void awaitProgress() {
         int target = acknowledged.size() + random.nextInt(20);
         var deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(3);
         await().atMost(Duration.ofSeconds(10))
@@ -129,34 +129,34 @@ class ReplicationChurnTest {
     }
 
     private void produce() {
-        var free = new Semaphore(UNDER_WAY_MAX);
+        var permits = new Semaphore(IN_FLIGHT_MAX);
         for (int i = 0; !stopped; i++) {
             var value = "v" + i;
-            var leader = live.get(rig.metadata().leader());
+            var leader = live.get(cluster.metadata().leader());
             if (leader == null) {
                 Thread.onSpinWait();
                 continue;
             }
-            free.acquireUninterruptibly();
+            permits.acquireUninterruptibly();
             var _ =
                     send(leader, value)
-                            .whenComplete((answer, failure) -> {
+                            .whenComplete((response, failure) -> {
                                 if (failure != null) {
                                     unknown.add(value);
-                                } else if (answer instanceof AppendResult.Appended) {
+                                } else if (response instanceof AppendResult.Appended) {
                                     acknowledged.add(value);
                                 }
-                                free.release();
+                                permits.release();
                             });
         }
-        free.acquireUninterruptibly(UNDER_WAY_MAX);
+        permits.acquireUninterruptibly(IN_FLIGHT_MAX);
     }
 
-    private static CompletableFuture<AppendResult> send(ReplicationRig.Node leader, String value) {
+    private static CompletableFuture<AppendResult> send(ReplicationTestCluster.Node leader, String value) {
         try {
             return leader.produce(true, 300, value).orTimeout(1, TimeUnit.SECONDS);
-        } catch (RuntimeException stoppedMeanwhile) {
-            return CompletableFuture.failedFuture(stoppedMeanwhile);
+        } catch (RuntimeException nodeStopped) {
+            return CompletableFuture.failedFuture(nodeStopped);
         }
     }
 }

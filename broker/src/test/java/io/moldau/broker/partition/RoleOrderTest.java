@@ -16,53 +16,53 @@ import org.junit.jupiter.api.io.TempDir;
 /// queued when the replica reads the latest one.
 class RoleOrderTest {
     @TempDir Path root;
-    private ReplicationRig rig;
+    private ReplicationTestCluster cluster;
 
     @BeforeEach
     void open() {
-        rig = new ReplicationRig(root, ReplicationSettings.DEFAULT);
-        rig.start(1);
+        cluster = new ReplicationTestCluster(root, ReplicationSettings.DEFAULT);
+        cluster.start(1);
     }
 
     @AfterEach
     void close() {
-        rig.close();
+        cluster.close();
     }
 
     @Test
     void aReplicaNeverGoesBackToAnEarlierEpoch() {
         // given
-        rig.start(2);
-        rig.createTopic(1, 2);
-        rig.fence(2);
-        rig.fence(1);
-        var partition = rig.node(1).partition();
+        cluster.start(2);
+        cluster.createTopic(1, 2);
+        cluster.fence(2);
+        cluster.fence(1);
+        var partition = cluster.node(1).partition();
         var epochs = new ArrayList<Integer>();
-        Runnable look =
+        Runnable recordEpoch =
                 () ->
                         partition
                                 .shard()
                                 .execute(() -> epochs.add(partition.replica().leaderEpoch()));
         var busy = new CountDownLatch(1);
-        partition.shard().execute(() -> awaitIt(busy));
+        partition.shard().execute(() -> awaitLatch(busy));
         partition.shard().execute(partition.replica()::tick);
-        look.run();
+        recordEpoch.run();
 
         // when
-        rig.unfence(1);
-        look.run();
-        rig.fence(1);
-        look.run();
-        rig.unfence(1);
-        look.run();
+        cluster.unfence(1);
+        recordEpoch.run();
+        cluster.fence(1);
+        recordEpoch.run();
+        cluster.unfence(1);
+        recordEpoch.run();
         busy.countDown();
 
         // then
-        List<Integer> seen = rig.node(1).ask(_ -> epochs);
-        assertThat(seen).hasSize(4).isSorted().endsWith(rig.metadata().leaderEpoch());
+        List<Integer> seen = cluster.node(1).onShard(_ -> epochs);
+        assertThat(seen).hasSize(4).isSorted().endsWith(cluster.metadata().leaderEpoch());
     }
 
-    private static void awaitIt(CountDownLatch latch) {
+    private static void awaitLatch(CountDownLatch latch) {
         try {
             latch.await();
         } catch (InterruptedException e) {

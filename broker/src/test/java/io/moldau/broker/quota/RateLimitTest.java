@@ -12,52 +12,52 @@ import org.junit.jupiter.api.Test;
 
 class RateLimitTest {
     private static final double RATE = 1000;
-    private static final long SAVED_MS = 10_000;
+    private static final long BURST_MS = 10_000;
 
-    private final HandClock clock = new HandClock();
-    private final RateLimit limit = new RateLimit(RATE, SAVED_MS, clock.monotonicNanos());
+    private final ManualClock clock = new ManualClock();
+    private final RateLimit limit = new RateLimit(RATE, BURST_MS, clock.monotonicNanos());
 
     @Test
-    void whatWasNotUsedLatelyMayBeUsedAtOnce() {
-        assertThat(limit.use(10_000, clock.monotonicNanos())).isZero();
-        assertThat(limit.use(500, clock.monotonicNanos())).isCloseTo(500, within(1L));
+    void unusedQuotaIsAvailableAsABurst() {
+        assertThat(limit.record(10_000, clock.monotonicNanos())).isZero();
+        assertThat(limit.record(500, clock.monotonicNanos())).isCloseTo(500, within(1L));
     }
 
     @Test
-    void aPauseOfTheLengthThatWasToldBringsTheRateBack() {
-        long pauseMs = limit.use(13_000, clock.monotonicNanos());
+    void waitingForTheThrottleTimeRestoresTheRate() {
+        long throttleMs = limit.record(13_000, clock.monotonicNanos());
 
-        clock.pass(pauseMs);
+        clock.advance(throttleMs);
 
-        assertThat(limit.pauseMs(clock.monotonicNanos())).isZero();
-        assertThat(limit.use(1000, clock.monotonicNanos())).isCloseTo(1000, within(2L));
+        assertThat(limit.throttleMs(clock.monotonicNanos())).isZero();
+        assertThat(limit.record(1000, clock.monotonicNanos())).isCloseTo(1000, within(2L));
     }
 
     @Test
-    void whoAsksFirstUsesNothingWhileSomethingIsOwed() {
-        limit.use(11_000, clock.monotonicNanos());
+    void tryRecordRecordsNothingWhileThrottled() {
+        limit.record(11_000, clock.monotonicNanos());
 
-        assertThat(limit.tryUse(5000, clock.monotonicNanos())).isCloseTo(1000, within(1L));
-        assertThat(limit.pauseMs(clock.monotonicNanos())).isCloseTo(1000, within(1L));
+        assertThat(limit.tryRecord(5000, clock.monotonicNanos())).isCloseTo(1000, within(1L));
+        assertThat(limit.throttleMs(clock.monotonicNanos())).isCloseTo(1000, within(1L));
     }
 
     @Test
-    void nobodyIsShutOutForGood() {
-        assertThat(limit.use(1e18, clock.monotonicNanos())).isLessThanOrEqualTo(3_600_001);
+    void throttleTimeIsCapped() {
+        assertThat(limit.record(1e18, clock.monotonicNanos())).isLessThanOrEqualTo(3_600_001);
     }
 
     /// Total usage, including the last request, never exceeds the rate plus the initial burst.
     @Property(tries = 100)
-    void whoPausesAsToldKeepsTheRate(
+    void aClientThatHonorsThrottleTimesStaysWithinTheRate(
             @ForAll @Size(min = 1, max = 50) List<@IntRange(max = 50_000) Integer> requests) {
-        long begunMs = clock.wallMs();
+        long startMs = clock.wallMs();
         double used = 0;
         for (int bytes : requests) {
             used += bytes;
-            clock.pass(limit.use(bytes, clock.monotonicNanos()));
+            clock.advance(limit.record(bytes, clock.monotonicNanos()));
         }
 
-        double allowed = RATE * (clock.wallMs() - begunMs + SAVED_MS) / 1000;
+        double allowed = RATE * (clock.wallMs() - startMs + BURST_MS) / 1000;
 
         assertThat(used).isLessThanOrEqualTo(allowed + 1);
     }

@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.disk.DataDir;
-import io.moldau.broker.disk.Watermarks;
+import io.moldau.broker.disk.DiskSpaceThresholds;
 import io.moldau.broker.shard.Shards;
-import io.moldau.broker.storage.LogStore;
+import io.moldau.broker.storage.LogManager;
 import io.moldau.env.Clock;
 import io.moldau.env.sim.SimDisk;
 import io.moldau.log.LogConfig;
 import io.moldau.log.LogDirectory;
 import io.moldau.log.PartitionLog;
-import io.moldau.log.segment.LogDamage;
+import io.moldau.log.segment.LogCorruption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +22,7 @@ import org.apache.kafka.common.errors.KafkaStorageException;
 import org.junit.jupiter.api.Test;
 
 /// A full disk must not be treated as data loss.
-class FullDiskTest implements LogKeeper.Owner {
+class FullDiskTest implements ReplicaLogHandle.Listener {
     private static final TopicPartition NAME = new TopicPartition("orders", 0);
     private static final Uuid TOPIC = new Uuid(7, 7);
 
@@ -34,15 +34,15 @@ class FullDiskTest implements LogKeeper.Owner {
 
     /// A replica that reports possible data loss is no longer eligible for a clean election.
     @Test
-    void aLogThatCannotBeOpenedForWantOfRoomHasLostNothing() {
+    void anOpenThatFailsOnAFullDiskReportsNoDataLoss() {
         // given
-        var keeper = keeper();
+        var logHandle = logHandle();
 
         // when
         disk.setFreeBytes(0);
 
         // then
-        assertThatThrownBy(keeper::log).isInstanceOf(KafkaStorageException.class);
+        assertThatThrownBy(logHandle::log).isInstanceOf(KafkaStorageException.class);
         assertThat(losses).containsExactly(false);
         assertThat(opened).isFalse();
     }
@@ -50,16 +50,16 @@ class FullDiskTest implements LogKeeper.Owner {
     /// The log may have been opened asynchronously since, and would conflict with the next topic of
     /// the same name.
     @Test
-    void aLogThatWasRefusedAMomentAgoGoesWithItsTopic() {
+    void aRecentlyFailedLogIsDeletedWithItsTopic() {
         // given
-        var keeper = keeper();
+        var logHandle = logHandle();
         disk.setFreeBytes(0);
-        assertThatThrownBy(keeper::log).isInstanceOf(KafkaStorageException.class);
+        assertThatThrownBy(logHandle::log).isInstanceOf(KafkaStorageException.class);
         disk.setFreeBytes(Long.MAX_VALUE);
         directory.openLog(NAME, TOPIC, LogConfig.defaults());
 
         // when
-        keeper.delete();
+        logHandle.delete();
 
         // then
         var successor = new Uuid(7, 8);
@@ -67,15 +67,15 @@ class FullDiskTest implements LogKeeper.Owner {
                 .isEqualTo(successor);
     }
 
-    private LogKeeper keeper() {
+    private ReplicaLogHandle logHandle() {
         var shard = Shards.driven(1, "full", Clock.system()).all().getFirst();
-        var store = new LogStore(List.of(DataDir.of(directory, disk, Watermarks.NONE, 0)));
-        var context = new ReplicaContext(1, NAME, TOPIC, shard, Clock.system(), () -> Peers.NONE);
-        return new LogKeeper(context, store, LogConfig::defaults, this);
+        var logManager = new LogManager(List.of(DataDir.of(directory, disk, DiskSpaceThresholds.NONE, 0)));
+        var context = new ReplicaContext(1, NAME, TOPIC, shard, Clock.system(), () -> ReplicationPeers.NONE);
+        return new ReplicaLogHandle(context, logManager, LogConfig::defaults, this);
     }
 
     @Override
-    public void onAwaited() {
+    public void onAsyncOpenFinished() {
         throw new AssertionError("unexpected asynchronous open");
     }
 
@@ -95,12 +95,12 @@ class FullDiskTest implements LogKeeper.Owner {
     }
 
     @Override
-    public void onDamaged(LogDamage damage, boolean cut) {
-        throw new AssertionError(damage.toString());
+    public void onCorrupted(LogCorruption corruption, boolean truncated) {
+        throw new AssertionError(corruption.toString());
     }
 
     @Override
-    public void onFailed(RuntimeException cause, boolean lost) {
-        losses.add(lost);
+    public void onFailed(RuntimeException cause, boolean mayHaveLostRecords) {
+        losses.add(mayHaveLostRecords);
     }
 }

@@ -23,7 +23,7 @@ class ClassicBugsTest {
     /// Classic bug 1, KIP-101: a follower restarts with a stale high watermark and is elected
     /// before it has fetched again. It must still have all its records.
     @Test
-    void aRestartedFollowerKeepsWhatTheHighWatermarkDoesNotCoverYet() {
+    void aRestartedFollowerKeepsRecordsAboveItsHighWatermark() {
         // given
         var restarted = ListLog.of("1 1 1").committedTo(1);
 
@@ -39,15 +39,15 @@ class ClassicBugsTest {
     @Test
     void logsConvergeAfterTwoQuickChangesOfTheLeader() {
         // given
-        var truth = ListLog.of("0 0 1 1 4 4").inEpoch(5);
+        var leaderLog = ListLog.of("0 0 1 1 4 4").inEpoch(5);
         var follower = ListLog.of("0 0 0 0 2 2 2 3");
 
         // when
-        int cuts = converge(truth, follower, 5);
+        int truncations = converge(leaderLog, follower, 5);
 
         // then
         assertThat(follower.logEndOffset()).isEqualTo(2);
-        assertThat(cuts).isGreaterThan(1);
+        assertThat(truncations).isGreaterThan(1);
     }
 
     /// Classic bug 3, KAFKA-10706, KAFKA-15608: both replicas have gone through many elections with
@@ -58,10 +58,10 @@ class ClassicBugsTest {
         var follower = ListLog.of("1 1").inEpoch(7);
 
         // when
-        int cuts = converge(ListLog.of("1 1").inEpoch(9), follower, 9);
+        int truncations = converge(ListLog.of("1 1").inEpoch(9), follower, 9);
 
         // then
-        assertThat(cuts).isZero();
+        assertThat(truncations).isZero();
         assertThat(follower.logEndOffset()).isEqualTo(2);
     }
 
@@ -74,26 +74,26 @@ class ClassicBugsTest {
         var lost = ListLog.of("1 1 2");
 
         // when
-        int cuts = converge(survivor, lost, 3);
+        int truncations = converge(survivor, lost, 3);
 
         // then
-        assertThat(cuts).isZero();
+        assertThat(truncations).isZero();
         assertThat(lost.logEndOffset()).isEqualTo(3);
     }
 
     /// Classic bug 17: a minority's log had a flipped bit or was truncated. Recovery has removed
     /// the corrupt part, and the peers have the rest.
     @Test
-    void aDamagedFollowerIsRepairedFromWhereItsLogIsWhole() {
+    void aCorruptFollowerResumesAtTheEndOfItsIntactLog() {
         // given
-        var damaged = ListLog.of("").committedTo(0);
+        var corruptLog = ListLog.of("").committedTo(0);
 
         // when
-        int cuts = converge(ListLog.of("1 1 2 2").inEpoch(3), damaged, 3);
+        int truncations = converge(ListLog.of("1 1 2 2").inEpoch(3), corruptLog, 3);
 
         // then
-        assertThat(cuts).isZero();
-        assertThat(damaged.logEndOffset()).isZero();
+        assertThat(truncations).isZero();
+        assertThat(corruptLog.logEndOffset()).isZero();
     }
 
     /// Repeats the follower's open request until the leader accepts it. Returns the number of
@@ -109,28 +109,28 @@ class ClassicBugsTest {
         var follower = new FollowerReplica(image, followerLog, settings, 0);
 
         var open = (Open) follower.step(new FollowerEvent.Connected(1), 0).getFirst();
-        for (int cuts = 0; cuts < 10; cuts++) {
+        for (int truncations = 0; truncations < 10; truncations++) {
             var opened =
                     new LeaderEvent.FollowerOpened(
                             FOLLOWER,
                             1,
-                            cuts,
+                            truncations,
                             open.leaderEpoch(),
                             open.fetchOffset(),
                             open.lastFetchedEpoch());
             switch (leader.step(opened, 0).getFirst()) {
                 case Accept _ -> {
-                    return cuts;
+                    return truncations;
                 }
                 case Truncate(_, _, var lastEpoch, var endOffset) ->
-                        open = cutAndOpened(follower, followerLog, lastEpoch, endOffset);
+                        open = truncateAndReopen(follower, followerLog, lastEpoch, endOffset);
                 default -> throw new AssertionError("expected Accept or Truncate");
             }
         }
         throw new AssertionError("the logs do not converge");
     }
 
-    private static Open cutAndOpened(
+    private static Open truncateAndReopen(
             FollowerReplica follower, ListLog log, int epoch, long endOffset) {
         var effects = follower.step(new FollowerEvent.Diverged(1, epoch, endOffset), 0);
         log.truncateTo(((TruncateTo) effects.getFirst()).offset());

@@ -25,7 +25,7 @@ class FollowerReplicaTest {
     }
 
     @Test
-    void cutsWhatTheLeaderDoesNotHaveInAsManyStepsAsItTakes() {
+    void truncatesRepeatedlyUntilTheLeaderAccepts() {
         new FollowerTranscript(ListLog.of("1 1 2 2 4 4"))
                 .check(
                         """
@@ -43,7 +43,7 @@ class FollowerReplicaTest {
     }
 
     @Test
-    void cutsNoBatchInTwo() {
+    void truncatesOnlyAtBatchBoundaries() {
         new FollowerTranscript(ListLog.of("1 1 1 1 1 1").inBatchesOf(3))
                 .check(
                         """
@@ -56,7 +56,7 @@ class FollowerReplicaTest {
     }
 
     @Test
-    void startsAfreshWhereNothingOfItsLastEpochIsLeft() {
+    void truncatesFullyIfTheLeaderHasDeletedItsLastEpoch() {
         new FollowerTranscript(ListLog.of("1 1 1 1").committedTo(1))
                 .check(
                         """
@@ -74,7 +74,7 @@ class FollowerReplicaTest {
     /// Classic bug 1, KIP-101: a follower's high watermark lags, so it does not show which records
     /// the other replicas have.
     @Test
-    void cutsNothingBecauseOfTheHighWatermark() {
+    void doesNotTruncateToTheHighWatermark() {
         new FollowerTranscript(ListLog.of("1 1 1").committedTo(1))
                 .check(
                         """
@@ -88,7 +88,7 @@ class FollowerReplicaTest {
     /// Classic bug 3, KAFKA-10706, KAFKA-15608: this node was the leader in an epoch without
     /// appends, so its log has an epoch with no records.
     @Test
-    void comparesRecordsAndNotEpochs() {
+    void sendsTheEpochOfItsLastRecord() {
         new FollowerTranscript(ListLog.of("1 1").inEpoch(4))
                 .check(
                         """
@@ -100,7 +100,7 @@ class FollowerReplicaTest {
     /// Classic bug 4, KAFKA-15510: an update without records must not change the last fetched
     /// epoch.
     @Test
-    void anEmptyAnswerChangesNothingAboutTheLastEpoch() {
+    void anEmptyUpdateDoesNotChangeTheLastFetchedEpoch() {
         new FollowerTranscript(ListLog.of("1 1"))
                 .check(
                         """
@@ -116,7 +116,7 @@ class FollowerReplicaTest {
     }
 
     @Test
-    void ignoresAnswersOfOtherSessionsAndEpochs() {
+    void ignoresResponsesOfOtherSessionsAndEpochs() {
         new FollowerTranscript(ListLog.of("1"))
                 .check(
                         """
@@ -152,7 +152,7 @@ class FollowerReplicaTest {
     }
 
     @Test
-    void asksAgainAfterARefusal() {
+    void retriesAfterARejection() {
         new FollowerTranscript(ListLog.of("1"))
                 .check(
                         """
@@ -168,7 +168,7 @@ class FollowerReplicaTest {
     }
 
     @Test
-    void startsAfreshWhereTheLeadersLogStarts() {
+    void restartsItsLogAtTheLeadersLogStartOffset() {
         new FollowerTranscript(ListLog.of("1 1"))
                 .check(
                         """
@@ -186,7 +186,7 @@ class FollowerReplicaTest {
     }
 
     @Test
-    void followsTheStartOfTheLog() {
+    void followsTheLeadersLogStartOffset() {
         new FollowerTranscript(ListLog.of("1 1 1"))
                 .check(
                         """
@@ -203,7 +203,7 @@ class FollowerReplicaTest {
     }
 
     @Test
-    void acknowledgesWhatIsFlushedWhereTheTopicAsksForIt() {
+    void acknowledgesOnlyFlushedRecordsIfTheTopicRequiresIt() {
         new FollowerTranscript(ListLog.of("1").flushingLater())
                 .check(
                         """
@@ -221,7 +221,7 @@ class FollowerReplicaTest {
 
     /// After an unclean election, the leader may lack records that were committed.
     @Test
-    void aCutBelowTheHighWatermarkTakesItDown() {
+    void aTruncationBelowTheHighWatermarkLowersIt() {
         new FollowerTranscript(ListLog.of("1 1 1").committedTo(3))
                 .check(
                         """

@@ -22,56 +22,56 @@ final class FollowerTranscript extends Transcript {
     }
 
     @Override
-    void enter(String word, Scanner rest) {
+    void execute(String command, Scanner arguments) {
         step(
-                switch (word) {
-                    case "connected" -> new FollowerEvent.Connected(rest.nextLong());
-                    case "disconnected" -> new FollowerEvent.Disconnected(rest.nextLong());
-                    case "accepted" -> new FollowerEvent.Accepted(rest.nextLong(), rest.nextLong());
+                switch (command) {
+                    case "connected" -> new FollowerEvent.Connected(arguments.nextLong());
+                    case "disconnected" -> new FollowerEvent.Disconnected(arguments.nextLong());
+                    case "accepted" -> new FollowerEvent.Accepted(arguments.nextLong(), arguments.nextLong());
                     case "diverged" ->
                             new FollowerEvent.Diverged(
-                                    rest.nextLong(), rest.nextInt(), rest.nextLong());
-                    case "rejected" -> new FollowerEvent.Fenced(rest.nextLong(), -1);
+                                    arguments.nextLong(), arguments.nextInt(), arguments.nextLong());
+                    case "rejected" -> new FollowerEvent.Fenced(arguments.nextLong(), -1);
                     case "leader" ->
                             new FollowerEvent.MetadataChanged(
-                                    image(rest.nextInt(), rest.nextInt()));
-                    case "received" -> received(rest);
+                                    image(arguments.nextInt(), arguments.nextInt()));
+                    case "received" -> received(arguments);
                     case "flush" -> {
                         log.flush();
                         yield FollowerEvent.Appended.EVENT;
                     }
                     case "wait" -> {
-                        nowMs += rest.nextLong();
+                        nowMs += arguments.nextLong();
                         yield FollowerEvent.Tick.EVENT;
                     }
-                    default -> throw new IllegalArgumentException(word);
+                    default -> throw new IllegalArgumentException(command);
                 });
     }
 
     /// Parses `received SESSION LEADER_EPOCH committed N start N end N records EPOCHS`.
-    private static FollowerEvent received(Scanner rest) {
-        long session = rest.nextLong();
-        int epoch = rest.nextInt();
+    private static FollowerEvent received(Scanner arguments) {
+        long session = arguments.nextLong();
+        int epoch = arguments.nextInt();
         long committed = 0;
         long start = 0;
         long end = 0;
         var records = ByteBuffer.allocate(0);
-        while (rest.hasNext()) {
-            switch (rest.next()) {
-                case "committed" -> committed = rest.nextLong();
-                case "start" -> start = rest.nextLong();
-                case "end" -> end = rest.nextLong();
-                case "records" -> records = records(rest);
+        while (arguments.hasNext()) {
+            switch (arguments.next()) {
+                case "committed" -> committed = arguments.nextLong();
+                case "start" -> start = arguments.nextLong();
+                case "end" -> end = arguments.nextLong();
+                case "records" -> records = records(arguments);
                 default -> throw new IllegalArgumentException();
             }
         }
         return new FollowerEvent.Received(session, epoch, committed, start, end, records);
     }
 
-    private static ByteBuffer records(Scanner rest) {
+    private static ByteBuffer records(Scanner arguments) {
         var buffer = ByteBuffer.allocate(100);
-        while (rest.hasNextByte()) {
-            buffer.put(rest.nextByte());
+        while (arguments.hasNextByte()) {
+            buffer.put(arguments.nextByte());
         }
         return buffer.flip();
     }
@@ -79,7 +79,7 @@ final class FollowerTranscript extends Transcript {
     private void step(FollowerEvent event) {
         boolean appended = false;
         for (var effect : follower.step(event, nowMs)) {
-            output.add(carriedOut(effect));
+            output.add(perform(effect));
             appended |= effect instanceof FollowerEffect.Append;
         }
         if (appended) {
@@ -87,7 +87,7 @@ final class FollowerTranscript extends Transcript {
         }
     }
 
-    private String carriedOut(FollowerEffect effect) {
+    private String perform(FollowerEffect effect) {
         return switch (effect) {
             case FollowerEffect.Open(var session, var epoch, var offset, var last) ->
                     "open %s in %s at %s after %s".formatted(session, epoch, offset, last);
@@ -102,7 +102,7 @@ final class FollowerTranscript extends Transcript {
                 log.truncateTo(offset);
                 yield "truncate to " + offset;
             }
-            case FollowerEffect.StartFreshAt(var offset) -> {
+            case FollowerEffect.TruncateFullyAndStartAt(var offset) -> {
                 log.startFreshAt(offset);
                 yield "restart log at " + offset;
             }

@@ -5,7 +5,7 @@ import org.junit.jupiter.api.Test;
 /// Tests the leader state machine with transcripts; see [LeaderTranscript].
 class LeaderReplicaTest {
     @Test
-    void commitsWhatEveryoneInSyncHas() {
+    void commitsRecordsThatAllInSyncReplicasHave() {
         LeaderTranscript.with(ListLog.of(""), 1, 2, 3)
                 .check(
                         """
@@ -25,7 +25,7 @@ class LeaderReplicaTest {
     }
 
     @Test
-    void aLoneReplicaCommitsAtOnce() {
+    void aSoleInSyncReplicaCommitsImmediately() {
         LeaderTranscript.with(ListLog.of(""), 1)
                 .minIsr(1)
                 .check(
@@ -53,7 +53,7 @@ class LeaderReplicaTest {
     }
 
     @Test
-    void commitsOnlyWhatItsOwnDiskHasPromised() {
+    void commitsOnlyUpToItsOwnAckableEndOffset() {
         LeaderTranscript.with(ListLog.of("").flushingLater(), 1)
                 .minIsr(1)
                 .check(
@@ -67,7 +67,7 @@ class LeaderReplicaTest {
     /// Classic bug 10: the response to an accepted ISR change may be lost, and a rejection may
     /// refer to a duplicate of a change that was accepted.
     @Test
-    void waitsForWhoeverMayBeInSyncUntilTheMetadataSaysSo() {
+    void waitsForProposedReplicasUntilThePartitionEpochChanges() {
         LeaderTranscript.with(ListLog.of("1"), 1, 2)
                 .check(
                         """
@@ -94,7 +94,7 @@ class LeaderReplicaTest {
     /// If it were elected, it would bring the records back. So would a replica that is already
     /// proposed when they are deleted.
     @Test
-    void doesNotAskForAReplicaThatHasDeletedRecords() {
+    void doesNotProposeAReplicaThatStillHasDeletedRecords() {
         LeaderTranscript.with(ListLog.of("1 1 1"), 1)
                 .minIsr(1)
                 .check(
@@ -114,7 +114,7 @@ class LeaderReplicaTest {
     }
 
     @Test
-    void asksForOneChangeAtATime() {
+    void proposesOneChangeAtATime() {
         LeaderTranscript.with(ListLog.of(""), 1)
                 .minIsr(1)
                 .check(
@@ -134,7 +134,7 @@ class LeaderReplicaTest {
     }
 
     @Test
-    void asksAgainWhenNoAnswerEverComes() {
+    void retriesAProposalThatTimesOut() {
         LeaderTranscript.with(ListLog.of(""), 1)
                 .minIsr(1)
                 .check(
@@ -150,7 +150,7 @@ class LeaderReplicaTest {
     }
 
     @Test
-    void doesNotAskForNodesThatAreFencedOrHaveRestarted() {
+    void doesNotProposeFencedOrRestartedNodes() {
         LeaderTranscript.with(ListLog.of(""), 1)
                 .minIsr(1)
                 .check(
@@ -170,7 +170,7 @@ class LeaderReplicaTest {
     /// Earlier leaders may have committed more than this leader knows of, but all of it is below
     /// the start offset of its epoch.
     @Test
-    void letsNobodyInBeforeTheBeginningOfItsEpoch() {
+    void doesNotProposeAFollowerBelowTheEpochStartOffset() {
         LeaderTranscript.with(ListLog.of("1 1 1 1"), 1)
                 .check(
                         """
@@ -183,7 +183,7 @@ class LeaderReplicaTest {
     }
 
     @Test
-    void aFollowerThatLagsLeavesAndMayComeBack() {
+    void aLaggingFollowerLeavesTheIsrAndCanRejoin() {
         LeaderTranscript.with(ListLog.of(""), 1, 2)
                 .check(
                         """
@@ -204,7 +204,7 @@ class LeaderReplicaTest {
     }
 
     @Test
-    void aFollowerThatKeepsUpWithASteadyLoadStays() {
+    void aFollowerThatKeepsUpWithASteadyLoadStaysInTheIsr() {
         LeaderTranscript.with(ListLog.of(""), 1, 2)
                 .check(
                         """
@@ -226,7 +226,7 @@ class LeaderReplicaTest {
     }
 
     @Test
-    void anIdleFollowerStaysHoweverLongNothingHappens() {
+    void anIdleFollowerStaysInTheIsrIndefinitely() {
         LeaderTranscript.with(ListLog.of(""), 1, 2)
                 .check(
                         """
@@ -240,7 +240,7 @@ class LeaderReplicaTest {
     }
 
     @Test
-    void aFollowerWithoutAStreamLeavesEvenIfNothingHappens() {
+    void aDisconnectedFollowerLeavesTheIsrEvenWithoutAppends() {
         LeaderTranscript.with(ListLog.of(""), 1, 2)
                 .check(
                         """
@@ -254,7 +254,7 @@ class LeaderReplicaTest {
     }
 
     @Test
-    void ignoresAnswersOfAnEarlierSession() {
+    void ignoresAcksOfAnEarlierSession() {
         LeaderTranscript.with(ListLog.of(""), 1, 2)
                 .check(
                         """
@@ -271,7 +271,7 @@ class LeaderReplicaTest {
 
     /// Classic bug 6, KIP-320: a fetch with an older or a newer leader epoch.
     @Test
-    void refusesFollowersOfOtherEpochs() {
+    void rejectsFollowersOfOtherEpochs() {
         LeaderTranscript.with(ListLog.of(""), 1, 2)
                 .check(
                         """
@@ -285,7 +285,7 @@ class LeaderReplicaTest {
     }
 
     @Test
-    void tellsWhereAnEpochEndsThatTheFollowerWroteBeyond() {
+    void returnsTheEpochEndOffsetToADivergedFollower() {
         LeaderTranscript.with(ListLog.of("1 1 3 3"), 1, 2)
                 .check(
                         """
@@ -300,7 +300,7 @@ class LeaderReplicaTest {
 
     /// Classic bug 5, KAFKA-13141: a diverging fetch must not update the follower's progress.
     @Test
-    void takesNothingAsAcknowledgedThatDiverged() {
+    void ignoresAcksOfADivergedFollower() {
         LeaderTranscript.with(ListLog.of("1 1 3 3"), 1, 2)
                 .check(
                         """
@@ -313,7 +313,7 @@ class LeaderReplicaTest {
     }
 
     @Test
-    void sendsAFollowerFromBeforeTheLogsStartToTheStart() {
+    void movesAFollowerBelowTheLogStartToTheLogStart() {
         LeaderTranscript.with(ListLog.of("1 1 1 3 3").startingAt(3), 1)
                 .check(
                         """
@@ -328,7 +328,7 @@ class LeaderReplicaTest {
     /// Records were deleted up to the middle of a batch. A new replica, or one whose log started at
     /// that offset, can only append the whole batch.
     @Test
-    void aCopyOfTheLogBeginsWhereABatchDoes() {
+    void aNewReplicaStartsAtABatchBoundary() {
         LeaderTranscript.with(ListLog.of("1 1 1 1 1 1").inBatchesOf(3).startingAt(4), 1)
                 .check(
                         """
@@ -351,7 +351,7 @@ class LeaderReplicaTest {
     /// cannot be compared. Once elected, it would serve them or treat their producer's retry as a
     /// duplicate.
     @Test
-    void aFollowerWhoseLastEpochIsDeletedHereStartsAfresh() {
+    void aFollowerWhoseLastEpochIsDeletedOnTheLeaderTruncatesFully() {
         LeaderTranscript.with(ListLog.of("1 2 2 2").startingAt(2), 1)
                 .check(
                         """
@@ -369,7 +369,7 @@ class LeaderReplicaTest {
     /// An in-sync follower has all committed records, so it has no divergent records below the log
     /// start offset. If elected, it needs their producer state to detect retries.
     @Test
-    void aFollowerInSyncNeverStartsAfreshWhereItsLogIsCommitted() {
+    void anIsrMemberNeverFullyTruncatesACommittedLog() {
         LeaderTranscript.with(ListLog.of("1 1 1").startingAt(3).committedTo(3), 1, 2)
                 .check(
                         """
@@ -383,7 +383,7 @@ class LeaderReplicaTest {
     }
 
     @Test
-    void aFollowerInTheElrNeverStartsAfreshWhereItsLogIsCommitted() {
+    void anElrMemberNeverFullyTruncatesACommittedLog() {
         LeaderTranscript.with(ListLog.of("1 1 1").startingAt(3).committedTo(3), 1)
                 .check(
                         """
@@ -396,7 +396,7 @@ class LeaderReplicaTest {
     }
 
     @Test
-    void aFollowerThatLacksOnlyWhatIsDeletedStaysInSync() {
+    void aFollowerThatLacksOnlyDeletedRecordsStaysInSync() {
         LeaderTranscript.with(ListLog.of("1 1 1").startingAt(3).committedTo(3), 1, 2, 3)
                 .check(
                         """
@@ -406,7 +406,7 @@ class LeaderReplicaTest {
     }
 
     @Test
-    void anEmptyLogTakesAwayWhatOthersHave() {
+    void aLeaderWithAnEmptyLogTruncatesItsFollowers() {
         LeaderTranscript.with(ListLog.of(""), 1)
                 .check(
                         """
@@ -419,7 +419,7 @@ class LeaderReplicaTest {
 
     /// Its disk lost records while it was in sync, so it must not be elected.
     @Test
-    void aFollowerThatLostCommittedRecordsLeavesAtOnce() {
+    void aFollowerThatLostCommittedRecordsLeavesTheIsrImmediately() {
         LeaderTranscript.with(ListLog.of("1 1 1").committedTo(3), 1, 2, 3)
                 .check(
                         """
@@ -450,7 +450,7 @@ class LeaderReplicaTest {
     }
 
     @Test
-    void tellsAReplicaThatItIsNoneAnyMore() {
+    void rejectsAReplicaThatWasRemoved() {
         LeaderTranscript.with(ListLog.of(""), 1, 2)
                 .check(
                         """
@@ -479,7 +479,7 @@ class LeaderReplicaTest {
 
     /// Classic bug 11, KAFKA-15021: the high watermark waits only for ISR members.
     @Test
-    void doesNotWaitForThoseWhoAreCaughtUpButMayNotJoin() {
+    void doesNotWaitForCaughtUpReplicasThatAreNotEligible() {
         LeaderTranscript.with(ListLog.of(""), 1, 2)
                 .check(
                         """

@@ -25,7 +25,7 @@ final class LeaderTranscript extends Transcript {
         this.log = log.inEpoch(EPOCH);
         image = new PartitionImage(1, EPOCH, 0, List.of(1, 2, 3), isr, List.of(), List.of());
         leader = new LeaderReplica(1, image, log, ReplicationSettings.DEFAULT, nowMs);
-        tellMetadata();
+        publishMetadata();
         output.clear();
     }
 
@@ -35,7 +35,7 @@ final class LeaderTranscript extends Transcript {
 
     LeaderTranscript minIsr(int newMinIsr) {
         minIsr = newMinIsr;
-        tellMetadata();
+        publishMetadata();
         return this;
     }
 
@@ -44,70 +44,70 @@ final class LeaderTranscript extends Transcript {
     }
 
     @Override
-    void enter(String word, Scanner rest) {
-        switch (word) {
+    void execute(String command, Scanner arguments) {
+        switch (command) {
             case "append" -> {
-                log.append(EPOCH, rest.nextInt());
+                log.append(EPOCH, arguments.nextInt());
                 step(LeaderEvent.Appended.EVENT);
             }
             case "flush" -> {
                 log.flush();
                 step(LeaderEvent.Appended.EVENT);
             }
-            case "open" -> open(rest.nextInt(), rest);
+            case "open" -> open(arguments.nextInt(), arguments);
             case "ack" -> {
-                int node = rest.nextInt();
-                long offset = rest.nextLong();
-                long in = rest.hasNextLong() ? rest.nextLong() : session;
+                int node = arguments.nextInt();
+                long offset = arguments.nextLong();
+                long ackSession = arguments.hasNextLong() ? arguments.nextLong() : session;
                 long start = log.logStartOffset();
-                if (rest.hasNext("from")) {
-                    rest.next();
-                    start = rest.nextLong();
+                if (arguments.hasNext("from")) {
+                    arguments.next();
+                    start = arguments.nextLong();
                 }
-                step(new LeaderEvent.Acknowledged(node, in, offset, start));
+                step(new LeaderEvent.Acknowledged(node, ackSession, offset, start));
             }
-            case "delete" -> log.logStart(rest.nextLong());
+            case "delete" -> log.logStart(arguments.nextLong());
             case "electable" -> output.add("electable " + electable());
-            case "lost" -> step(new LeaderEvent.FollowerLost(rest.nextInt(), session));
-            case "isr" -> metadata(image.replicas(), nodes(rest.next()));
-            case "elr" -> elr(nodes(rest.next()));
-            case "replicas" -> metadata(nodes(rest.next()), nodes(rest.next()));
+            case "lost" -> step(new LeaderEvent.FollowerDisconnected(arguments.nextInt(), session));
+            case "isr" -> metadata(image.replicas(), nodes(arguments.next()));
+            case "elr" -> elr(nodes(arguments.next()));
+            case "replicas" -> metadata(nodes(arguments.next()), nodes(arguments.next()));
             case "fence" -> {
-                fenced.add(rest.nextInt());
-                tellMetadata();
+                fenced.add(arguments.nextInt());
+                publishMetadata();
             }
             case "unfence" -> {
-                fenced.remove(rest.nextInt());
-                tellMetadata();
+                fenced.remove(arguments.nextInt());
+                publishMetadata();
             }
-            case "accepted" -> step(new LeaderEvent.IsrDecided(lastProposal, true));
-            case "rejected" -> step(new LeaderEvent.IsrDecided(lastProposal, false));
+            case "accepted" -> step(new LeaderEvent.IsrProposalResult(lastProposal, true));
+            case "rejected" -> step(new LeaderEvent.IsrProposalResult(lastProposal, false));
             case "wait" -> {
-                nowMs += rest.nextLong();
+                nowMs += arguments.nextLong();
                 step(LeaderEvent.Tick.EVENT);
             }
             case "deposed" -> depose();
-            default -> throw new IllegalArgumentException(word);
+            default -> throw new IllegalArgumentException(command);
         }
     }
 
     /// Parses `open 2 at 7 after 4`, optionally with `in EPOCH` and `nodeEpoch NODE_EPOCH` to
     /// override the defaults.
-    private void open(int node, Scanner rest) {
+    private void open(int node, Scanner arguments) {
         long at = 0;
         int after = -1;
         int epoch = EPOCH;
-        long life = node * 10L;
-        while (rest.hasNext()) {
-            switch (rest.next()) {
-                case "at" -> at = rest.nextLong();
-                case "after" -> after = rest.nextInt();
-                case "in" -> epoch = rest.nextInt();
-                case "nodeEpoch" -> life = rest.nextLong();
+        long nodeEpoch = node * 10L;
+        while (arguments.hasNext()) {
+            switch (arguments.next()) {
+                case "at" -> at = arguments.nextLong();
+                case "after" -> after = arguments.nextInt();
+                case "in" -> epoch = arguments.nextInt();
+                case "nodeEpoch" -> nodeEpoch = arguments.nextLong();
                 default -> throw new IllegalArgumentException();
             }
         }
-        step(new LeaderEvent.FollowerOpened(node, life, ++session, epoch, at, after));
+        step(new LeaderEvent.FollowerOpened(node, nodeEpoch, ++session, epoch, at, after));
     }
 
     private List<Integer> electable() {
@@ -118,7 +118,7 @@ final class LeaderTranscript extends Transcript {
         image =
                 new PartitionImage(
                         1, EPOCH, image.partitionEpoch() + 1, replicas, isr, List.of(), List.of());
-        tellMetadata();
+        publishMetadata();
     }
 
     private void elr(List<Integer> elr) {
@@ -131,7 +131,7 @@ final class LeaderTranscript extends Transcript {
                         image.isr(),
                         elr,
                         List.of());
-        tellMetadata();
+        publishMetadata();
     }
 
     private void depose() {
@@ -147,7 +147,7 @@ final class LeaderTranscript extends Transcript {
         step(new LeaderEvent.MetadataChanged(next, this::epochOf, minIsr));
     }
 
-    private void tellMetadata() {
+    private void publishMetadata() {
         step(new LeaderEvent.MetadataChanged(image, this::epochOf, minIsr));
     }
 
@@ -163,8 +163,8 @@ final class LeaderTranscript extends Transcript {
                                 "accept %s from %s".formatted(node, from);
                         case LeaderEffect.Truncate(var node, _, var epoch, var end) ->
                                 "truncate %s: epoch %s ends at %s".formatted(node, epoch, end);
-                        case LeaderEffect.Refuse(var node, _, var why, _) ->
-                                "reject %s: %s".formatted(node, why);
+                        case LeaderEffect.Reject(var node, _, var error, _) ->
+                                "reject %s: %s".formatted(node, error);
                         case LeaderEffect.HighWatermark(var offset) -> "committed " + offset;
                         case LeaderEffect.ProposeIsr proposal -> proposed(proposal);
                     });

@@ -8,9 +8,9 @@ import java.util.List;
 final class ListLog implements ReplicaLog {
     private final List<Integer> epochs = new ArrayList<>();
     private long start;
-    private long promised;
+    private long ackableEnd;
     private long highWatermark;
-    private int ledEpoch = -1;
+    private int startedEpoch = -1;
     private boolean flushesLater;
     private int batchRecords = 1;
 
@@ -48,7 +48,7 @@ final class ListLog implements ReplicaLog {
     }
 
     ListLog inEpoch(int epoch) {
-        ledEpoch = epoch;
+        startedEpoch = epoch;
         return this;
     }
 
@@ -62,14 +62,14 @@ final class ListLog implements ReplicaLog {
     }
 
     void flush() {
-        promised = logEndOffset();
+        ackableEnd = logEndOffset();
     }
 
     void truncateTo(long offset) {
         while (logEndOffset() > offset) {
             epochs.removeLast();
         }
-        promised = Math.min(promised, offset);
+        ackableEnd = Math.min(ackableEnd, offset);
     }
 
     void startFreshAt(long offset) {
@@ -78,7 +78,7 @@ final class ListLog implements ReplicaLog {
             epochs.add(-1);
         }
         start = offset;
-        promised = offset;
+        ackableEnd = offset;
     }
 
     void logStart(long offset) {
@@ -105,8 +105,8 @@ final class ListLog implements ReplicaLog {
     }
 
     @Override
-    public long promisedEndOffset() {
-        return promised;
+    public long ackableEndOffset() {
+        return ackableEnd;
     }
 
     @Override
@@ -116,7 +116,7 @@ final class ListLog implements ReplicaLog {
 
     @Override
     public int latestEpoch() {
-        return Math.max(ledEpoch, epochs.isEmpty() ? -1 : epochs.getLast());
+        return Math.max(startedEpoch, epochs.isEmpty() ? -1 : epochs.getLast());
     }
 
     @Override

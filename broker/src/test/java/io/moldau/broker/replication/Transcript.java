@@ -15,7 +15,7 @@ abstract class Transcript {
     long nowMs = START_MS;
 
     /// Executes one input line and adds its effects to the output.
-    abstract void enter(String word, Scanner rest);
+    abstract void execute(String command, Scanner arguments);
 
     void check(String transcript) {
         var lines = new ArrayList<String>();
@@ -24,7 +24,7 @@ abstract class Transcript {
                 lines.add(line.strip());
                 output.clear();
                 var scanner = new Scanner(line.substring(1));
-                enter(scanner.next(), scanner);
+                execute(scanner.next(), scanner);
                 output.forEach(effect -> lines.add("  " + effect));
             }
         }

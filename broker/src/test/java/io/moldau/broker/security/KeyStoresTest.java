@@ -25,12 +25,12 @@ class KeyStoresTest {
     private static final String LOCATION = "~ssl.keystore.location=";
     private static final String MISMATCH = "the private key does not match the certificate";
 
-    @TempDir static Path folder;
-    private static TestAuthority authority;
+    @TempDir static Path directory;
+    private static TestCertificateAuthority authority;
 
     @BeforeAll
     static void createKeys() throws Exception {
-        authority = new TestAuthority(folder);
+        authority = new TestCertificateAuthority(directory);
         authority.pem("ec", 2);
         authority.pem("other", 9);
         for (var name : List.of("rsa", "rsa2")) {
@@ -41,15 +41,15 @@ class KeyStoresTest {
     }
 
     private static String text(String file) throws Exception {
-        return Files.readString(folder.resolve(file));
+        return Files.readString(directory.resolve(file));
     }
 
     private static Path file(String text) throws Exception {
-        return Files.writeString(Files.createTempFile(folder, "store", ".pem"), text);
+        return Files.writeString(Files.createTempFile(directory, "store", ".pem"), text);
     }
 
     private static long daysLeft(TestListener listener) {
-        return listener.live.tls().flatMap(ListenerTls::term).orElseThrow().daysLeft();
+        return listener.security.tls().flatMap(ListenerTls::validity).orElseThrow().daysLeft();
     }
 
     private static void assertAccepted(String... lines) {
@@ -81,7 +81,7 @@ class KeyStoresTest {
     @ParameterizedTest
     @ValueSource(strings = {"JKS", "PKCS12"})
     void aStoredKeyOfAnotherCertificateIsRejected(String type) throws Exception {
-        var password = TestAuthority.PASSWORD.toCharArray();
+        var password = TestCertificateAuthority.PASSWORD.toCharArray();
         var keyPassword = "key-secret".toCharArray();
         var first = KeyStore.getInstance(authority.jks("first").toFile(), password);
         var second = KeyStore.getInstance(authority.jks("second").toFile(), password);
@@ -92,7 +92,7 @@ class KeyStoresTest {
                 first.getKey("first", password),
                 keyPassword,
                 second.getCertificateChain("second"));
-        var file = folder.resolve("mixed." + type);
+        var file = directory.resolve("mixed." + type);
         try (var out = Files.newOutputStream(file)) {
             mixed.store(out, password);
         }
@@ -102,7 +102,7 @@ class KeyStoresTest {
                         "ssl.keystore.type=" + type,
                         LOCATION + file,
                         "ssl.key.password=key-secret",
-                        "ssl.keystore.password=" + TestAuthority.PASSWORD);
+                        "ssl.keystore.password=" + TestCertificateAuthority.PASSWORD);
 
         assertThatThrownBy(() -> ListenerSecurity.validate(config.listeners().getFirst(), config))
                 .hasMessageContaining(MISMATCH);
@@ -164,7 +164,7 @@ class KeyStoresTest {
         try (var listener = new TestListener("SSL", PEM, LOCATION + file, setting)) {
             Files.writeString(file, replacement);
             Files.setLastModifiedTime(file, FileTime.fromMillis(1));
-            listener.live.tls().orElseThrow().lookAgain();
+            listener.security.tls().orElseThrow().refresh();
             return daysLeft(listener);
         }
     }
@@ -185,14 +185,14 @@ class KeyStoresTest {
     @ParameterizedTest
     @CsvSource({"other, ssl.allow.dn.changes", "rsa, ssl.allow.san.changes"})
     void aDynamicChangeOfNamesMustBeAllowed(String name, String setting) throws Exception {
-        var current = LOCATION + folder.resolve("ec.pem");
+        var current = LOCATION + directory.resolve("ec.pem");
         var next = LOCATION + file(text(name + ".key") + text(name + ".crt"));
 
         try (var strict = new TestListener("SSL", PEM, current);
                 var lenient = new TestListener("SSL", PEM, current, "~" + setting + "=true")) {
-            assertThat(strict.live.refusal(strict.changed(next)).orElseThrow())
+            assertThat(strict.security.validationError(strict.changed(next)).orElseThrow())
                     .contains(setting + "=true");
-            assertThat(lenient.live.refusal(lenient.changed(next))).isEmpty();
+            assertThat(lenient.security.validationError(lenient.changed(next))).isEmpty();
         }
     }
 }

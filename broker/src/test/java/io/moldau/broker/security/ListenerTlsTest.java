@@ -3,7 +3,7 @@ package io.moldau.broker.security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.Sources;
+import io.moldau.broker.config.SettingSources;
 import io.moldau.env.Clock;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -16,15 +16,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ListenerTlsTest {
     @Test
-    void aBrokenFileLeavesTheCertificatesFromBefore(@TempDir Path folder) throws Exception {
+    void aCorruptFileKeepsThePreviousCertificates(@TempDir Path directory) throws Exception {
         // given
-        var file = new TestAuthority(folder).pem("node");
+        var file = new TestCertificateAuthority(directory).pem("node");
         var tls = tls(file);
 
         // when
         Files.writeString(file, "half a file");
         Files.setLastModifiedTime(file, FileTime.fromMillis(1));
-        tls.lookAgain();
+        tls.refresh();
 
         // then
         assertThat(
@@ -35,37 +35,37 @@ class ListenerTlsTest {
     }
 
     @Test
-    void aFileThatWasHalfWrittenIsTakenWhenItIsWholeWhateverItsTime(@TempDir Path folder)
+    void aPartiallyWrittenFileIsReloadedOnceCompleteEvenWithTheSameModificationTime(@TempDir Path directory)
             throws Exception {
         // given
-        var authority = new TestAuthority(folder);
+        var authority = new TestCertificateAuthority(directory);
         var file = authority.pem("node");
         var tls = tls(file);
-        var whole = Files.readString(authority.pem("other", 9));
+        var complete = Files.readString(authority.pem("other", 9));
 
         // when
-        for (var content : List.of(whole.substring(0, 100), whole)) {
+        for (var content : List.of(complete.substring(0, 100), complete)) {
             Files.writeString(file, content);
             Files.setLastModifiedTime(file, FileTime.fromMillis(1));
-            tls.lookAgain();
+            tls.refresh();
         }
 
         // then
-        assertThat(tls.term().orElseThrow().daysLeft()).isEqualTo(8);
+        assertThat(tls.validity().orElseThrow().daysLeft()).isEqualTo(8);
     }
 
     @Test
-    void itKnowsForHowLongItsCertificateHolds(@TempDir Path folder) throws Exception {
-        var tls = tls(new TestAuthority(folder).pem("node"));
+    void reportsTheRemainingValidityOfTheCertificate(@TempDir Path directory) throws Exception {
+        var tls = tls(new TestCertificateAuthority(directory).pem("node"));
 
-        assertThat(tls.term().orElseThrow().daysLeft())
+        assertThat(tls.validity().orElseThrow().daysLeft())
                 .isEqualTo(1); // It was issued moments ago for two days.
     }
 
     private static ListenerTls tls(Path file) {
         var config =
                 BrokerConfig.load(
-                        Sources.of(
+                        SettingSources.of(
                                 Map.of(
                                         "listeners", "SSL://:0",
                                         "ssl.keystore.type", "PEM",

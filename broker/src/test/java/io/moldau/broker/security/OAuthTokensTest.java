@@ -31,8 +31,8 @@ class OAuthTokensTest {
     private static TestTokens tokens;
 
     @BeforeAll
-    static void createKeys(@TempDir Path folder) throws Exception {
-        tokens = new TestTokens(folder);
+    static void createKeys(@TempDir Path directory) throws Exception {
+        tokens = new TestTokens(directory);
     }
 
     private static TestListener listener(String... lines) {
@@ -134,7 +134,7 @@ class OAuthTokensTest {
                 "listener.name.EXT.sasl.oauthbearer.jwks.endpoint.url=file:/keys",
                 "listener.name.typo.oauthbearer.sasl.oauthbearer.jwks.endpoint.url=file:/keys",
             })
-    void validationThatCannotTakeEffectStopsTheStart(String line) {
+    void validationThatCannotTakeEffectFailsStartup(String line) {
         assertThatThrownBy(() -> listener(JAAS + ";", line))
                 .isInstanceOf(InvalidSettingException.class);
     }

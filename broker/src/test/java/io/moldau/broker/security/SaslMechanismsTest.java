@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.InvalidSettingException;
-import io.moldau.broker.config.Sources;
+import io.moldau.broker.config.SettingSources;
 import io.moldau.env.Clock;
 import java.net.InetAddress;
 import java.util.HashMap;
@@ -14,31 +14,31 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class SaslMechanismsTest {
-    private static List<String> offered(Map<String, String> settings) {
+    private static List<String> enabledMechanisms(Map<String, String> settings) {
         var all = new HashMap<>(settings);
         all.put("listeners", "SASL_PLAINTEXT://:0");
-        var config = BrokerConfig.load(Sources.of(all));
+        var config = BrokerConfig.load(SettingSources.of(all));
         var listener = config.listeners().getFirst();
         return ListenerSecurity.of(
                         listener, config, (_, _) -> null, DelegationTokens.none(), Clock.system())
-                .login(InetAddress.getLoopbackAddress(), InetAddress.getLoopbackAddress(), _ -> {})
+                .newAuthenticator(InetAddress.getLoopbackAddress(), InetAddress.getLoopbackAddress(), _ -> {})
                 .orElseThrow()
                 .mechanisms();
     }
 
     @Test
-    void aListenerThatSaysNoMoreOffersWhatTheClustersUsersHave() {
-        assertThat(offered(Map.of())).containsExactly("SCRAM-SHA-256", "SCRAM-SHA-512");
+    void bothScramMechanismsAreEnabledByDefault() {
+        assertThat(enabledMechanisms(Map.of())).containsExactly("SCRAM-SHA-256", "SCRAM-SHA-512");
     }
 
     @Test
-    void passwordsThatCannotBeReadAreNotRepeated() {
+    void aJaasParseErrorDoesNotRevealPasswords() {
         var settings =
                 Map.of(
                         "sasl.enabled.mechanisms", "PLAIN",
                         "listener.name.sasl_plaintext.plain.sasl.jaas.config", "user_a=hunter2");
 
-        assertThatThrownBy(() -> offered(settings))
+        assertThatThrownBy(() -> enabledMechanisms(settings))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining("plain.sasl.jaas.config")
                 .hasNoCause()
@@ -47,8 +47,8 @@ class SaslMechanismsTest {
     }
 
     @Test
-    void plainWithoutUsersSaysWhereTheyBelong() {
-        assertThatThrownBy(() -> offered(Map.of("sasl.enabled.mechanisms", "PLAIN")))
+    void plainWithoutUsersNamesTheMissingSetting() {
+        assertThatThrownBy(() -> enabledMechanisms(Map.of("sasl.enabled.mechanisms", "PLAIN")))
                 .hasMessageContaining("set listener.name.sasl_plaintext.plain.sasl.jaas.config.");
     }
 }

@@ -156,13 +156,13 @@ class SaslPluginsTest {
     private static List<String> authenticate(
             TestListener listener, String mechanism, String password) throws Exception {
         var principals = new ArrayList<String>();
-        var login = listener.login(mechanism, principal -> principals.add(principal.toString()));
+        var authenticator = listener.authenticator(mechanism, principal -> principals.add(principal.toString()));
         var client = client(mechanism, password);
         var token =
                 client.hasInitialResponse() ? client.evaluateChallenge(new byte[0]) : new byte[0];
-        while (login.prove(token, Runnable::run).join() instanceof SaslLogin.Reply.Token reply
+        while (authenticator.authenticate(token, Runnable::run).join() instanceof SaslAuthenticator.Result.Token result
                 && principals.isEmpty()) {
-            token = client.evaluateChallenge(reply.bytes());
+            token = client.evaluateChallenge(result.bytes());
         }
         return principals;
     }
@@ -213,7 +213,7 @@ class SaslPluginsTest {
     }
 
     @Test
-    void aMechanismWithoutAServerStopsTheStart() {
+    void aMechanismWithoutAServerFailsStartup() {
         var jaas =
                 "~other.sasl.jaas.config=\"%s\" required;".formatted(CustomModule.class.getName());
 
@@ -233,7 +233,7 @@ class SaslPluginsTest {
                 "~plain.sasl.jaas.config=example.Missing required;",
                 "~plain.sasl.jaas.config=com.sun.security.auth.module.JndiLoginModule required;",
             })
-    void aClassThatCannotBeUsedStopsTheStartAndNamesItsKey(String line) {
+    void aClassThatCannotBeUsedFailsStartupAndNamesItsKey(String line) {
         var key = line.substring(0, line.indexOf('=')).replace("~", TestListener.PREFIX);
 
         assertThatThrownBy(() -> listener("PLAIN", "example.password=right", line))
@@ -242,7 +242,7 @@ class SaslPluginsTest {
     }
 
     @Test
-    void aHandlerThatFailsToConfigureIsClosedAndStopsTheStart() {
+    void aHandlerThatFailsToConfigureIsClosedAndFailsStartup() {
         assertThatThrownBy(() -> listener("PLAIN", PLAIN_JAAS + "label=a;"))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining("example/Dependency");
@@ -250,11 +250,11 @@ class SaslPluginsTest {
     }
 
     @Test
-    void handlersAreKeptWhileTheirSettingsAreAndClosedOnceOtherwise() {
+    void handlersAreReusedUntilTheirSettingsChangeAndThenClosedOnce() {
         try (var listener = listener("PLAIN", "example.password=x", PLAIN_JAAS + "label=a;")) {
-            listener.live.take(listener.changed("~ssl.protocol=TLSv1.2"));
-            assertThat(listener.live.refusal(listener.changed(PLAIN_JAAS + "label=b;"))).isEmpty();
-            listener.live.take(listener.changed(PLAIN_JAAS + "label=c;"));
+            listener.security.reconfigure(listener.changed("~ssl.protocol=TLSv1.2"));
+            assertThat(listener.security.validationError(listener.changed(PLAIN_JAAS + "label=b;"))).isEmpty();
+            listener.security.reconfigure(listener.changed(PLAIN_JAAS + "label=c;"));
         }
 
         assertThat(String.join(", ", EVENTS))
@@ -283,10 +283,10 @@ class SaslPluginsTest {
                         "connections.max.reauth.ms=1000",
                         "~connections.max.reauth.ms=2000",
                         "~plain.connections.max.reauth.ms=3000")) {
-            var reply =
-                    listener.login("PLAIN", _ -> {}).prove("\0a\0x".getBytes(UTF_8), Runnable::run);
+            var result =
+                    listener.authenticator("PLAIN", _ -> {}).authenticate("\0a\0x".getBytes(UTF_8), Runnable::run);
 
-            assertThat(((SaslLogin.Reply.Token) reply.join()).sessionMs()).isEqualTo(3000);
+            assertThat(((SaslAuthenticator.Result.Token) result.join()).sessionMs()).isEqualTo(3000);
         }
     }
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /// Tests SCRAM exchanges message by message (RFC 5802 §5).
 class ScramServerTest {
     private static final ScramMechanism MECHANISM = ScramMechanism.SCRAM_SHA_256;
-    private static final String HELLO = "n=shop,r=abc";
+    private static final String CLIENT_FIRST_BARE = "n=shop,r=abc";
 
     private final ScramFormatter formatter = new ScramFormatter(MECHANISM);
     private final ScramCredential credential = formatter.generateCredential("secret", 4096);
@@ -31,7 +31,7 @@ class ScramServerTest {
     }
 
     private String challenge() throws SaslException {
-        return new String(server.evaluateResponse(bytes("n,," + HELLO)), StandardCharsets.UTF_8);
+        return new String(server.evaluateResponse(bytes("n,," + CLIENT_FIRST_BARE)), StandardCharsets.UTF_8);
     }
 
     private static String nonce(String challenge) {
@@ -40,29 +40,29 @@ class ScramServerTest {
 
     /// Returns the client-final message with the proof of `password` for `nonce`.
     private byte[] proof(String challenge, String nonce, String password) throws Exception {
-        var last = "c=biws,r=" + nonce;
+        var clientFinalWithoutProof = "c=biws,r=" + nonce;
         var salted = formatter.saltedPassword(password, credential.salt(), 4096);
         var clientKey = formatter.clientKey(salted);
-        var said = bytes(HELLO + "," + challenge + "," + last);
-        var signature = formatter.hmac(formatter.storedKey(clientKey), said);
+        var authMessage = bytes(CLIENT_FIRST_BARE + "," + challenge + "," + clientFinalWithoutProof);
+        var signature = formatter.hmac(formatter.storedKey(clientKey), authMessage);
         var proof = ScramFormatter.xor(clientKey, signature);
-        return bytes(last + ",p=" + Base64.getEncoder().encodeToString(proof));
+        return bytes(clientFinalWithoutProof + ",p=" + Base64.getEncoder().encodeToString(proof));
     }
 
     @Test
-    void whoKnowsThePasswordIsLetIn() throws Exception {
+    void theCorrectPasswordAuthenticates() throws Exception {
         var challenge = challenge();
 
-        var answer = server.evaluateResponse(proof(challenge, nonce(challenge), "secret"));
+        var serverFinal = server.evaluateResponse(proof(challenge, nonce(challenge), "secret"));
 
         assertThat(server.isComplete()).isTrue();
         assertThat(server.getAuthorizationID()).isEqualTo("shop");
-        assertThat(new String(answer, StandardCharsets.UTF_8)).startsWith("v=");
+        assertThat(new String(serverFinal, StandardCharsets.UTF_8)).startsWith("v=");
     }
 
     /// librdkafka sends this until 2.6.1.
     @Test
-    void theClientsNonceMayComeOnceMore() throws Exception {
+    void aRepeatedClientNonceIsAccepted() throws Exception {
         var challenge = challenge();
 
         server.evaluateResponse(proof(challenge, "abc" + nonce(challenge), "secret"));
@@ -71,7 +71,7 @@ class ScramServerTest {
     }
 
     @Test
-    void aWrongPasswordIsNotLetIn() throws Exception {
+    void aWrongPasswordIsRejected() throws Exception {
         var challenge = challenge();
         var proof = proof(challenge, nonce(challenge), "guessed");
 
@@ -80,7 +80,7 @@ class ScramServerTest {
     }
 
     @Test
-    void whatWasOverheardOfAnotherLoginIsOfNoUse() throws Exception {
+    void aProofFromAnotherExchangeIsRejected() throws Exception {
         var challenge = challenge();
         var proof = proof(challenge, "abcAnotherNonce", "secret");
 

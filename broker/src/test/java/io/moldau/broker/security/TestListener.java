@@ -3,7 +3,7 @@ package io.moldau.broker.security;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.Sources;
+import io.moldau.broker.config.SettingSources;
 import io.moldau.env.Clock;
 import java.net.InetAddress;
 import java.util.HashMap;
@@ -18,25 +18,25 @@ final class TestListener implements AutoCloseable {
     static final String PREFIX = "listener.name.ext.";
 
     final BrokerConfig config;
-    final LiveSecurity live;
+    final DynamicListenerSecurity security;
 
     /// @param lines `key=value`, with `~` for [#PREFIX]
     TestListener(String protocol, String... lines) {
         config = config(protocol, lines);
-        live =
-                new LiveSecurity(
+        security =
+                new DynamicListenerSecurity(
                         config.listeners().getFirst(),
                         (_, _) -> null,
                         DelegationTokens.none(),
                         Clock.system());
-        live.take(config);
+        security.reconfigure(config);
     }
 
     static BrokerConfig config(String protocol, String... lines) {
         var settings = settings(lines);
         settings.put("listeners", "EXT://127.0.0.1:0,OTHER://127.0.0.1:0");
         settings.put("listener.security.protocol.map", "OTHER:PLAINTEXT,EXT:" + protocol);
-        return BrokerConfig.load(Sources.of(settings));
+        return BrokerConfig.load(SettingSources.of(settings));
     }
 
     private static Map<String, String> settings(String... lines) {
@@ -50,20 +50,20 @@ final class TestListener implements AutoCloseable {
 
     /// The configuration after a dynamic change.
     BrokerConfig changed(String... lines) {
-        return config.changedHere(settings(lines));
+        return config.withPerBrokerConfig(settings(lines));
     }
 
-    SaslLogin login(String mechanism, Consumer<KafkaPrincipal> onAuthenticated) {
+    SaslAuthenticator authenticator(String mechanism, Consumer<KafkaPrincipal> onAuthenticated) {
         var loopback = InetAddress.getLoopbackAddress();
-        var login = live.get().login(loopback, loopback, onAuthenticated).orElseThrow();
-        login.choose(mechanism, false);
-        return login;
+        var authenticator = security.get().newAuthenticator(loopback, loopback, onAuthenticated).orElseThrow();
+        authenticator.selectMechanism(mechanism, false);
+        return authenticator;
     }
 
     /// The user that one token authenticates; empty if it does not.
     Optional<String> user(String mechanism, String token) {
         var principal = new AtomicReference<KafkaPrincipal>();
-        login(mechanism, principal::set).prove(token.getBytes(UTF_8), Runnable::run).join();
+        authenticator(mechanism, principal::set).authenticate(token.getBytes(UTF_8), Runnable::run).join();
         return Optional.ofNullable(principal.get()).map(KafkaPrincipal::getName);
     }
 
@@ -73,6 +73,6 @@ final class TestListener implements AutoCloseable {
 
     @Override
     public void close() {
-        live.close();
+        security.close();
     }
 }

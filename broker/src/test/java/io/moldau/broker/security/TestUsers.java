@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.apache.kafka.clients.admin.ScramMechanism.SCRAM_SHA_256;
 import static org.apache.kafka.clients.admin.ScramMechanism.SCRAM_SHA_512;
 
-import io.moldau.broker.api.SaltedPasswords;
+import io.moldau.broker.api.security.SaltedPasswords;
 import io.moldau.metadata.UserImage;
 import java.util.Map;
 

@@ -14,27 +14,27 @@ class BusyTimeTest {
     private final BusyTime busy = new BusyTime(START);
 
     @Test
-    void countsWhatWasWorkedAndNotWhatWasWaited() {
-        busy.works(START + 10);
-        busy.waits(START + 13);
-        busy.works(START + 40);
-        busy.waits(START + 44);
+    void countsBusyTimeButNotIdleTime() {
+        busy.onBusy(START + 10);
+        busy.onIdle(START + 13);
+        busy.onBusy(START + 40);
+        busy.onIdle(START + 44);
 
         assertThat(busy.nanos(START + 1_000)).isEqualTo(3 + 4);
     }
 
     @Test
-    void countsWorkThatHasNotEnded() {
-        busy.works(START + 10);
-        busy.waits(START + 13);
-        busy.works(START + 40);
+    void countsWorkInProgress() {
+        busy.onBusy(START + 10);
+        busy.onIdle(START + 13);
+        busy.onBusy(START + 40);
 
         assertThat(busy.nanos(START + 50)).isEqualTo(3 + 10);
     }
 
     /// Time that a task spends blocked on a disk counts as busy.
     @Test
-    void aShardIsBusyFromATaskToItsEnd() {
+    void shardIsBusyForTheWholeDurationOfATask() {
         var now = new AtomicLong();
         try (var shards = Shards.start(1, "test", clock(now))) {
             // Wait until the shard is idle: the clock advances, but the busy time does not.

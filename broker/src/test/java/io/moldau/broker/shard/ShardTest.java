@@ -26,7 +26,7 @@ class ShardTest {
     }
 
     @Test
-    void runsTasksInTheOrderInWhichTheyCame() {
+    void runsTasksInSubmissionOrder() {
         // given
         List<Integer> seen = new ArrayList<>();
         var done = new CompletableFuture<List<Integer>>();
@@ -42,7 +42,7 @@ class ShardTest {
 
     /// A missing native library causes an Error, not an exception.
     @Test
-    void goesOnAfterATaskThatThrows() {
+    void continuesAfterATaskThrows() {
         // given
         shard.execute(() -> {
             throw new UnsatisfiedLinkError("planted");
@@ -56,7 +56,7 @@ class ShardTest {
     }
 
     @Test
-    void repeatsATaskThatThrewUntilItIsToldToStop() {
+    void repeatsAFailingTaskUntilTheDelayIsNegative() {
         // given
         var runs = new AtomicInteger();
         var stopped = new CompletableFuture<Integer>();
@@ -80,7 +80,7 @@ class ShardTest {
     }
 
     @Test
-    void firesTimersByTheirTimeAndNotByTheirArrival() {
+    void firesTimersInDeadlineOrder() {
         // given
         List<String> fired = new ArrayList<>();
         var done = new CompletableFuture<List<String>>();
@@ -98,7 +98,7 @@ class ShardTest {
     }
 
     @Test
-    void whoLooksOnWaitsForOneTaskAtMost() {
+    void queriesAlternateWithTasks() {
         // given
         var seen = new ConcurrentLinkedQueue<String>();
         var all = new CountDownLatch(1);
@@ -108,8 +108,8 @@ class ShardTest {
             for (int i = 0; i < 3; i++) {
                 shard.execute(() -> seen.add("task"));
             }
-            shard.look(() -> seen.add("query"));
-            shard.look(() -> seen.add("query"));
+            shard.executeQuery(() -> seen.add("query"));
+            shard.executeQuery(() -> seen.add("query"));
             shard.execute(all::countDown);
         });
 
@@ -127,7 +127,7 @@ class ShardTest {
     }
 
     @Test
-    void finishesWhatIsQueuedBeforeItCloses() {
+    void runsQueuedTasksBeforeClosing() {
         // given
         List<Integer> seen = new ArrayList<>();
         IntStream.range(0, 100).forEach(i -> shard.execute(() -> seen.add(i)));

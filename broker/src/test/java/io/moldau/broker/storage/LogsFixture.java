@@ -7,7 +7,7 @@ import io.moldau.env.Clock;
 import io.moldau.log.AppendMode;
 import io.moldau.log.LogConfig;
 import io.moldau.log.PartitionLog;
-import io.moldau.log.segment.LogDamage;
+import io.moldau.log.segment.LogCorruption;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -34,12 +34,12 @@ final class LogsFixture implements AutoCloseable {
 
     final Clock clock = Clock.system();
     final Shards shards = Shards.start(2, "logs", clock);
-    final LogStore store;
+    final LogManager logManager;
     final Collection<Deletion> deletions = new ConcurrentLinkedQueue<>();
     private final Collection<Log> logs = new ConcurrentLinkedQueue<>();
 
     LogsFixture(DataDir directory) {
-        store = new LogStore(List.of(directory));
+        logManager = new LogManager(List.of(directory));
     }
 
     Collection<Log> logs() {
@@ -71,31 +71,31 @@ final class LogsFixture implements AutoCloseable {
 
         Log(TopicPartition name, LogConfig config) {
             this.name = name;
-            this.open = ask(_ -> store.open(name, TOPIC, config));
+            this.open = query(_ -> logManager.open(name, TOPIC, config));
         }
 
-        <T> T ask(Function<PartitionLog, T> question) {
-            return CompletableFuture.supplyAsync(() -> question.apply(open), shard())
+        <T> T query(Function<PartitionLog, T> function) {
+            return CompletableFuture.supplyAsync(() -> function.apply(open), shard())
                     .orTimeout(20, TimeUnit.SECONDS)
                     .join();
         }
 
         void append(ByteBuffer batch) {
-            ask(log -> log.append(batch, AppendMode.CLIENT, EPOCH, clock.wallMs()));
+            query(log -> log.append(batch, AppendMode.CLIENT, EPOCH, clock.wallMs()));
         }
 
         void flush() {
-            ask(log -> {
+            query(log -> {
                 log.flush();
                 return true;
             });
         }
 
         /// Flushes like a replica does: the fsync runs outside the shard thread.
-        void flushAside() {
-            var ticket = ask(PartitionLog::beginFlush);
+        void flushOffShard() {
+            var ticket = query(PartitionLog::beginFlush);
             ticket.sync();
-            ask(log -> log.completeFlush(ticket));
+            query(log -> log.completeFlush(ticket));
         }
 
         @Override
@@ -126,21 +126,21 @@ final class LogsFixture implements AutoCloseable {
         @Override
         public boolean maintain() {
             long nowNanos = clock.monotonicNanos();
-            boolean went = open.maintain(clock.wallMs(), highWatermark());
-            if (went) {
+            boolean deleted = open.maintain(clock.wallMs(), highWatermark());
+            if (deleted) {
                 deletions.add(new Deletion(shard(), nowNanos));
             }
-            return went;
+            return deleted;
         }
 
         @Override
-        public <T extends @Nullable Object> T ask(Function<PartitionLog, T> question, T onFailure) {
-            return question.apply(open);
+        public <T extends @Nullable Object> T query(Function<PartitionLog, T> function, T fallback) {
+            return function.apply(open);
         }
 
         @Override
-        public void onDamage(LogDamage damage) {
-            throw new AssertionError(damage.toString());
+        public void onCorruption(LogCorruption corruption) {
+            throw new AssertionError(corruption.toString());
         }
 
         @Override
@@ -157,6 +157,6 @@ final class LogsFixture implements AutoCloseable {
     @Override
     public void close() {
         shards.close();
-        store.close();
+        logManager.close();
     }
 }

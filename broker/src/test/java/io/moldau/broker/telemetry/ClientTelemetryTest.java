@@ -3,8 +3,8 @@ package io.moldau.broker.telemetry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
-import io.moldau.broker.group.MemoryGroupStore;
-import io.moldau.broker.quota.HandClock;
+import io.moldau.broker.group.InMemoryMetadataStore;
+import io.moldau.broker.quota.ManualClock;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
 import io.moldau.metadata.MetadataCommand.ConfigChange;
 import java.io.ByteArrayOutputStream;
@@ -41,16 +41,16 @@ class ClientTelemetryTest {
     private static final byte PLAIN = 0;
     private static final byte GZIP = 1;
 
-    private final HandClock clock = new HandClock();
-    private final MemoryGroupStore metadata = new MemoryGroupStore();
+    private final ManualClock clock = new ManualClock();
+    private final InMemoryMetadataStore metadata = new InMemoryMetadataStore();
     private final ClientTelemetry telemetry = new ClientTelemetry(clock, BYTES_MAX);
 
-    private static Sender sender(Uuid instance, String clientId) {
+    private static TelemetrySender sender(Uuid instance, String clientId) {
         var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 50_000);
-        return new Sender(instance, clientId, "apache-kafka-java", "4.4.0", address);
+        return new TelemetrySender(instance, clientId, "apache-kafka-java", "4.4.0", address);
     }
 
-    private static Sender newSender() {
+    private static TelemetrySender newSender() {
         return sender(Uuid.randomUuid(), "billing-1");
     }
 
@@ -62,24 +62,24 @@ class ClientTelemetryTest {
                         .toList();
         var resource = new ConfigResource(ConfigResource.Type.CLIENT_METRICS, name);
         metadata.submit(new AlterConfigs(resource, changes, true)).join();
-        telemetry.published(before, metadata.image());
+        telemetry.onImageChanged(before, metadata.image());
     }
 
     private void subscribe() {
         subscribe("all", "metrics", "*", "interval.ms", "" + INTERVAL_MS);
     }
 
-    private Wish asked(Sender sender) {
-        return telemetry.ask(sender).orElseThrow();
+    private ResolvedSubscription subscriptionOf(TelemetrySender sender) {
+        return telemetry.getSubscription(sender).orElseThrow();
     }
 
-    private Errors push(Sender sender, int wishId, byte compression, byte[] metrics) {
+    private Errors push(TelemetrySender sender, int subscriptionId, byte compression, byte[] metrics) {
         return telemetry.push(
-                sender, new Push(wishId, false, compression, ByteBuffer.wrap(metrics)));
+                sender, new TelemetryPush(subscriptionId, false, compression, ByteBuffer.wrap(metrics)));
     }
 
-    private Errors pushLast(Sender sender, int wishId) {
-        return telemetry.push(sender, new Push(wishId, true, PLAIN, ByteBuffer.allocate(0)));
+    private Errors pushTerminating(TelemetrySender sender, int subscriptionId) {
+        return telemetry.push(sender, new TelemetryPush(subscriptionId, true, PLAIN, ByteBuffer.allocate(0)));
     }
 
     private static byte[] metrics(Metric... metrics) {
@@ -109,7 +109,7 @@ class ClientTelemetryTest {
                 .setValue(AnyValue.newBuilder().setStringValue(value));
     }
 
-    private static Metric growth(String name, long value) {
+    private static Metric deltaSum(String name, long value) {
         return Metric.newBuilder()
                 .setName(name)
                 .setSum(
@@ -122,103 +122,103 @@ class ClientTelemetryTest {
     }
 
     /// Returns the latest values by metric name.
-    private Map<String, Double> figures() {
-        return telemetry.read().figures().entrySet().stream()
+    private Map<String, Double> latestValues() {
+        return telemetry.snapshot().metrics().entrySet().stream()
                 .collect(Collectors.toMap(each -> each.getKey().name(), Map.Entry::getValue));
     }
 
     @Test
-    void isNotWantedBeforeThereIsASubscription() {
-        boolean before = telemetry.isWanted();
+    void reportsWhetherASubscriptionExists() {
+        boolean before = telemetry.hasSubscriptions();
         subscribe();
 
         assertThat(before).isFalse();
-        assertThat(telemetry.isWanted()).isTrue();
+        assertThat(telemetry.hasSubscriptions()).isTrue();
     }
 
     @Test
-    void asksAClientForWhatAllSubscriptionsWantThatItMatches() {
+    void mergesAllMatchingSubscriptions() {
         subscribe("a", "metrics", "org.a,org.b", "interval.ms", "2000");
         subscribe("b", "metrics", "org.b,org.c", "match", "client_id=billing-.*");
         subscribe("c", "metrics", "org.d", "match", "client_id=billing", "interval.ms", "100");
 
-        var wish = asked(newSender());
+        var subscription = subscriptionOf(newSender());
 
-        assertThat(wish.metrics()).containsExactly("org.a", "org.b", "org.c");
-        assertThat(wish.intervalMs()).isEqualTo(2000);
+        assertThat(subscription.metrics()).containsExactly("org.a", "org.b", "org.c");
+        assertThat(subscription.intervalMs()).isEqualTo(2000);
     }
 
     @Test
-    void asksForEverythingWhereOneSubscriptionDoes() {
+    void requestsAllMetricsIfOneSubscriptionDoes() {
         subscribe("a", "metrics", "org.a");
         subscribe("b", "metrics", "org.b,*");
 
-        assertThat(asked(newSender()).metrics()).containsExactly("*");
+        assertThat(subscriptionOf(newSender()).metrics()).containsExactly("*");
     }
 
     @Test
-    void asksForNothingAndSeldomWithoutASubscription() {
-        assertThat(asked(newSender())).matches(wish -> wish.metrics().isEmpty());
-        assertThat(asked(newSender()).intervalMs()).isEqualTo(300_000);
+    void requestsNoMetricsAtTheDefaultIntervalWithoutASubscription() {
+        assertThat(subscriptionOf(newSender())).matches(subscription -> subscription.metrics().isEmpty());
+        assertThat(subscriptionOf(newSender()).intervalMs()).isEqualTo(300_000);
     }
 
     @Test
-    void letsNobodyAskOrPushTwiceInAnInterval() {
+    void throttlesASecondRequestWithinTheInterval() {
         subscribe();
         var sender = newSender();
-        int id = asked(sender).id();
+        int id = subscriptionOf(sender).id();
 
-        assertThat(telemetry.ask(sender)).isEmpty();
-        clock.pass(1);
+        assertThat(telemetry.getSubscription(sender)).isEmpty();
+        clock.advance(1);
         assertThat(push(sender, id, PLAIN, metrics())).isEqualTo(Errors.NONE);
         assertThat(push(sender, id, PLAIN, metrics())).isEqualTo(Errors.THROTTLING_QUOTA_EXCEEDED);
-        clock.pass(INTERVAL_MS);
+        clock.advance(INTERVAL_MS);
         assertThat(push(sender, id, PLAIN, metrics())).isEqualTo(Errors.NONE);
     }
 
     @Test
-    void hasAClientAskAgainAfterAChange() {
+    void rejectsAStaleSubscriptionIdAfterAChange() {
         subscribe();
         var sender = newSender();
-        int id = asked(sender).id();
-        clock.pass(1);
+        int id = subscriptionOf(sender).id();
+        clock.advance(1);
         subscribe("more", "metrics", "org.a");
 
         var error = push(sender, id, PLAIN, metrics());
 
         assertThat(error).isEqualTo(Errors.UNKNOWN_SUBSCRIPTION_ID);
-        assertThat(asked(sender).id()).isNotEqualTo(id);
+        assertThat(subscriptionOf(sender).id()).isNotEqualTo(id);
     }
 
     @Test
-    void anotherNodeTakesWhatThisOneAskedFor() {
+    void anotherNodeAcceptsTheSubscriptionId() {
         subscribe();
         var other = new ClientTelemetry(clock, BYTES_MAX);
         other.start(metadata.image());
         var sender = newSender();
-        int id = asked(sender).id();
+        int id = subscriptionOf(sender).id();
 
-        var error = other.push(sender, new Push(id, false, PLAIN, ByteBuffer.allocate(0)));
+        var error = other.push(sender, new TelemetryPush(id, false, PLAIN, ByteBuffer.allocate(0)));
 
         assertThat(error).isEqualTo(Errors.NONE);
     }
 
     @Test
-    void hearsNothingMoreOfAClientThatHasEnded() {
+    void rejectsPushesAfterATerminatingPush() {
         subscribe();
         var sender = newSender();
-        int id = asked(sender).id();
-        clock.pass(1);
+        int id = subscriptionOf(sender).id();
+        clock.advance(1);
         push(sender, id, PLAIN, metrics());
 
-        assertThat(pushLast(sender, id)).isEqualTo(Errors.NONE);
-        assertThat(pushLast(sender, id)).isEqualTo(Errors.INVALID_REQUEST);
-        clock.pass(INTERVAL_MS);
+        assertThat(pushTerminating(sender, id)).isEqualTo(Errors.NONE);
+        assertThat(pushTerminating(sender, id)).isEqualTo(Errors.INVALID_REQUEST);
+        clock.advance(INTERVAL_MS);
         assertThat(push(sender, id, PLAIN, metrics())).isEqualTo(Errors.INVALID_REQUEST);
     }
 
     @Test
-    void refusesWhatItCannotRead() throws IOException {
+    void rejectsInvalidPushes() throws IOException {
         subscribe();
         var zeros = new ByteArrayOutputStream();
         try (var gzip = new GZIPOutputStream(zeros)) {
@@ -226,60 +226,60 @@ class ClientTelemetryTest {
         }
         byte[] junk = {1, 2, 3, 4, 5, 99};
 
-        assertThat(pushedByNew(GZIP, junk)).isEqualTo(Errors.INVALID_RECORD);
-        assertThat(pushedByNew(PLAIN, junk)).isEqualTo(Errors.INVALID_RECORD);
-        assertThat(pushedByNew(GZIP, zeros.toByteArray())).isEqualTo(Errors.INVALID_RECORD);
-        assertThat(pushedByNew((byte) 9, junk)).isEqualTo(Errors.UNSUPPORTED_COMPRESSION_TYPE);
-        assertThat(pushedByNew(PLAIN, new byte[BYTES_MAX + 1]))
+        assertThat(pushFromNewClient(GZIP, junk)).isEqualTo(Errors.INVALID_RECORD);
+        assertThat(pushFromNewClient(PLAIN, junk)).isEqualTo(Errors.INVALID_RECORD);
+        assertThat(pushFromNewClient(GZIP, zeros.toByteArray())).isEqualTo(Errors.INVALID_RECORD);
+        assertThat(pushFromNewClient((byte) 9, junk)).isEqualTo(Errors.UNSUPPORTED_COMPRESSION_TYPE);
+        assertThat(pushFromNewClient(PLAIN, new byte[BYTES_MAX + 1]))
                 .isEqualTo(Errors.TELEMETRY_TOO_LARGE);
         assertThat(push(sender(Uuid.ZERO_UUID, ""), 0, PLAIN, junk))
                 .isEqualTo(Errors.INVALID_REQUEST);
     }
 
-    private Errors pushedByNew(byte compression, byte[] metrics) {
+    private Errors pushFromNewClient(byte compression, byte[] metrics) {
         var sender = newSender();
-        int id = asked(sender).id();
-        clock.pass(1);
+        int id = subscriptionOf(sender).id();
+        clock.advance(1);
         return push(sender, id, compression, metrics);
     }
 
     @Test
-    void addsUpWhatGrowsAndKeepsTheLatestOfTheRest() {
+    void accumulatesDeltasAndReplacesGauges() {
         subscribe();
         var sender = newSender();
-        int id = asked(sender).id();
-        clock.pass(1);
+        int id = subscriptionOf(sender).id();
+        clock.advance(1);
         push(
                 sender,
                 id,
                 PLAIN,
                 metrics(
-                        growth("org.apache.kafka.producer.sent.total", 5),
+                        deltaSum("org.apache.kafka.producer.sent.total", 5),
                         gauge("org.apache.kafka.producer.old", 1),
                         gauge("org.apache.kafka.producer.queue", 1)));
-        clock.pass(INTERVAL_MS);
+        clock.advance(INTERVAL_MS);
 
         push(
                 sender,
                 id,
                 PLAIN,
                 metrics(
-                        growth("org.apache.kafka.producer.sent.total", 2),
+                        deltaSum("org.apache.kafka.producer.sent.total", 2),
                         gauge("org.apache.kafka.producer.queue", 3)));
 
-        assertThat(figures())
+        assertThat(latestValues())
                 .containsOnly(
                         entry("org_apache_kafka_producer_sent", 7.0),
                         entry("org_apache_kafka_producer_queue", 3.0));
     }
 
     @Test
-    void noClientTakesAnothersNameOrOneOfTheNodesFigures() {
+    void aClientCannotSpoofAnotherClientOrANodeMetric() {
         subscribe();
         var instance = Uuid.randomUuid();
         var sender = sender(instance, "billing");
-        int id = asked(sender).id();
-        clock.pass(1);
+        int id = subscriptionOf(sender).id();
+        clock.advance(1);
 
         push(
                 sender,
@@ -287,9 +287,9 @@ class ClientTelemetryTest {
                 PLAIN,
                 metrics(gauge("kafka_brokers", 9, "client_id", "other", "__name__", "up")));
 
-        assertThat(telemetry.read().figures())
+        assertThat(telemetry.snapshot().metrics())
                 .containsOnlyKeys(
-                        new Series(
+                        new MetricSeries(
                                 "client_kafka_brokers",
                                 false,
                                 List.of(
@@ -302,20 +302,20 @@ class ClientTelemetryTest {
     }
 
     @Test
-    void whatGrowsGoesOnWhenAMemberJoinsItsGroupAgain() {
+    void countersContinueWhenAMemberRejoins() {
         subscribe();
         var sender = newSender();
-        int id = asked(sender).id();
+        int id = subscriptionOf(sender).id();
         for (var memberId : List.of("first", "second")) {
-            clock.pass(INTERVAL_MS);
+            clock.advance(INTERVAL_MS);
             push(
                     sender,
                     id,
                     PLAIN,
-                    ofMember(memberId, growth("org.apache.kafka.consumer.read", 5)));
+                    ofMember(memberId, deltaSum("org.apache.kafka.consumer.read", 5)));
         }
 
-        assertThat(figures()).containsOnly(entry("org_apache_kafka_consumer_read", 10.0));
+        assertThat(latestValues()).containsOnly(entry("org_apache_kafka_consumer_read", 10.0));
     }
 
     private static byte[] ofMember(String memberId, Metric metric) {
@@ -331,16 +331,16 @@ class ClientTelemetryTest {
     }
 
     @Test
-    void forgetsAClientThatIsSilent() {
+    void evictsAnInactiveClient() {
         subscribe();
         var sender = newSender();
-        int id = asked(sender).id();
-        clock.pass(1);
+        int id = subscriptionOf(sender).id();
+        clock.advance(1);
         push(sender, id, PLAIN, metrics(gauge("org.apache.kafka.producer.queue", 1)));
-        var before = figures();
-        clock.pass(60_001);
+        var before = latestValues();
+        clock.advance(60_001);
 
         assertThat(before).hasSize(1);
-        assertThat(figures()).isEmpty();
+        assertThat(latestValues()).isEmpty();
     }
 }

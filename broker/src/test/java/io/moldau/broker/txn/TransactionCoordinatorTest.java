@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.metadata.MetadataCommand.DeleteTopic;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
-import io.moldau.metadata.Outcome.ProducerBegun;
+import io.moldau.metadata.Outcome.ProducerEpochAssigned;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.ProducerEpoch;
 import java.nio.file.Path;
@@ -22,68 +22,68 @@ class TransactionCoordinatorTest {
     /// Otherwise a batch that arrives at that moment is rejected with an error that is fatal for
     /// its producer.
     @Test
-    void letsNoBatchPassBeforeThePartitionsKnowOfTheTransaction(@TempDir Path folder) {
+    void verifiesNoBatchBeforeThePartitionsHaveProcessedTheImage(@TempDir Path directory) {
         // given
-        try (var rig = new TransactionRig(folder)) {
-            rig.store.withTopic("t", 1);
-            var begun = rig.transactions.begin("x", 60_000, null).join();
-            var producer = ((ProducerBegun) begun).producer();
-            var partitions = List.of(new PartitionId(rig.store.image().topic("t").id(), 0));
-            var meanwhile = new ArrayList<Boolean>();
-            rig.beforePartitions =
-                    () -> meanwhile.add(rig.transactions.includes(producer, partitions));
+        try (var fixture = new TransactionFixture(directory)) {
+            fixture.store.withTopic("t", 1);
+            var outcome = fixture.transactions.initProducer("x", 60_000, null).join();
+            var producer = ((ProducerEpochAssigned) outcome).producer();
+            var partitions = List.of(new PartitionId(fixture.store.image().topic("t").id(), 0));
+            var observed = new ArrayList<Boolean>();
+            fixture.beforePartitions =
+                    () -> observed.add(fixture.transactions.includes(producer, partitions));
 
             // when
-            rig.transactions.join("x", producer, partitions, List.of()).join();
+            fixture.transactions.addToTransaction("x", producer, partitions, List.of()).join();
 
             // then
-            assertThat(meanwhile).containsExactly(false);
-            assertThat(rig.transactions.includes(producer, partitions)).isTrue();
+            assertThat(observed).containsExactly(false);
+            assertThat(fixture.transactions.includes(producer, partitions)).isTrue();
         }
     }
 
     @ParameterizedTest
     @ValueSource(ints = {4, 5})
     void registersATransactionThatAnOlderLeaderStartedWithoutACommand(
-            int level, @TempDir Path folder) {
+            int level, @TempDir Path directory) {
         // given
-        try (var rig = new TransactionRig(folder, 4)) {
-            var kept = new PartitionId(rig.store.withTopic("t", 1), 0);
-            var deleted = new PartitionId(rig.store.withTopic("u", 1), 0);
-            var producer = afterOneTransaction(rig, "x", List.of(kept, deleted));
-            afterOneTransaction(rig, "idle", List.of(kept));
-            rig.appendWithoutCommand(producer, kept);
-            rig.appendWithoutCommand(producer, deleted);
-            rig.store.apply(new DeleteTopic(deleted.topicId()));
-            rig.store.apply(new RaiseFeatureLevel(rig.store.image().clusterId(), level));
+        try (var fixture = new TransactionFixture(directory, 4)) {
+            var kept = new PartitionId(fixture.store.withTopic("t", 1), 0);
+            var deleted = new PartitionId(fixture.store.withTopic("u", 1), 0);
+            var producer = afterOneTransaction(fixture, "x", List.of(kept, deleted));
+            afterOneTransaction(fixture, "idle", List.of(kept));
+            fixture.appendWithoutCommand(producer, kept);
+            fixture.appendWithoutCommand(producer, deleted);
+            fixture.store.apply(new DeleteTopic(deleted.topicId()));
+            fixture.store.apply(new RaiseFeatureLevel(fixture.store.image().clusterId(), level));
 
             // when
-            rig.transactions.start();
+            fixture.transactions.start();
 
             // then
-            await().until(() -> rig.transactions.includes(producer, List.of(kept)));
-            assertThat(rig.store.image().transactions().get("idle").open()).isNull();
+            await().until(() -> fixture.transactions.includes(producer, List.of(kept)));
+            assertThat(fixture.store.image().transactions().get("idle").open()).isNull();
         }
     }
 
     @Test
-    void requiresACommandForAnExpectedPartitionAtLevel4(@TempDir Path folder) {
+    void requiresACommandForAnExpectedPartitionAtLevel4(@TempDir Path directory) {
         // given
-        try (var rig = new TransactionRig(folder, 4)) {
-            var partitions = List.of(new PartitionId(rig.store.withTopic("t", 1), 0));
-            var producer = afterOneTransaction(rig, "x", partitions);
+        try (var fixture = new TransactionFixture(directory, 4)) {
+            var partitions = List.of(new PartitionId(fixture.store.withTopic("t", 1), 0));
+            var producer = afterOneTransaction(fixture, "x", partitions);
 
             // when
             var openOnEntry =
-                    new TransactionGate(rig.transactions)
-                            .enter(
+                    new TxnPartitionVerifier(fixture.transactions)
+                            .verify(
                                     "x",
                                     producer,
                                     partitions,
                                     true,
                                     _ ->
                                             CompletableFuture.completedFuture(
-                                                    rig.store
+                                                    fixture.store
                                                             .image()
                                                             .transactions()
                                                             .get("x")
@@ -97,24 +97,24 @@ class TransactionCoordinatorTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void rejectsABatchWhoseProducerIdBelongsToAnotherTransactionalId(
-            boolean joins, @TempDir Path folder) {
+            boolean addsPartitions, @TempDir Path directory) {
         // given
-        try (var rig = new TransactionRig(folder)) {
-            var partitions = List.of(new PartitionId(rig.store.withTopic("t", 1), 0));
-            rig.transactions.begin("mine", 60_000, null).join();
+        try (var fixture = new TransactionFixture(directory)) {
+            var partitions = List.of(new PartitionId(fixture.store.withTopic("t", 1), 0));
+            fixture.transactions.initProducer("mine", 60_000, null).join();
             var theirs =
-                    ((ProducerBegun) rig.transactions.begin("theirs", 60_000, null).join())
+                    ((ProducerEpochAssigned) fixture.transactions.initProducer("theirs", 60_000, null).join())
                             .producer();
-            rig.transactions.join("theirs", theirs, partitions, List.of()).join();
+            fixture.transactions.addToTransaction("theirs", theirs, partitions, List.of()).join();
 
             // when
             var error =
-                    new TransactionGate(rig.transactions)
-                            .enter(
+                    new TxnPartitionVerifier(fixture.transactions)
+                            .verify(
                                     "mine",
                                     theirs,
                                     partitions,
-                                    joins,
+                                    addsPartitions,
                                     CompletableFuture::completedFuture);
 
             // then
@@ -124,25 +124,25 @@ class TransactionCoordinatorTest {
 
     /// The fixture's check interval is far longer than the test.
     @Test
-    void abortsATransactionSoonAfterItsTimeoutWhateverTheCheckInterval(@TempDir Path folder) {
+    void abortsATransactionSoonAfterItsTimeoutWhateverTheCheckInterval(@TempDir Path directory) {
         // given
-        try (var rig = new TransactionRig(folder)) {
-            var partitions = List.of(new PartitionId(rig.store.withTopic("t", 1), 0));
-            var producer = ((ProducerBegun) rig.transactions.begin("x", 1, null).join()).producer();
-            rig.transactions.join("x", producer, partitions, List.of()).join();
+        try (var fixture = new TransactionFixture(directory)) {
+            var partitions = List.of(new PartitionId(fixture.store.withTopic("t", 1), 0));
+            var producer = ((ProducerEpochAssigned) fixture.transactions.initProducer("x", 1, null).join()).producer();
+            fixture.transactions.addToTransaction("x", producer, partitions, List.of()).join();
 
             // when
-            rig.transactions.start();
+            fixture.transactions.start();
 
             // then
-            await().until(() -> !rig.transactions.includes(producer, partitions));
+            await().until(() -> !fixture.transactions.includes(producer, partitions));
         }
     }
 
     private static ProducerEpoch afterOneTransaction(
-            TransactionRig rig, String id, List<PartitionId> partitions) {
-        var first = ((ProducerBegun) rig.transactions.begin(id, 60_000, null).join()).producer();
-        rig.transactions.join(id, first, partitions, List.of()).join();
-        return ((ProducerBegun) rig.transactions.end(id, first, true, true).join()).producer();
+            TransactionFixture fixture, String id, List<PartitionId> partitions) {
+        var first = ((ProducerEpochAssigned) fixture.transactions.initProducer(id, 60_000, null).join()).producer();
+        fixture.transactions.addToTransaction(id, first, partitions, List.of()).join();
+        return ((ProducerEpochAssigned) fixture.transactions.end(id, first, true, true).join()).producer();
     }
 }

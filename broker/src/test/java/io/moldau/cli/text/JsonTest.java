@@ -34,7 +34,7 @@ class JsonTest {
 
     /// Every string round-trips, and the output is valid UTF-8 even with unpaired surrogates.
     @Property(tries = 200)
-    void keepsEveryText(@ForAll String text) {
+    void roundTripsEveryString(@ForAll String text) {
         var json = Json.of(text);
 
         assertThat(read(json)).isEqualTo(text);

@@ -49,13 +49,13 @@ class RecordFormatTest {
     }
 
     @Test
-    void understandsEscapes() throws IOException {
+    void parsesEscapes() throws IOException {
         assertThat(written("a\\t\\r\\n\\0\\\\\\x41\\xff€", RECORD))
                 .containsExactly('a', '\t', '\r', '\n', 0, '\\', 'A', 0xff, 0xe2, 0x82, 0xac);
     }
 
     @Test
-    void saysWhatIsNoFormat() {
+    void rejectsInvalidFormats() {
         assertThatThrownBy(() -> RecordFormat.parse("%q")).hasMessageContaining("%q is not a valid format field");
         assertThatThrownBy(() -> RecordFormat.parse("50%")).hasMessageContaining("write %%");
         assertThatThrownBy(() -> RecordFormat.parse("\\q"))
@@ -66,7 +66,7 @@ class RecordFormatTest {
 
     /// A format that is printed and parsed again writes the same bytes.
     @Property(tries = 200)
-    void survivesBeingPrinted(@ForAll("formats") String format) throws IOException {
+    void roundTripsThroughToString(@ForAll("formats") String format) throws IOException {
         var printed = RecordFormat.parse(format).toString();
 
         assertThat(written(printed, RECORD)).isEqualTo(written(format, RECORD));

@@ -27,7 +27,7 @@ class TableTest {
     }
 
     @Test
-    void showsWhatIsNotKnownAsADashAndAsNull() {
+    void showsMissingValuesAsADashAndAsNull() {
         // given
         var table = new Table("group", "lag").row("g", null).row("", 3);
 
@@ -41,7 +41,7 @@ class TableTest {
     }
 
     @Test
-    void keepsARowOnItsLineWhateverIsInIt() {
+    void replacesControlCharactersInCells() {
         // given
         var table = new Table("client", "n").row("evil\n\u001b[31mred", 1);
 
@@ -54,7 +54,7 @@ class TableTest {
     }
 
     @Test
-    void refusesARowThatHasNotOneValueForEachColumn() {
+    void rejectsARowWithTheWrongNumberOfValues() {
         assertThatThrownBy(() -> new Table("a", "b").row(1)).hasMessage("1 values for 2 columns");
     }
 }

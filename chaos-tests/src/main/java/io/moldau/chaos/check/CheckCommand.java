@@ -38,13 +38,13 @@ public final class CheckCommand implements Callable<Integer> {
     public Integer call() {
         var out = spec.commandLine().getOut();
         try {
-            var judgement =
+            var result =
                     metadata == null
-                            ? Judge.judge(history)
-                            : Judge.judge(history, metadata, List.of());
-            JudgementText.of(judgement).forEach(out::println);
+                            ? HistoryFileChecker.check(history)
+                            : HistoryFileChecker.check(history, metadata, List.of());
+            HistoryCheckFormatter.of(result).forEach(out::println);
             out.flush();
-            return judgement.anomalies().isEmpty() ? 0 : FAILED;
+            return result.anomalies().isEmpty() ? 0 : FAILED;
         } catch (IllegalArgumentException | UncheckedIOException e) {
             spec.commandLine().getErr().println("chaos check: " + e.getMessage());
             return UNREADABLE;

@@ -7,13 +7,13 @@ import java.util.List;
 ///
 /// @param index the history index of the operation that shows it, or -1 if the anomaly is a missing
 ///     record
-/// @param needles the filters that select the lines of its excerpt
-record Finding(Kind kind, long index, String detail, List<Needle> needles) {
+/// @param filters the filters that select the lines of its excerpt
+record Finding(Kind kind, long index, String detail, List<LineFilter> filters) {
     static final int ANY_PROCESS = -1;
     static final long ANY = Long.MIN_VALUE;
 
     Finding {
-        needles = List.copyOf(needles);
+        filters = List.copyOf(filters);
     }
 
     /// Selects history lines: either the line with an index, or the lines with a record of a key
@@ -23,21 +23,21 @@ record Finding(Kind kind, long index, String detail, List<Needle> needles) {
     /// @param process [#ANY_PROCESS] to match every process
     /// @param value [#ANY] to select by offset
     /// @param offset [#ANY] to select by value
-    record Needle(long index, int process, long key, long value, long offset) {
-        static Needle ofIndex(long index) {
-            return new Needle(index, ANY_PROCESS, ANY, ANY, ANY);
+    record LineFilter(long index, int process, long key, long value, long offset) {
+        static LineFilter ofIndex(long index) {
+            return new LineFilter(index, ANY_PROCESS, ANY, ANY, ANY);
         }
 
-        static Needle ofValue(long key, long value) {
-            return new Needle(ANY, ANY_PROCESS, key, value, ANY);
+        static LineFilter ofValue(long key, long value) {
+            return new LineFilter(ANY, ANY_PROCESS, key, value, ANY);
         }
 
-        static Needle ofOffset(long key, long offset) {
-            return new Needle(ANY, ANY_PROCESS, key, ANY, offset);
+        static LineFilter ofOffset(long key, long offset) {
+            return new LineFilter(ANY, ANY_PROCESS, key, ANY, offset);
         }
 
-        static Needle ofOffset(int process, long key, long offset) {
-            return new Needle(ANY, process, key, ANY, offset);
+        static LineFilter ofOffset(int process, long key, long offset) {
+            return new LineFilter(ANY, process, key, ANY, offset);
         }
 
         boolean matches(int process, long key, long value, long offset) {

@@ -2,7 +2,7 @@ package io.moldau.chaos.check;
 
 import com.google.errorprone.annotations.FormatMethod;
 import io.moldau.chaos.check.Anomaly.Kind;
-import io.moldau.chaos.check.Finding.Needle;
+import io.moldau.chaos.check.Finding.LineFilter;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -14,15 +14,15 @@ import java.util.TreeMap;
 final class Findings {
     /// One violation often affects thousands of records, and a few examples are enough to diagnose
     /// it.
-    static final int KEPT_OF_A_KIND = 10;
+    static final int RETAINED_PER_KIND = 10;
 
-    private final List<Finding> kept = new ArrayList<>();
+    private final List<Finding> retained = new ArrayList<>();
     private final Map<Kind, Long> counts = new EnumMap<>(Kind.class);
 
     /// Returns true if another finding of this kind would be retained. If not, [#count(Kind)] is
     /// cheaper than adding it.
-    boolean keeps(Kind kind) {
-        return counts.getOrDefault(kind, 0L) < KEPT_OF_A_KIND;
+    boolean wouldRetain(Kind kind) {
+        return counts.getOrDefault(kind, 0L) < RETAINED_PER_KIND;
     }
 
     void count(Kind kind) {
@@ -30,17 +30,17 @@ final class Findings {
     }
 
     @FormatMethod
-    void add(Kind kind, long index, List<Needle> needles, String format, Object... arguments) {
-        if (keeps(kind)) {
-            kept.add(
+    void add(Kind kind, long index, List<LineFilter> filters, String format, Object... arguments) {
+        if (wouldRetain(kind)) {
+            retained.add(
                     new Finding(
-                            kind, index, String.format(Locale.ROOT, format, arguments), needles));
+                            kind, index, String.format(Locale.ROOT, format, arguments), filters));
         }
         count(kind);
     }
 
-    List<Finding> kept() {
-        return List.copyOf(kept);
+    List<Finding> retained() {
+        return List.copyOf(retained);
     }
 
     /// Returns the number of findings by the label of their kind.

@@ -1,7 +1,7 @@
 package io.moldau.chaos.check;
 
 import io.moldau.chaos.history.Operation;
-import io.moldau.chaos.history.Value;
+import io.moldau.chaos.history.OperationValue;
 import io.moldau.chaos.timeline.FaultSpan;
 import java.util.List;
 import java.util.Map;
@@ -14,39 +14,39 @@ import java.util.TreeMap;
 final class HistoryChecker {
     private final Findings findings = new Findings();
     private final KeyTable keys = new KeyTable();
-    private final Outcomes outcomes = new Outcomes(findings);
-    private final Writes writes = new Writes(findings, keys);
-    private final Reads reads = new Reads(findings, keys, writes);
-    private final GroupReads groups = new GroupReads(findings, keys);
-    private final CircularReads circles = new CircularReads(findings);
-    private final TornTransactions torn = new TornTransactions(findings, keys);
-    private final Ending ending = new Ending(findings, keys);
-    private final Availability availability;
+    private final OperationTracker operationTracker = new OperationTracker(findings);
+    private final SendChecker sends = new SendChecker(findings, keys);
+    private final PollChecker polls = new PollChecker(findings, keys, sends);
+    private final GroupOffsetChecker groups = new GroupOffsetChecker(findings, keys);
+    private final CircularReadChecker circularReads = new CircularReadChecker(findings);
+    private final TornTransactionChecker tornTransactions = new TornTransactionChecker(findings, keys);
+    private final MissingRecordChecker missingRecords = new MissingRecordChecker(findings, keys);
+    private final AvailabilityTracker availability;
     private Map<String, Map<String, Long>> operations = Map.of();
 
     HistoryChecker(List<FaultSpan> faults) {
-        availability = new Availability(keys, faults);
+        availability = new AvailabilityTracker(keys, faults);
     }
 
-    void on(Operation op) {
+    void accept(Operation op) {
         if (!op.isClient()) {
             return; // Faults are recorded for information only.
         }
-        var began = outcomes.follow(op);
-        if (began == null) {
+        var invocation = operationTracker.track(op);
+        if (invocation == null) {
             return;
         }
         switch (op.type()) {
-            case INVOKE -> onBegun(op);
-            case OK -> onDone(began, withValue(op, began));
-            case FAIL -> onFailed(began, withValue(op, began));
-            case INFO -> onGivenUp(began, op);
+            case INVOKE -> onInvoke(op);
+            case OK -> onOk(invocation, withValue(op, invocation));
+            case FAIL -> onFail(invocation, withValue(op, invocation));
+            case INFO -> onUnknownOutcome(invocation, op);
         }
     }
 
     /// A completion without a value applies to the whole value of its invocation.
-    private static Operation withValue(Operation op, Operation began) {
-        if (!(op.value() instanceof Value.None)) {
+    private static Operation withValue(Operation op, Operation invocation) {
+        if (!(op.value() instanceof OperationValue.None)) {
             return op;
         }
         return new Operation(
@@ -55,32 +55,32 @@ final class HistoryChecker {
                 op.process(),
                 op.type(),
                 op.f(),
-                began.value(),
-                op.notes());
+                invocation.value(),
+                op.annotations());
     }
 
-    private void onBegun(Operation op) {
-        writes.onBegun(op);
+    private void onInvoke(Operation op) {
+        sends.onInvoke(op);
         if (op.f().equals("txn")) {
-            circles.onBegun(op);
+            circularReads.onInvoke(op);
         }
-        availability.onBegun(op);
+        availability.onInvoke(op);
     }
 
-    private void onDone(Operation began, Operation op) {
+    private void onOk(Operation invocation, Operation op) {
         switch (op.f()) {
             case "send", "poll", "txn" -> {
-                availability.onAcknowledged(began, op.timeNanos());
-                writes.onAcknowledged(op);
-                reads.onPolled(op);
+                availability.onAcknowledged(invocation, op.timeNanos());
+                sends.onAcknowledged(op);
+                polls.onPolled(op);
                 groups.onPolled(op);
                 if (op.f().equals("txn")) {
-                    circles.onCommitted(op);
+                    circularReads.onCommitted(op);
                 }
             }
             case "assign", "subscribe" -> {
-                reads.onAssigned(op);
-                groups.forget(op.process());
+                polls.onAssigned(op);
+                groups.removeProcess(op.process());
             }
             default -> {
                 // Other tools may record operations whose semantics are unknown.
@@ -88,34 +88,34 @@ final class HistoryChecker {
         }
     }
 
-    private void onFailed(Operation began, Operation op) {
-        availability.onUnanswered(began, op.timeNanos());
-        writes.onFailed(op);
+    private void onFail(Operation invocation, Operation op) {
+        availability.onNotAcknowledged(invocation, op.timeNanos());
+        sends.onFailed(op);
         if (!op.f().equals("send")) {
-            reads.forget(op.process()); // The records of a failed poll are read again.
+            polls.removeProcess(op.process()); // The records of a failed poll are read again.
         }
     }
 
-    private void onGivenUp(Operation began, Operation op) {
-        availability.onUnanswered(began, op.timeNanos());
+    private void onUnknownOutcome(Operation invocation, Operation op) {
+        availability.onNotAcknowledged(invocation, op.timeNanos());
         if (op.f().equals("send")) {
-            writes.onPartlyAcknowledged(op);
+            sends.onPartlyAcknowledged(op);
         } else if (op.f().equals("txn")) {
-            torn.onGivenUp(op);
+            tornTransactions.onUnknownOutcome(op);
         }
-        writes.forget(op.process());
-        reads.forget(op.process());
-        groups.forget(op.process());
+        sends.removeProcess(op.process());
+        polls.removeProcess(op.process());
+        groups.removeProcess(op.process());
     }
 
     /// Runs the checks that need the complete history. Must be called once.
-    void end() {
-        ending.judge();
-        groups.judgeEnding();
-        circles.judge();
-        torn.judge();
-        availability.end();
-        operations = outcomes.counts();
+    void finish() {
+        missingRecords.check();
+        groups.checkSkippedRecords();
+        circularReads.check();
+        tornTransactions.check();
+        availability.finish();
+        operations = operationTracker.counts();
     }
 
     Findings findings() {
@@ -125,20 +125,20 @@ final class HistoryChecker {
     /// @param anomalies all anomalies, including those of other checkers
     /// @param counts the anomaly counts, including those of other checkers
     /// @param moreOperations the operation counts of other histories
-    Judgement judgement(
+    HistoryCheckResult result(
             List<Anomaly> anomalies,
             Map<String, Long> counts,
             Map<String, Map<String, Long>> moreOperations) {
         var all = new TreeMap<>(operations);
         all.putAll(moreOperations);
-        return new Judgement(
+        return new HistoryCheckResult(
                 anomalies,
                 counts,
                 all,
-                writes.acknowledged(),
-                reads.readRecords(),
-                ending.unseen(),
-                availability.waits(),
+                sends.acknowledged(),
+                polls.readRecords(),
+                missingRecords.unseen(),
+                availability.unavailableIntervals(),
                 availability.recoveries());
     }
 }

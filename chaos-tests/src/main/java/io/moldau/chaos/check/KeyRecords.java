@@ -6,7 +6,7 @@ package io.moldau.chaos.check;
 /// It uses about 17 bytes per record if values and offsets are dense.
 final class KeyRecords {
     /// A producer invoked a send of the value.
-    static final int BEGUN = 1;
+    static final int INVOKED = 1;
 
     /// The send was acknowledged, with or without an offset.
     static final int ACKNOWLEDGED = 1 << 1;
@@ -18,14 +18,14 @@ final class KeyRecords {
     static final int READ = 1 << 3;
 
     /// The value was already reported as a duplicate.
-    static final int DOUBLED = 1 << 4;
+    static final int DUPLICATE_REPORTED = 1 << 4;
 
     static final long ABSENT = PagedLongs.ABSENT;
 
     private final long key;
     private final PagedLongs offsets = new PagedLongs();
     private final PagedLongs values = new PagedLongs();
-    private final PagedMarks marks = new PagedMarks();
+    private final PagedFlags flags = new PagedFlags();
 
     /// The gaps in the offsets that consumers read, as (process, history index, previous offset,
     /// next offset) tuples.
@@ -42,34 +42,34 @@ final class KeyRecords {
     }
 
     /// @return the previous flags of the value
-    int mark(long value, int mark) {
-        return marks.add(value, mark);
+    int setFlag(long value, int flag) {
+        return flags.add(value, flag);
     }
 
-    int marks(long value) {
-        return marks.get(value);
+    int flags(long value) {
+        return flags.get(value);
     }
 
     /// Records the offset of a value unless it already has one.
     ///
     /// @return the previous offset, or [#ABSENT] if there was none
-    long placeAt(long value, long offset) {
-        long before = offsets.get(value);
-        if (before == ABSENT) {
+    long putOffsetIfAbsent(long value, long offset) {
+        long previous = offsets.get(value);
+        if (previous == ABSENT) {
             offsets.put(value, offset);
         }
-        return before;
+        return previous;
     }
 
     /// Records the value at an offset unless it already has one.
     ///
     /// @return the previous value, or [#ABSENT] if there was none
-    long occupy(long offset, long value) {
-        long before = values.get(offset);
-        if (before == ABSENT) {
+    long putValueIfAbsent(long offset, long value) {
+        long previous = values.get(offset);
+        if (previous == ABSENT) {
             values.put(offset, value);
         }
-        return before;
+        return previous;
     }
 
     /// Returns the offset of a value, or [#ABSENT] if it is unknown.
@@ -91,8 +91,8 @@ final class KeyRecords {
         return highestRead;
     }
 
-    void forEachValue(PagedMarks.Visitor visitor) {
-        marks.forEach(visitor);
+    void forEachValue(PagedFlags.Visitor visitor) {
+        flags.forEach(visitor);
     }
 
     void addGap(int process, long index, long from, long to) {

@@ -7,27 +7,27 @@ import java.util.List;
 
 /// The keys of a history, in the order of their first occurrence.
 final class KeyTable {
-    private final LongMap places = new LongMap();
+    private final LongMap indexes = new LongMap();
     private final List<KeyRecords> keys = new ArrayList<>();
 
     KeyRecords of(long key) {
-        return keys.get(place(key));
+        return keys.get(indexOf(key));
     }
 
     /// Returns the dense, zero-based index of a key, and adds the key if it is new.
-    int place(long key) {
-        long place = places.get(key);
-        if (place != LongMap.ABSENT) {
-            return (int) place;
+    int indexOf(long key) {
+        long index = indexes.get(key);
+        if (index != LongMap.ABSENT) {
+            return (int) index;
         }
         keys.add(new KeyRecords(key));
-        places.put(key, keys.size() - 1L);
+        indexes.put(key, keys.size() - 1L);
         return keys.size() - 1;
     }
 
     /// Returns the key with the given index.
-    KeyRecords at(int place) {
-        return keys.get(place);
+    KeyRecords at(int index) {
+        return keys.get(index);
     }
 
     Collection<KeyRecords> all() {

@@ -1,11 +1,11 @@
 package io.moldau.chaos.check;
 
 import io.moldau.chaos.check.Anomaly.Kind;
-import io.moldau.chaos.check.TopicOperation.Answer;
-import io.moldau.chaos.check.TopicOperation.Ask;
+import io.moldau.chaos.check.TopicOperation.Request;
+import io.moldau.chaos.check.TopicOperation.Response;
 import io.moldau.chaos.history.Operation;
 import io.moldau.chaos.history.Operation.Stage;
-import io.moldau.chaos.history.Value;
+import io.moldau.chaos.history.OperationValue;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -30,113 +30,113 @@ public final class MetadataChecker {
     private static final int LINES_MAX = 24;
 
     private final Findings findings = new Findings();
-    private final Outcomes outcomes = new Outcomes(findings);
+    private final OperationTracker operationTracker = new OperationTracker(findings);
     private final Map<String, List<TopicOperation>> byTopic = new TreeMap<>();
-    private final Map<Integer, Operation> open = new HashMap<>();
+    private final Map<Integer, Operation> inFlight = new HashMap<>();
     private final List<Anomaly> anomalies = new ArrayList<>();
     private Map<String, Map<String, Long>> operations = Map.of();
 
-    public void on(Operation op) {
+    public void accept(Operation op) {
         if (!op.isClient()) {
             return;
         }
-        var began = outcomes.follow(op);
-        if (began == null) {
+        var invocation = operationTracker.track(op);
+        if (invocation == null) {
             return;
         }
         if (op.type() == Stage.INVOKE) {
-            open.put(op.process(), op);
+            inFlight.put(op.process(), op);
         } else {
-            open.remove(op.process());
-            note(began, op);
+            inFlight.remove(op.process());
+            addCompleted(invocation, op);
         }
     }
 
-    private void note(Operation began, Operation ended) {
-        var answer = answer(ended);
-        if (answer == null) {
+    private void addCompleted(Operation invocation, Operation completion) {
+        var response = responseOf(completion);
+        if (response == null) {
             return; // The error does not reveal the state of the topic.
         }
-        boolean known = answer != Answer.UNKNOWN;
-        boolean told = known && began.f().equals("describe-topic");
-        byTopic.computeIfAbsent(name(began), _ -> new ArrayList<>())
+        boolean known = response != Response.UNKNOWN;
+        boolean described = known && invocation.f().equals("describe-topic");
+        byTopic.computeIfAbsent(name(invocation), _ -> new ArrayList<>())
                 .add(
                         new TopicOperation(
-                                ask(began),
-                                answer,
-                                partitions(told ? ended : began),
-                                began.timeNanos(),
-                                known ? ended.timeNanos() : Long.MAX_VALUE,
-                                List.of(began.toString(), ended.toString())));
+                                requestOf(invocation),
+                                response,
+                                partitions(described ? completion : invocation),
+                                invocation.timeNanos(),
+                                known ? completion.timeNanos() : Long.MAX_VALUE,
+                                List.of(invocation.toString(), completion.toString())));
     }
 
-    private static Ask ask(Operation op) {
+    private static Request requestOf(Operation op) {
         return switch (op.f()) {
-            case "create-topic" -> Ask.CREATE;
-            case "delete-topic" -> Ask.DELETE;
-            case "create-partitions" -> Ask.GROW;
-            case "describe-topic" -> Ask.DESCRIBE;
-            default -> throw unknown(op);
+            case "create-topic" -> Request.CREATE;
+            case "delete-topic" -> Request.DELETE;
+            case "create-partitions" -> Request.CREATE_PARTITIONS;
+            case "describe-topic" -> Request.DESCRIBE;
+            default -> throw invalidOperation(op);
         };
     }
 
-    private static @Nullable Answer answer(Operation ended) {
-        return switch (ended.type()) {
-            case OK -> Answer.DONE;
-            case INFO -> Answer.UNKNOWN;
+    private static @Nullable Response responseOf(Operation completion) {
+        return switch (completion.type()) {
+            case OK -> Response.SUCCESS;
+            case INFO -> Response.UNKNOWN;
             case FAIL ->
-                    switch (ended.notes().error()) {
-                        case "exists" -> Answer.EXISTS;
-                        case "absent" -> Answer.ABSENT;
-                        case "not-more" -> Answer.NOT_MORE;
+                    switch (completion.annotations().error()) {
+                        case "exists" -> Response.EXISTS;
+                        case "absent" -> Response.ABSENT;
+                        case "not-more" -> Response.INVALID_PARTITIONS;
                         default -> null;
                     };
-            case INVOKE -> throw unknown(ended);
+            case INVOKE -> throw invalidOperation(completion);
         };
     }
 
     private static String name(Operation op) {
-        if (part(op, 0) instanceof String name) {
+        if (element(op, 0) instanceof String name) {
             return name;
         }
-        throw unknown(op);
+        throw invalidOperation(op);
     }
 
     private static int partitions(Operation op) {
-        return part(op, 1) instanceof Long partitions ? Math.toIntExact(partitions) : 0;
+        return element(op, 1) instanceof Long partitions ? Math.toIntExact(partitions) : 0;
     }
 
-    private static @Nullable Object part(Operation op, int place) {
-        return op.value() instanceof Value.Other(List<?> parts) && parts.size() > place
-                ? parts.get(place)
+    private static @Nullable Object element(Operation op, int index) {
+        return op.value() instanceof OperationValue.Other(List<?> elements) && elements.size() > index
+                ? elements.get(index)
                 : null;
     }
 
-    private static IllegalArgumentException unknown(Operation op) {
+    private static IllegalArgumentException invalidOperation(Operation op) {
         return new IllegalArgumentException("not a topic operation: " + op);
     }
 
     /// Checks every topic. Must be called once, after the last operation.
-    public void end() {
-        open.values().forEach(this::noteUnended);
-        byTopic.forEach(this::judge);
-        operations = outcomes.counts();
+    public void finish() {
+        inFlight.values().forEach(this::addIncomplete);
+        byTopic.forEach(this::check);
+        operations = operationTracker.counts();
     }
 
-    private void noteUnended(Operation began) {
-        byTopic.computeIfAbsent(name(began), _ -> new ArrayList<>())
+    private void addIncomplete(Operation invocation) {
+        byTopic.computeIfAbsent(name(invocation), _ -> new ArrayList<>())
                 .add(
                         new TopicOperation(
-                                ask(began),
-                                Answer.UNKNOWN,
-                                partitions(began),
-                                began.timeNanos(),
+                                requestOf(invocation),
+                                Response.UNKNOWN,
+                                partitions(invocation),
+                                invocation.timeNanos(),
                                 Long.MAX_VALUE,
-                                List.of(began.toString())));
+                                List.of(invocation.toString())));
     }
 
-    private void judge(String topic, List<TopicOperation> asked) {
-        switch (new Linearization(asked).find()) {
+    private void check(String topic, List<TopicOperation> topicOperations) {
+        switch (new LinearizabilityChecker(topicOperations).check()) {
             case POSSIBLE -> {
                 // No anomaly.
             }
@@ -144,19 +144,19 @@ public final class MetadataChecker {
                     add(
                             Kind.NOT_LINEARIZABLE,
                             "no order of the %s operations on topic %s explains their responses"
-                                    .formatted(asked.size(), topic),
-                            asked);
+                                    .formatted(topicOperations.size(), topic),
+                            topicOperations);
             case UNDECIDED ->
                     add(
                             Kind.MALFORMED_HISTORY,
                             "cannot check topic %s: too many concurrent operations".formatted(topic),
-                            asked);
+                            topicOperations);
         }
     }
 
-    private void add(Kind kind, String detail, List<TopicOperation> asked) {
-        if (findings.keeps(kind)) {
-            var lines = asked.stream().flatMap(op -> op.lines().stream()).limit(LINES_MAX).toList();
+    private void add(Kind kind, String detail, List<TopicOperation> topicOperations) {
+        if (findings.wouldRetain(kind)) {
+            var lines = topicOperations.stream().flatMap(op -> op.lines().stream()).limit(LINES_MAX).toList();
             anomalies.add(new Anomaly(kind, -1, detail, lines));
         }
         findings.count(kind);
@@ -165,7 +165,7 @@ public final class MetadataChecker {
     /// Returns the anomalies with their excerpts.
     public List<Anomaly> anomalies() {
         var all = new ArrayList<>(anomalies);
-        findings.kept()
+        findings.retained()
                 .forEach(finding ->
                         all.add(
                                 new Anomaly(

@@ -9,8 +9,8 @@ final class PagedLongs {
     private static final int PAGE_BITS = 9;
     private static final int PAGE_MASK = (1 << PAGE_BITS) - 1;
 
-    private final Pages<long[]> pages =
-            new Pages<>(() -> {
+    private final SparsePages<long[]> pages =
+            new SparsePages<>(() -> {
                 var page = new long[1 << PAGE_BITS];
                 Arrays.fill(page, ABSENT);
                 return page;

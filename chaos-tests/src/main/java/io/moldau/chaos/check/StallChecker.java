@@ -18,8 +18,8 @@ public record StallChecker(List<FaultSpan> outages, Duration allowance) {
         long allowedNanos = allowance.toNanos();
         long restartNanos =
                 outages.stream()
-                        .filter(outage -> outage.beganNanos() <= stall.fromNanos() + allowedNanos)
-                        .mapToLong(FaultSpan::endedNanos)
+                        .filter(outage -> outage.startNanos() <= stall.fromNanos() + allowedNanos)
+                        .mapToLong(FaultSpan::endNanos)
                         .reduce(stall.fromNanos(), Math::max);
         return stall.toNanos() <= restartNanos + allowedNanos;
     }

@@ -9,56 +9,56 @@ import java.util.List;
 ///     time after its invocation, or never
 /// @param lines the operation's lines in the history
 record TopicOperation(
-        Ask ask,
-        Answer answer,
+        Request request,
+        Response response,
         int partitions,
-        long beganNanos,
+        long startNanos,
         long endNanos,
         List<String> lines) {
-    /// The result of [#after] if the response is inconsistent with the state of the topic.
+    /// The result of [#applyTo] if the response is inconsistent with the state of the topic.
     static final int IMPOSSIBLE = -1;
 
-    enum Ask {
+    enum Request {
         CREATE,
         DELETE,
-        GROW,
+        CREATE_PARTITIONS,
         DESCRIBE
     }
 
-    enum Answer {
+    enum Response {
         /// The request succeeded.
-        DONE,
+        SUCCESS,
         /// Rejected: the topic already exists.
         EXISTS,
         /// Rejected: the topic does not exist.
         ABSENT,
         /// Rejected: the topic already has at least that many partitions.
-        NOT_MORE,
+        INVALID_PARTITIONS,
         /// The outcome is unknown.
         UNKNOWN
     }
 
     /// Returns the partition count after applying this operation to a topic with `before`
     /// partitions, or [#IMPOSSIBLE] if the response would have been different.
-    int after(int before) {
-        return switch (answer) {
-            case DONE, UNKNOWN -> done(before);
+    int applyTo(int before) {
+        return switch (response) {
+            case SUCCESS, UNKNOWN -> applySuccess(before);
             case EXISTS -> before > 0 ? before : IMPOSSIBLE;
             case ABSENT -> before == 0 ? before : IMPOSSIBLE;
-            case NOT_MORE -> before >= partitions ? before : IMPOSSIBLE;
+            case INVALID_PARTITIONS -> before >= partitions ? before : IMPOSSIBLE;
         };
     }
 
-    private int done(int before) {
-        return switch (ask) {
+    private int applySuccess(int before) {
+        return switch (request) {
             case CREATE -> before == 0 ? partitions : IMPOSSIBLE;
             case DELETE -> before > 0 ? 0 : IMPOSSIBLE;
-            case GROW -> before > 0 && before < partitions ? partitions : IMPOSSIBLE;
+            case CREATE_PARTITIONS -> before > 0 && before < partitions ? partitions : IMPOSSIBLE;
             case DESCRIBE -> before == partitions ? before : IMPOSSIBLE;
         };
     }
 
-    boolean mayBeLeftOut() {
-        return answer == Answer.UNKNOWN;
+    boolean isOptional() {
+        return response == Response.UNKNOWN;
     }
 }

@@ -64,8 +64,8 @@ public enum FaultKind {
     DISK_FULL(Family.DISK, 3_000, 8_000);
 
     private final Family family;
-    private final long lastsMsMin;
-    private final long lastsMsMax;
+    private final long durationMsMin;
+    private final long durationMsMax;
 
     /// The part of the system that a fault affects.
     public enum Family {
@@ -77,32 +77,32 @@ public enum FaultKind {
         DISK
     }
 
-    FaultKind(Family family, long lastsMsMin, long lastsMsMax) {
+    FaultKind(Family family, long durationMsMin, long durationMsMax) {
         this.family = family;
-        this.lastsMsMin = lastsMsMin;
-        this.lastsMsMax = lastsMsMax;
+        this.durationMsMin = durationMsMin;
+        this.durationMsMax = durationMsMax;
     }
 
     public Family family() {
         return family;
     }
 
-    long lastsMsMin() {
-        return lastsMsMin;
+    long durationMsMin() {
+        return durationMsMin;
     }
 
-    long lastsMsMax() {
-        return lastsMsMax;
+    long durationMsMax() {
+        return durationMsMax;
     }
 
     /// Returns true if the fault needs a healthy cluster, so that no process may be down for
     /// another reason.
-    boolean wantsAllProcesses() {
+    boolean requiresAllProcesses() {
         return family == Family.DISK || this == ROLLING;
     }
 
     /// Returns true if the fault makes processes or replicas unavailable.
-    boolean takesReplicas() {
+    boolean removesReplicas() {
         return family == Family.PROCESS
                 || family == Family.DISK
                 || this == REASSIGN
@@ -111,7 +111,7 @@ public enum FaultKind {
 
     /// Returns true if the fault can be injected into an external cluster, using only its address
     /// and control commands.
-    public boolean isForeign() {
+    public boolean supportsExternalCluster() {
         return switch (this) {
             case KILL, FAST_RESTART, TERM, ROLLING, PAUSE, REASSIGN, ELECT, CLIENT_CRASH -> true;
             case CLOCK,
@@ -147,7 +147,7 @@ public enum FaultKind {
             var found =
                     Arrays.stream(values())
                             .filter(kind ->
-                                    kind.label().equals(label) || plural(kind).equals(label))
+                                    kind.label().equals(label) || familyLabel(kind).equals(label))
                             .toList();
             if (found.isEmpty()) {
                 throw new IllegalArgumentException(
@@ -158,7 +158,7 @@ public enum FaultKind {
         return kinds;
     }
 
-    private static String plural(FaultKind kind) {
+    private static String familyLabel(FaultKind kind) {
         return switch (kind.family) {
             case PROCESS -> "processes";
             case LINK -> "links";

@@ -9,70 +9,70 @@ import java.util.concurrent.Executors;
 /// Injects the faults of an episode, each on its own thread. The name is Jepsen's term for this
 /// role.
 public final class Nemesis {
-    private final Scene scene;
+    private final FaultContext context;
     private final Listener listener;
 
     /// Receives fault events on the threads that inject the faults.
     public interface Listener {
-        void began(FaultKind kind, String target);
+        void onStarted(FaultKind kind, String target);
 
-        void ended(FaultSpan span);
+        void onEnded(FaultSpan span);
 
         /// Called if injecting or reverting a fault failed.
-        void failed(FaultKind kind, Aim aim, String why);
+        void onFailed(FaultKind kind, FaultTarget target, String reason);
 
         /// Called if the preconditions of a fault were not met. This is not an error.
-        void skipped(FaultKind kind, Aim aim, String why);
+        void onSkipped(FaultKind kind, FaultTarget target, String reason);
     }
 
-    public Nemesis(Scene scene, Listener listener) {
-        this.scene = scene;
+    public Nemesis(FaultContext context, Listener listener) {
+        this.context = context;
         this.listener = listener;
     }
 
     /// Runs an episode and returns after all its faults are reverted.
     ///
     /// @return the injected faults, ordered by start time
-    public List<FaultSpan> play(Episode episode) {
-        var done = new ArrayList<FaultSpan>();
+    public List<FaultSpan> run(FaultEpisode episode) {
+        var injected = new ArrayList<FaultSpan>();
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (var fault : episode.faults()) {
                 threads.execute(() ->
-                        strike(fault)
+                        inject(fault)
                                 .ifPresent(span -> {
-                                    synchronized (done) {
-                                        done.add(span);
+                                    synchronized (injected) {
+                                        injected.add(span);
                                     }
                                 }));
             }
         }
-        done.sort((one, other) -> Long.compare(one.beganNanos(), other.beganNanos()));
-        return done;
+        injected.sort((one, other) -> Long.compare(one.startNanos(), other.startNanos()));
+        return injected;
     }
 
-    private Optional<FaultSpan> strike(PlannedFault fault) {
-        var strike = new Strike(fault, scene, listener::began);
+    private Optional<FaultSpan> inject(PlannedFault fault) {
+        var active = new ActiveFault(fault, context, listener::onStarted);
         try {
-            scene.hold(fault.afterMs());
-            if (scene.isOver()) {
+            context.sleep(fault.startDelayMs());
+            if (context.isStopped()) {
                 return Optional.empty();
             }
-            Harms.of(fault.kind()).strike(strike);
-        } catch (Skipped reason) {
-            listener.skipped(fault.kind(), fault.aim(), reason.getMessage());
+            FaultInjectors.of(fault.kind()).inject(active);
+        } catch (FaultSkippedException skipped) {
+            listener.onSkipped(fault.kind(), fault.target(), skipped.getMessage());
             return Optional.empty();
-        } catch (InterruptedException stopping) {
+        } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Optional.empty();
         } catch (Exception failure) {
-            strike.say("FAILED: " + ProcessHarm.firstLine(failure));
-            listener.failed(fault.kind(), fault.aim(), failure.toString());
+            active.addDetail("FAILED: " + ProcessFaultInjector.firstLine(failure));
+            listener.onFailed(fault.kind(), fault.target(), failure.toString());
         }
-        if (!strike.hasBegun()) {
+        if (!active.hasStarted()) {
             return Optional.empty();
         }
-        var span = strike.span();
-        listener.ended(span);
+        var span = active.span();
+        listener.onEnded(span);
         return Optional.of(span);
     }
 }

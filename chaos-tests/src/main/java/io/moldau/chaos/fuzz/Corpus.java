@@ -15,19 +15,19 @@ import java.util.zip.CRC32C;
 /// The inputs that were the first to trigger each behaviour, stored in a directory that persists
 /// across runs.
 final class Corpus {
-    private final Path folder;
+    private final Path directory;
     private final List<byte[]> inputs = new ArrayList<>();
     private final Set<String> behaviours = new HashSet<>();
 
-    private Corpus(Path folder) {
-        this.folder = folder;
+    private Corpus(Path directory) {
+        this.directory = directory;
     }
 
-    /// Opens the corpus in `folder`, and creates the directory if necessary.
-    static Corpus open(Path folder) {
+    /// Opens the corpus in `directory`, and creates the directory if necessary.
+    static Corpus open(Path directory) {
         try {
-            Files.createDirectories(folder);
-            return new Corpus(folder);
+            Files.createDirectories(directory);
+            return new Corpus(directory);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -36,7 +36,7 @@ final class Corpus {
     /// Returns the stored inputs. They must be run again, because the behaviour that an input
     /// triggers may have changed.
     List<byte[]> stored() {
-        try (var files = Files.list(folder)) {
+        try (var files = Files.list(directory)) {
             var stored = new ArrayList<byte[]>();
             for (var file : files.filter(f -> f.toString().endsWith(".bin")).sorted().toList()) {
                 stored.add(Files.readAllBytes(file));
@@ -55,13 +55,13 @@ final class Corpus {
             return false;
         }
         inputs.add(input);
-        write(folder.resolve(nameOf(input) + ".bin"), input);
+        write(directory.resolve(nameOf(input) + ".bin"), input);
         return true;
     }
 
     /// Saves an input that caused a failure in the corpus directory.
-    Path keepCrash(byte[] input) {
-        var file = folder.resolve("crash-" + nameOf(input));
+    Path saveCrash(byte[] input) {
+        var file = directory.resolve("crash-" + nameOf(input));
         write(file, input);
         return file;
     }

@@ -53,45 +53,45 @@ public final class FuzzCommand implements Callable<Integer> {
             Logging.setLevels("error"); // Most inputs would log a warning.
         }
         var out = spec.commandLine().getOut();
-        long used = seed != null ? seed : System.nanoTime() >>> 16;
+        long effectiveSeed = seed != null ? seed : System.nanoTime() >>> 16;
         var scratch = Files.createTempDirectory("moldau-fuzz");
         try {
-            var kept = corpus != null ? corpus : scratch.resolve("corpus");
-            long each = (long) (minutes * 60e9 / 3);
+            var corpusDirectory = corpus != null ? corpus : scratch.resolve("corpus");
+            long nanosPerTarget = (long) (minutes * 60e9 / 3);
             int failed = 0;
-            try (var batches = new BatchTarget()) {
-                failed += fuzz(batches, kept, used, each, out);
+            try (var batches = new BatchFuzzTarget()) {
+                failed += fuzz(batches, corpusDirectory, effectiveSeed, nanosPerTarget, out);
             }
-            try (var node = NodeTarget.start(scratch.resolve("data"))) {
-                failed += fuzz(node, kept, used, each, out);
+            try (var node = RequestFuzzTarget.start(scratch.resolve("data"))) {
+                failed += fuzz(node, corpusDirectory, effectiveSeed, nanosPerTarget, out);
             }
-            try (var doors = HandshakeTarget.start(scratch.resolve("doors"))) {
-                failed += fuzz(doors, kept, used, each, out);
+            try (var handshakes = HandshakeFuzzTarget.start(scratch.resolve("doors"))) {
+                failed += fuzz(handshakes, corpusDirectory, effectiveSeed, nanosPerTarget, out);
             }
-            out.println("seed " + used);
+            out.println("seed " + effectiveSeed);
             out.flush();
             return failed == 0 ? 0 : FAILED;
         } finally {
-            deleteUnlessNeeded(scratch);
+            deleteUnlessCrashed(scratch);
         }
     }
 
     /// @return the number of failures found
-    private static int fuzz(FuzzTarget target, Path kept, long seed, long nanos, PrintWriter out) {
-        var fuzzing = new Fuzzing(target, Corpus.open(kept.resolve(target.name())), seed);
-        long began = System.nanoTime();
-        var broken = fuzzing.run(began + nanos, Long.MAX_VALUE);
-        double seconds = Duration.ofNanos(System.nanoTime() - began).toMillis() / 1e3;
+    private static int fuzz(FuzzTarget target, Path corpusDirectory, long seed, long nanos, PrintWriter out) {
+        var fuzzer = new Fuzzer(target, Corpus.open(corpusDirectory.resolve(target.name())), seed);
+        long startNanos = System.nanoTime();
+        var failure = fuzzer.run(startNanos + nanos, Long.MAX_VALUE);
+        double seconds = Duration.ofNanos(System.nanoTime() - startNanos).toMillis() / 1e3;
         out.printf(
                 Locale.ROOT,
                 "%s: %s inputs, %.0f/s, %s behaviours, %s of them new%n",
                 target.name(),
-                fuzzing.inputs(),
-                fuzzing.inputs() / seconds,
-                fuzzing.corpusSize(),
-                fuzzing.learned());
-        fuzzing.surprises().forEach((what, times) -> out.printf("  %s times  %s%n", times, what));
-        broken.ifPresent(found -> {
+                fuzzer.inputs(),
+                fuzzer.inputs() / seconds,
+                fuzzer.corpusSize(),
+                fuzzer.newBehaviours());
+        fuzzer.unexpectedErrors().forEach((behaviour, count) -> out.printf("  %s times  %s%n", count, behaviour));
+        failure.ifPresent(found -> {
             out.println("chaos: FAILED  " + found.message());
             if (found.cause() != null) {
                 found.cause().printStackTrace(out);
@@ -99,12 +99,12 @@ public final class FuzzCommand implements Callable<Integer> {
             out.println("input: " + found.file());
         });
         out.flush();
-        return broken.isPresent() ? 1 : 0;
+        return failure.isPresent() ? 1 : 0;
     }
 
     /// Deletes the directory unless it contains an input that caused a failure.
-    private static void deleteUnlessNeeded(Path folder) {
-        try (var files = Files.walk(folder)) {
+    private static void deleteUnlessCrashed(Path directory) {
+        try (var files = Files.walk(directory)) {
             var all = files.sorted(Comparator.reverseOrder()).toList();
             if (all.stream().anyMatch(f -> f.getFileName().toString().startsWith("crash-"))) {
                 return;

@@ -8,11 +8,11 @@ interface FuzzTarget extends AutoCloseable {
     String name();
 
     /// Generates a valid or almost valid input.
-    byte[] fresh(Random random);
+    byte[] generate(Random random);
 
-    /// Mutates an input with [Mutations]. A target may then repair lengths or checksums, so that
+    /// Mutates an input with [ByteMutations]. A target may then repair lengths or checksums, so that
     /// its first check does not reject the input.
-    byte[] mutated(byte[] input, Random random);
+    byte[] mutate(byte[] input, Random random);
 
     /// Runs the target with one input.
     ///
@@ -25,10 +25,10 @@ interface FuzzTarget extends AutoCloseable {
     void close();
 
     /// Thrown if an input exposes a bug in the target.
-    final class BrokenByInput extends RuntimeException {
+    final class FuzzFailureException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
-        BrokenByInput(String message, Throwable cause) {
+        FuzzFailureException(String message, Throwable cause) {
             super(message, cause);
         }
     }

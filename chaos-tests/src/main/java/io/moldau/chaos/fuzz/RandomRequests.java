@@ -45,7 +45,7 @@ final class RandomRequests {
     private final Random random;
     private final List<ApiKeys> keys =
             Arrays.stream(ApiKeys.values()).filter(ApiKeys::hasValidVersion).toList();
-    private final BatchTarget batches = new BatchTarget();
+    private final BatchFuzzTarget batches = new BatchFuzzTarget();
 
     RandomRequests(Random random) {
         this.random = random;
@@ -160,8 +160,8 @@ final class RandomRequests {
     private byte[] records() {
         return switch (random.nextInt(4)) {
             case 0 -> bytes();
-            case 1 -> batches.mutated(batches.fresh(random), random);
-            default -> batches.fresh(random);
+            case 1 -> batches.mutate(batches.generate(random), random);
+            default -> batches.generate(random);
         };
     }
 }

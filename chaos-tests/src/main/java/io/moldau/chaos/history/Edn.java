@@ -29,7 +29,7 @@ public final class Edn {
         var cursor = new EdnCursor(text);
         var value = read(cursor);
         if (cursor.peek() != EdnCursor.END) {
-            throw cursor.broken("the end of the input");
+            throw cursor.syntaxError("the end of the input");
         }
         return value;
     }
@@ -42,8 +42,8 @@ public final class Edn {
             case '{' -> map(cursor);
             case '"' -> cursor.string();
             case ':' -> new Keyword(cursor.keyword());
-            case '#' -> dispatched(cursor);
-            case EdnCursor.END -> throw cursor.broken("a value");
+            case '#' -> setOrTaggedValue(cursor);
+            case EdnCursor.END -> throw cursor.syntaxError("a value");
             default -> cursor.atNumber() ? cursor.number() : symbol(cursor);
         };
     }
@@ -61,7 +61,7 @@ public final class Edn {
     private static List<Object> sequence(EdnCursor cursor, char open, char close) {
         cursor.expect(open);
         var values = new ArrayList<>();
-        while (!cursor.eat(close)) {
+        while (!cursor.tryConsume(close)) {
             values.add(read(cursor));
         }
         return values;
@@ -70,14 +70,14 @@ public final class Edn {
     private static Map<Object, Object> map(EdnCursor cursor) {
         cursor.expect('{');
         var map = new LinkedHashMap<>();
-        while (!cursor.eat('}')) {
+        while (!cursor.tryConsume('}')) {
             var key = read(cursor);
             map.put(key, read(cursor));
         }
         return map;
     }
 
-    private static Object dispatched(EdnCursor cursor) {
+    private static Object setOrTaggedValue(EdnCursor cursor) {
         cursor.expect('#');
         if (cursor.peek() == '{') {
             return set(cursor);
@@ -89,7 +89,7 @@ public final class Edn {
     private static Set<Object> set(EdnCursor cursor) {
         cursor.expect('{');
         var set = new LinkedHashSet<>();
-        while (!cursor.eat('}')) {
+        while (!cursor.tryConsume('}')) {
             set.add(read(cursor));
         }
         return set;

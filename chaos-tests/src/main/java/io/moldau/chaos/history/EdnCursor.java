@@ -8,7 +8,7 @@ final class EdnCursor {
     static final char END = '\0';
 
     private final String text;
-    private int at;
+    private int position;
 
     EdnCursor(String text) {
         this.text = text;
@@ -16,31 +16,31 @@ final class EdnCursor {
 
     /// Returns the next character, or [#END] at the end of the line.
     char peek() {
-        while (at < text.length() && isBlank(text.charAt(at))) {
-            at++;
+        while (position < text.length() && isWhitespace(text.charAt(position))) {
+            position++;
         }
-        return at < text.length() ? text.charAt(at) : END;
+        return position < text.length() ? text.charAt(position) : END;
     }
 
     /// Consumes `c` if it is the next character.
-    boolean eat(char c) {
+    boolean tryConsume(char c) {
         if (peek() != c) {
             return false;
         }
-        at++;
+        position++;
         return true;
     }
 
     void expect(char c) {
-        if (!eat(c)) {
-            throw broken("'" + c + "'");
+        if (!tryConsume(c)) {
+            throw syntaxError("'" + c + "'");
         }
     }
 
     boolean atNumber() {
         char c = peek();
         if (c == '-' || c == '+') {
-            return at + 1 < text.length() && isDigit(text.charAt(at + 1));
+            return position + 1 < text.length() && isDigit(text.charAt(position + 1));
         }
         return isDigit(c);
     }
@@ -48,36 +48,36 @@ final class EdnCursor {
     /// Reads an integer. Clojure's `N` suffix for big integers is ignored.
     long integer() {
         if (!atNumber()) {
-            throw broken("an integer");
+            throw syntaxError("an integer");
         }
-        boolean negative = text.charAt(at) == '-';
-        if (negative || text.charAt(at) == '+') {
-            at++;
+        boolean negative = text.charAt(position) == '-';
+        if (negative || text.charAt(position) == '+') {
+            position++;
         }
         long negated = 0; // Accumulated as a negative number, so that Long.MIN_VALUE fits.
-        int began = at;
-        while (at < text.length() && isDigit(text.charAt(at))) {
-            negated = negated * 10 - (text.charAt(at++) - '0');
-            if (negated > 0 || at - began > 19) {
-                throw broken("a 64-bit integer");
+        int start = position;
+        while (position < text.length() && isDigit(text.charAt(position))) {
+            negated = negated * 10 - (text.charAt(position++) - '0');
+            if (negated > 0 || position - start > 19) {
+                throw syntaxError("a 64-bit integer");
             }
         }
-        if (at < text.length() && text.charAt(at) == 'N') {
-            at++;
+        if (position < text.length() && text.charAt(position) == 'N') {
+            position++;
         }
         return negative ? negated : -negated;
     }
 
     /// Reads a `Long`, or a `Double` if the number is not an integer.
     Object number() {
-        int began = at;
-        int end = at;
+        int start = position;
+        int end = position;
         while (end < text.length() && !isDelimiter(text.charAt(end))) {
             end++;
         }
-        var digits = text.substring(began, end);
+        var digits = text.substring(start, end);
         if (digits.chars().anyMatch(c -> c == '.' || c == 'e' || c == 'E' || c == '/')) {
-            at = end;
+            position = end;
             return ratio(digits);
         }
         return integer();
@@ -91,7 +91,7 @@ final class EdnCursor {
                     : Double.parseDouble(digits.substring(0, slash))
                             / Double.parseDouble(digits.substring(slash + 1));
         } catch (NumberFormatException e) {
-            throw broken("a number", e);
+            throw syntaxError("a number", e);
         }
     }
 
@@ -102,34 +102,34 @@ final class EdnCursor {
     }
 
     String symbol() {
-        int began = at;
-        while (at < text.length() && !isDelimiter(text.charAt(at))) {
-            at++;
+        int start = position;
+        while (position < text.length() && !isDelimiter(text.charAt(position))) {
+            position++;
         }
-        if (at == began) {
-            throw broken("a name");
+        if (position == start) {
+            throw syntaxError("a name");
         }
-        return text.substring(began, at);
+        return text.substring(start, position);
     }
 
     String string() {
         expect('"');
         var out = new StringBuilder();
-        while (at < text.length()) {
-            char c = text.charAt(at++);
+        while (position < text.length()) {
+            char c = text.charAt(position++);
             if (c == '"') {
                 return out.toString();
             }
             out.append(c == '\\' ? escaped() : c);
         }
-        throw broken("the end of a string");
+        throw syntaxError("the end of a string");
     }
 
     private char escaped() {
-        if (at == text.length()) {
-            throw broken("an escaped character");
+        if (position == text.length()) {
+            throw syntaxError("an escaped character");
         }
-        char c = text.charAt(at++);
+        char c = text.charAt(position++);
         return switch (c) {
             case 'n' -> '\n';
             case 'r' -> '\r';
@@ -138,17 +138,17 @@ final class EdnCursor {
         };
     }
 
-    IllegalArgumentException broken(String expected) {
-        return broken(expected, null);
+    IllegalArgumentException syntaxError(String expected) {
+        return syntaxError(expected, null);
     }
 
-    private IllegalArgumentException broken(String expected, @Nullable Throwable cause) {
-        var near = text.substring(Math.min(at, text.length()), Math.min(at + 20, text.length()));
+    private IllegalArgumentException syntaxError(String expected, @Nullable Throwable cause) {
+        var near = text.substring(Math.min(position, text.length()), Math.min(position + 20, text.length()));
         return new IllegalArgumentException(
-                "column %s: expected %s, found '%s'".formatted(at + 1, expected, near), cause);
+                "column %s: expected %s, found '%s'".formatted(position + 1, expected, near), cause);
     }
 
-    private static boolean isBlank(char c) {
+    private static boolean isWhitespace(char c) {
         return c == ' ' || c == ',' || c == '\t' || c == '\n' || c == '\r';
     }
 
@@ -157,6 +157,6 @@ final class EdnCursor {
     }
 
     private static boolean isDelimiter(char c) {
-        return isBlank(c) || "[](){}\"".indexOf(c) >= 0;
+        return isWhitespace(c) || "[](){}\"".indexOf(c) >= 0;
     }
 }

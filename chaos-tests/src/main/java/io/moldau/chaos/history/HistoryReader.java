@@ -17,11 +17,11 @@ public final class HistoryReader {
     ///     line number and the reason
     public static void read(Path file, Consumer<Operation> reader) {
         try (var in = TextFile.lines(file)) {
-            long number = 0;
+            long lineNumber = 0;
             for (var line = in.readLine(); line != null; line = in.readLine()) {
-                number++;
+                lineNumber++;
                 if (!line.isBlank() && line.charAt(0) != ';') {
-                    reader.accept(numbered(parse(line, file, number), number));
+                    reader.accept(withIndex(parse(line, file, lineNumber), lineNumber));
                 }
             }
         } catch (IOException e) {
@@ -36,31 +36,31 @@ public final class HistoryReader {
         return OperationParser.parse(line);
     }
 
-    private static Operation parse(String line, Path file, long number) {
+    private static Operation parse(String line, Path file, long lineNumber) {
         if (line.indexOf('\ufffd') >= 0) {
             throw new IllegalArgumentException(
                     "%s, line %s: invalid UTF-8; save the file with UTF-8 encoding"
-                            .formatted(file, number));
+                            .formatted(file, lineNumber));
         }
         try {
             return OperationParser.parse(line);
         } catch (IllegalArgumentException | ArithmeticException e) {
             throw new IllegalArgumentException(
-                    "%s, line %s: %s".formatted(file, number, e.getMessage()), e);
+                    "%s, line %s: %s".formatted(file, lineNumber, e.getMessage()), e);
         }
     }
 
     /// Gives an operation without an index its zero-based line number.
-    private static Operation numbered(Operation op, long number) {
+    private static Operation withIndex(Operation op, long lineNumber) {
         return op.index() >= 0
                 ? op
                 : new Operation(
-                        number - 1,
+                        lineNumber - 1,
                         op.timeNanos(),
                         op.process(),
                         op.type(),
                         op.f(),
                         op.value(),
-                        op.notes());
+                        op.annotations());
     }
 }

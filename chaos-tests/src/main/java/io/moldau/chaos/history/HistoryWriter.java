@@ -49,31 +49,31 @@ public final class HistoryWriter implements AutoCloseable {
     /// Records an invocation. Must be called before the operation starts.
     ///
     /// @return the timestamp of the line
-    public long invoke(int process, String f, Value value) {
-        return write(process, Stage.INVOKE, f, value, Notes.NONE);
+    public long invoke(int process, String f, OperationValue value) {
+        return write(process, Stage.INVOKE, f, value, OperationAnnotations.NONE);
     }
 
     /// Records a completion. Must be called after the operation has ended.
     ///
     /// @return the timestamp of the line
-    public long complete(int process, Stage type, String f, Value value, Notes notes) {
-        return write(process, type, f, value, notes);
+    public long complete(int process, Stage type, String f, OperationValue value, OperationAnnotations annotations) {
+        return write(process, type, f, value, annotations);
     }
 
     /// Records that the client of a process crashed.
-    public void crash(int process, Notes notes) {
-        invoke(process, "crash", new Value.None());
-        complete(process, Stage.INFO, "crash", new Value.None(), notes);
+    public void crash(int process, OperationAnnotations annotations) {
+        invoke(process, "crash", new OperationValue.None());
+        complete(process, Stage.INFO, "crash", new OperationValue.None(), annotations);
     }
 
-    private long write(int process, Stage type, String f, Value value, Notes notes) {
+    private long write(int process, Stage type, String f, OperationValue value, OperationAnnotations annotations) {
         var body = new StringBuilder(64);
-        OperationText.body(body, process, type, f, value, notes);
+        OperationFormatter.body(body, process, type, f, value, annotations);
         return append(body.append('\n'));
     }
 
     /// Writes a comment line, which parsers skip.
-    public synchronized void note(String text) {
+    public synchronized void comment(String text) {
         if (closed) {
             return;
         }
@@ -90,7 +90,7 @@ public final class HistoryWriter implements AutoCloseable {
             return now; // An abandoned client may complete after the run.
         }
         head.setLength(0);
-        OperationText.head(head, nextIndex++, now);
+        OperationFormatter.head(head, nextIndex++, now);
         try {
             out.append(head).append(body);
         } catch (IOException e) {

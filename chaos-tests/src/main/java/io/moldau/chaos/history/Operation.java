@@ -10,9 +10,9 @@ import java.util.Locale;
 /// @param process the client's process number, or [#NEMESIS] for a fault
 /// @param f the function: `send`, `poll`, `txn`, `assign`, `subscribe` or `crash`; metadata
 ///     operations and faults have their own names
-/// @param notes the fields that only this project's clients write
+/// @param annotations the fields that only this project's clients write
 public record Operation(
-        long index, long timeNanos, int process, Stage type, String f, Value value, Notes notes) {
+        long index, long timeNanos, int process, Stage type, String f, OperationValue value, OperationAnnotations annotations) {
     public static final int NEMESIS = -1;
 
     public enum Stage {
@@ -37,12 +37,12 @@ public record Operation(
     }
 
     /// Returns the sends and polls of this operation, or nothing if it has another kind of value.
-    public Iterable<Mop> mops() {
-        return value instanceof Value.Mops(var mops) ? mops : List.of();
+    public Iterable<MicroOp> microOps() {
+        return value instanceof OperationValue.MicroOps(var microOps) ? microOps : List.of();
     }
 
     @Override
     public String toString() {
-        return OperationText.of(this);
+        return OperationFormatter.of(this);
     }
 }

@@ -1,14 +1,14 @@
 package io.moldau.chaos.history;
 
 import io.moldau.chaos.history.Edn.Keyword;
-import io.moldau.chaos.history.Mop.Batch;
-import io.moldau.chaos.history.Mop.Found;
-import io.moldau.chaos.history.Mop.Poll;
-import io.moldau.chaos.history.Mop.Polled;
-import io.moldau.chaos.history.Mop.Send;
-import io.moldau.chaos.history.Mop.Sent;
-import io.moldau.chaos.history.Notes.Commit;
-import io.moldau.chaos.history.Notes.Rebalance;
+import io.moldau.chaos.history.MicroOp.Batch;
+import io.moldau.chaos.history.MicroOp.Poll;
+import io.moldau.chaos.history.MicroOp.Polled;
+import io.moldau.chaos.history.MicroOp.PolledRecord;
+import io.moldau.chaos.history.MicroOp.Send;
+import io.moldau.chaos.history.MicroOp.Sent;
+import io.moldau.chaos.history.OperationAnnotations.Commit;
+import io.moldau.chaos.history.OperationAnnotations.Rebalance;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +27,7 @@ final class OperationParser {
     private int process = Operation.NEMESIS;
     private Operation.Stage type;
     private String f;
-    private Value value = new Value.None();
+    private OperationValue value = new OperationValue.None();
     private String group = "";
     private String error = "";
     private List<Rebalance> rebalances = List.of();
@@ -46,11 +46,11 @@ final class OperationParser {
     }
 
     private void read() {
-        if (cursor.eat('#')) {
+        if (cursor.tryConsume('#')) {
             cursor.symbol(); // Skip the tag of a tagged map.
         }
         cursor.expect('{');
-        while (!cursor.eat('}')) {
+        while (!cursor.tryConsume('}')) {
             var name = cursor.keyword();
             switch (name) {
                 case "index" -> index = cursor.integer();
@@ -69,7 +69,7 @@ final class OperationParser {
             }
         }
         if (cursor.peek() != EdnCursor.END) {
-            throw cursor.broken("the end of the line");
+            throw cursor.syntaxError("the end of the line");
         }
     }
 
@@ -77,10 +77,10 @@ final class OperationParser {
         if (type == null || f == null) {
             throw new IllegalArgumentException("an operation must have a :type and an :f");
         }
-        boolean bare =
+        boolean unannotated =
                 group.isEmpty() && rebalances.isEmpty() && commits.isEmpty() && error.isEmpty();
-        var notes = bare ? Notes.NONE : new Notes(group, rebalances, commits, error);
-        return new Operation(index, timeNanos, process, type, f, value, notes);
+        var annotations = unannotated ? OperationAnnotations.NONE : new OperationAnnotations(group, rebalances, commits, error);
+        return new Operation(index, timeNanos, process, type, f, value, annotations);
     }
 
     private int process() {
@@ -97,106 +97,106 @@ final class OperationParser {
             case "ok" -> Operation.Stage.OK;
             case "fail" -> Operation.Stage.FAIL;
             case "info" -> Operation.Stage.INFO;
-            default -> throw cursor.broken(":invoke, :ok, :fail or :info before this column");
+            default -> throw cursor.syntaxError(":invoke, :ok, :fail or :info before this column");
         };
     }
 
-    private Value value() {
-        if (!cursor.eat('[')) {
+    private OperationValue value() {
+        if (!cursor.tryConsume('[')) {
             return other(Edn.read(cursor));
         }
         if (cursor.atNumber()) {
             return keys();
         }
         if (cursor.peek() != '[' && cursor.peek() != ']') {
-            return other(rest());
+            return other(remainingElements());
         }
-        var mops = new ArrayList<Mop>();
-        while (!cursor.eat(']')) {
-            mops.add(mop());
+        var microOps = new ArrayList<MicroOp>();
+        while (!cursor.tryConsume(']')) {
+            microOps.add(microOp());
         }
-        return new Value.Mops(mops);
+        return new OperationValue.MicroOps(microOps);
     }
 
-    private static Value other(Object edn) {
+    private static OperationValue other(Object edn) {
         return switch (edn) {
-            case null -> new Value.None();
+            case null -> new OperationValue.None();
             case Set<?> set when set.stream().allMatch(Long.class::isInstance) ->
-                    new Value.Keys(set.stream().map(Long.class::cast).sorted().toList());
-            default -> new Value.Other(edn);
+                    new OperationValue.Keys(set.stream().map(Long.class::cast).sorted().toList());
+            default -> new OperationValue.Other(edn);
         };
     }
 
-    private List<Object> rest() {
+    private List<Object> remainingElements() {
         var values = new ArrayList<>();
-        while (!cursor.eat(']')) {
+        while (!cursor.tryConsume(']')) {
             values.add(Edn.read(cursor));
         }
         return values;
     }
 
-    private Value keys() {
+    private OperationValue keys() {
         var keys = new ArrayList<Long>();
-        while (!cursor.eat(']')) {
+        while (!cursor.tryConsume(']')) {
             keys.add(cursor.integer());
         }
-        return new Value.Keys(keys);
+        return new OperationValue.Keys(keys);
     }
 
-    private Mop mop() {
+    private MicroOp microOp() {
         cursor.expect('[');
         var name = cursor.keyword();
-        var mop =
+        var microOp =
                 switch (name) {
                     case "send" -> send();
                     case "poll" -> poll();
-                    default -> throw cursor.broken(":send or :poll before this column");
+                    default -> throw cursor.syntaxError(":send or :poll before this column");
                 };
         cursor.expect(']');
-        return mop;
+        return microOp;
     }
 
-    private Mop send() {
+    private MicroOp send() {
         long key = cursor.integer();
-        if (!cursor.eat('[')) {
+        if (!cursor.tryConsume('[')) {
             return new Send(key, cursor.integer());
         }
         boolean known = cursor.atNumber();
-        long offset = known ? cursor.integer() : nothing();
+        long offset = known ? cursor.integer() : expectNil();
         long sent = cursor.integer();
         cursor.expect(']');
         return known ? new Sent(key, sent, offset) : new Send(key, sent);
     }
 
-    private long nothing() {
+    private long expectNil() {
         if (!cursor.symbol().equals("nil")) {
-            throw cursor.broken("an offset or nil before this column");
+            throw cursor.syntaxError("an offset or nil before this column");
         }
         return UNKNOWN;
     }
 
-    private Mop poll() {
+    private MicroOp poll() {
         if (cursor.peek() == ']') {
             return new Poll();
         }
         if (cursor.peek() != '{') {
-            nothing();
+            expectNil();
             return new Poll();
         }
         cursor.expect('{');
         var batches = new ArrayList<Batch>();
-        while (!cursor.eat('}')) {
-            batches.add(new Batch(cursor.integer(), found()));
+        while (!cursor.tryConsume('}')) {
+            batches.add(new Batch(cursor.integer(), polledRecords()));
         }
         return new Polled(batches);
     }
 
-    private List<Found> found() {
+    private List<PolledRecord> polledRecords() {
         cursor.expect('[');
-        var records = new ArrayList<Found>();
-        while (!cursor.eat(']')) {
+        var records = new ArrayList<PolledRecord>();
+        while (!cursor.tryConsume(']')) {
             cursor.expect('[');
-            records.add(new Found(cursor.integer(), cursor.integer()));
+            records.add(new PolledRecord(cursor.integer(), cursor.integer()));
             cursor.expect(']');
         }
         return records;
@@ -204,11 +204,11 @@ final class OperationParser {
 
     private List<Commit> commits() {
         cursor.expect('{');
-        var read = new ArrayList<Commit>();
-        while (!cursor.eat('}')) {
-            read.add(new Commit(cursor.integer(), cursor.integer()));
+        var result = new ArrayList<Commit>();
+        while (!cursor.tryConsume('}')) {
+            result.add(new Commit(cursor.integer(), cursor.integer()));
         }
-        return read;
+        return result;
     }
 
     private static String error(Object edn) {
@@ -221,15 +221,15 @@ final class OperationParser {
     }
 
     private static List<Rebalance> rebalances(Object edn) {
-        var read = new ArrayList<Rebalance>();
+        var result = new ArrayList<Rebalance>();
         if (edn instanceof List<?> entries) {
             for (var entry : entries) {
                 if (entry instanceof Map<?, ?> map) {
-                    read.add(rebalance(map));
+                    result.add(rebalance(map));
                 }
             }
         }
-        return read;
+        return result;
     }
 
     private static Rebalance rebalance(Map<?, ?> map) {

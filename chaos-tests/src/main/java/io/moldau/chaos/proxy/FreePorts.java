@@ -34,7 +34,7 @@ public final class FreePorts {
     public static boolean isFree(int port) {
         try (var socket = new ServerSocket(port)) {
             return socket.isBound();
-        } catch (IOException taken) {
+        } catch (IOException inUse) {
             return false;
         }
     }

@@ -2,24 +2,24 @@ package io.moldau.chaos.proxy;
 
 /// The faults of a link. Directions are relative to the connecting node.
 ///
-/// @param forwardCut data from the connecting node is held back until the impairment is removed
-/// @param backwardCut data to the connecting node is held back until the impairment is removed
-/// @param swallows connections are accepted, and all data is discarded
+/// @param forwardBlocked data from the connecting node is held back until the impairment is removed
+/// @param backwardBlocked data to the connecting node is held back until the impairment is removed
+/// @param blackhole connections are accepted, and all data is discarded
 /// @param delayMs the added latency
 /// @param jitterMs the maximum random latency on top of `delayMs`
 /// @param bytesPerSecond the bandwidth in each direction, or 0 for no limit
 public record Impairment(
-        boolean forwardCut,
-        boolean backwardCut,
-        boolean swallows,
+        boolean forwardBlocked,
+        boolean backwardBlocked,
+        boolean blackhole,
         long delayMs,
         long jitterMs,
         long bytesPerSecond) {
     public static final Impairment NONE = new Impairment(false, false, false, 0, 0, 0);
-    public static final Impairment CUT = new Impairment(true, true, false, 0, 0, 0);
-    public static final Impairment FORWARD_CUT = new Impairment(true, false, false, 0, 0, 0);
-    public static final Impairment BACKWARD_CUT = new Impairment(false, true, false, 0, 0, 0);
-    public static final Impairment SWALLOWS = new Impairment(false, false, true, 0, 0, 0);
+    public static final Impairment PARTITION = new Impairment(true, true, false, 0, 0, 0);
+    public static final Impairment FORWARD_PARTITION = new Impairment(true, false, false, 0, 0, 0);
+    public static final Impairment BACKWARD_PARTITION = new Impairment(false, true, false, 0, 0, 0);
+    public static final Impairment BLACKHOLE = new Impairment(false, false, true, 0, 0, 0);
 
     public static Impairment delay(long delayMs, long jitterMs) {
         return new Impairment(false, false, false, delayMs, jitterMs, 0);
@@ -32,9 +32,9 @@ public record Impairment(
     /// Combines two impairments.
     public Impairment and(Impairment other) {
         return new Impairment(
-                forwardCut || other.forwardCut,
-                backwardCut || other.backwardCut,
-                swallows || other.swallows,
+                forwardBlocked || other.forwardBlocked,
+                backwardBlocked || other.backwardBlocked,
+                blackhole || other.blackhole,
                 Math.max(delayMs, other.delayMs),
                 Math.max(jitterMs, other.jitterMs),
                 slower(bytesPerSecond, other.bytesPerSecond));
@@ -46,10 +46,10 @@ public record Impairment(
 
     /// A TCP handshake needs both directions.
     boolean allowsConnecting() {
-        return !forwardCut && !backwardCut;
+        return !forwardBlocked && !backwardBlocked;
     }
 
-    boolean cuts(Way way) {
-        return way == Way.FORWARD ? forwardCut : backwardCut;
+    boolean blocks(ProxyDirection direction) {
+        return direction == ProxyDirection.FORWARD ? forwardBlocked : backwardBlocked;
     }
 }

@@ -1,6 +1,6 @@
 package io.moldau.chaos.report;
 
-import io.moldau.chaos.check.Judgement.Recovery;
+import io.moldau.chaos.check.HistoryCheckResult.Recovery;
 import io.moldau.chaos.timeline.FaultSpan;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,7 +21,7 @@ final class FaultTable {
     record Row(
             String kind,
             String targets,
-            long times,
+            long count,
             boolean recovered,
             long p50Nanos,
             long maxNanos) {}
@@ -32,7 +32,7 @@ final class FaultTable {
             byKind.computeIfAbsent(report.faults().get(i).kind(), _ -> new ArrayList<>()).add(i);
         }
         var nanos = new HashMap<Integer, Long>();
-        for (var recovery : report.judgement().recoveries()) {
+        for (var recovery : report.checkResult().recoveries()) {
             if (recovery.nanos() != Recovery.NEVER) {
                 nanos.put(recovery.fault(), recovery.nanos());
             }
@@ -44,14 +44,14 @@ final class FaultTable {
 
     private static Row row(
             RunReport report, String kind, List<Integer> faults, Map<Integer, Long> nanos) {
-        var times = faults.stream().filter(nanos::containsKey).map(nanos::get).sorted().toList();
+        var recoveryNanos = faults.stream().filter(nanos::containsKey).map(nanos::get).sorted().toList();
         return new Row(
                 kind,
                 targets(faults.stream().map(report.faults()::get).toList()),
                 faults.size(),
-                !times.isEmpty(),
-                times.isEmpty() ? 0 : times.get((times.size() - 1) / 2),
-                times.isEmpty() ? 0 : times.getLast());
+                !recoveryNanos.isEmpty(),
+                recoveryNanos.isEmpty() ? 0 : recoveryNanos.get((recoveryNanos.size() - 1) / 2),
+                recoveryNanos.isEmpty() ? 0 : recoveryNanos.getLast());
     }
 
     private static String targets(List<FaultSpan> faults) {

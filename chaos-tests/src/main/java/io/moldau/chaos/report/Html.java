@@ -23,7 +23,7 @@ final class Html {
     }
 
     /// Formats a duration in a unit that suits its magnitude.
-    static String time(long nanos) {
+    static String duration(long nanos) {
         if (nanos < SECOND) {
             return Math.round((double) nanos / MILLI) + " ms";
         }
@@ -39,7 +39,7 @@ final class Html {
     }
 
     /// Formats the time since the start of the run as `m:ss` or `h:mm:ss`.
-    static String moment(long nanos) {
+    static String elapsedTime(long nanos) {
         long seconds = nanos / SECOND;
         return seconds < 3600
                 ? String.format(Locale.ROOT, "%s:%02d", seconds / 60, seconds % 60)

@@ -35,25 +35,25 @@ final class LoadCharts {
     private static List<Column> columnsOf(List<LoadSample> load, int seconds) {
         var columns = new ArrayList<Column>();
         for (int i = 0; i < load.size(); i += seconds) {
-            var part = load.subList(i, Math.min(load.size(), i + seconds));
+            var window = load.subList(i, Math.min(load.size(), i + seconds));
             columns.add(
                     new Column(
-                            part.getFirst().second() - 0.5,
-                            mean(part, LoadSample::acknowledged),
-                            mean(part, LoadSample::polled),
-                            highest(part, LoadSample::latencyP50Micros) / 1_000,
-                            highest(part, LoadSample::latencyP99Micros) / 1_000,
-                            highest(part, LoadSample::lag)));
+                            window.getFirst().second() - 0.5,
+                            mean(window, LoadSample::acknowledged),
+                            mean(window, LoadSample::polled),
+                            highest(window, LoadSample::latencyP50Micros) / 1_000,
+                            highest(window, LoadSample::latencyP99Micros) / 1_000,
+                            highest(window, LoadSample::lag)));
         }
         return columns;
     }
 
-    private static double mean(List<LoadSample> part, ToDoubleFunction<LoadSample> figure) {
-        return part.stream().mapToDouble(figure).average().orElse(0);
+    private static double mean(List<LoadSample> window, ToDoubleFunction<LoadSample> metric) {
+        return window.stream().mapToDouble(metric).average().orElse(0);
     }
 
-    private static double highest(List<LoadSample> part, ToDoubleFunction<LoadSample> figure) {
-        return part.stream().mapToDouble(figure).max().orElse(0);
+    private static double highest(List<LoadSample> window, ToDoubleFunction<LoadSample> metric) {
+        return window.stream().mapToDouble(metric).max().orElse(0);
     }
 
     static double height() {
@@ -70,10 +70,10 @@ final class LoadCharts {
         double acknowledged = columns.stream().mapToDouble(Column::acknowledged).max().orElse(0);
         double polled = columns.stream().mapToDouble(Column::polled).max().orElse(0);
         // Limit the scale, because the final read is far faster than the workload.
-        double scale = nice(Math.clamp(polled, acknowledged, acknowledged * 2.2));
+        double scale = roundUpScale(Math.clamp(polled, acknowledged, acknowledged * 2.2));
         frame(svg, top, "records/s");
-        level(svg, top, 1, Html.count(Math.round(scale)));
-        level(svg, top, 0.5, Html.count(Math.round(scale / 2)));
+        gridLine(svg, top, 1, Html.count(Math.round(scale)));
+        gridLine(svg, top, 0.5, Html.count(Math.round(scale / 2)));
         var line = line(top, c -> c.acknowledged() / scale);
         if (!line.isEmpty()) {
             svg.path(
@@ -91,12 +91,12 @@ final class LoadCharts {
 
     /// Uses a logarithmic scale. A second without acknowledgements leaves a gap in the line.
     private void latency(Svg svg, double top) {
-        double mostMs =
+        double maxMs =
                 Math.max(1_000, columns.stream().mapToDouble(Column::p99Ms).max().orElse(0));
-        double decades = Math.log10(mostMs / LATENCY_MIN_MS);
+        double decades = Math.log10(maxMs / LATENCY_MIN_MS);
         frame(svg, top, "latency");
-        for (double ms = 1; ms <= mostMs; ms *= 10) {
-            level(
+        for (double ms = 1; ms <= maxMs; ms *= 10) {
+            gridLine(
                     svg,
                     top,
                     Math.log10(ms / LATENCY_MIN_MS) / decades,
@@ -111,10 +111,10 @@ final class LoadCharts {
     }
 
     private void lag(Svg svg, double top) {
-        double most = nice(columns.stream().mapToDouble(Column::lag).max().orElse(0));
+        double scale = roundUpScale(columns.stream().mapToDouble(Column::lag).max().orElse(0));
         frame(svg, top, "group lag");
-        level(svg, top, 1, Html.count(Math.round(most)));
-        svg.path(line(top, c -> c.lag() / most), "lag");
+        gridLine(svg, top, 1, Html.count(Math.round(scale)));
+        svg.path(line(top, c -> c.lag() / scale), "lag");
     }
 
     private void frame(Svg svg, double top, String title) {
@@ -122,18 +122,18 @@ final class LoadCharts {
         svg.line(TimeAxis.LEFT, top + HEIGHT, axis.right(), top + HEIGHT, "axis");
     }
 
-    private void level(Svg svg, double top, double part, String label) {
-        double y = top + HEIGHT * (1 - part);
+    private void gridLine(Svg svg, double top, double fraction, String label) {
+        double y = top + HEIGHT * (1 - fraction);
         svg.line(TimeAxis.LEFT, y, axis.right(), y, "grid");
         svg.text(TimeAxis.LEFT - 8, y + 4, "end", "", label);
     }
 
-    /// @param part the value of a column as a fraction of the chart height; NaN leaves a gap
-    private String line(double top, ToDoubleFunction<Column> part) {
+    /// @param fraction the value of a column as a fraction of the chart height; NaN leaves a gap
+    private String line(double top, ToDoubleFunction<Column> fraction) {
         var path = new StringBuilder();
         boolean drawing = false;
         for (var column : columns) {
-            double value = part.applyAsDouble(column);
+            double value = fraction.applyAsDouble(column);
             if (Double.isNaN(value)) {
                 drawing = false;
                 continue;
@@ -148,7 +148,7 @@ final class LoadCharts {
     }
 
     /// Rounds up to the next value in the series 1, 2, 5, 10, …
-    private static double nice(double value) {
+    private static double roundUpScale(double value) {
         double step = 1;
         while (step < value) {
             double leading = step / Math.pow(10, Math.floor(Math.log10(step)));

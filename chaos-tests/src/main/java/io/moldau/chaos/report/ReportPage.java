@@ -1,8 +1,8 @@
 package io.moldau.chaos.report;
 
 import io.moldau.chaos.check.Anomaly;
-import io.moldau.chaos.check.Judgement.Recovery;
-import io.moldau.chaos.check.Judgement.Wait;
+import io.moldau.chaos.check.HistoryCheckResult.Recovery;
+import io.moldau.chaos.check.HistoryCheckResult.UnavailableInterval;
 import io.moldau.chaos.timeline.FaultSpan;
 import io.moldau.chaos.timeline.LoadSample;
 import java.io.IOException;
@@ -19,24 +19,24 @@ import java.util.stream.Collectors;
 
 /// Renders a run as one self-contained HTML page, with inline styles and charts.
 public final class ReportPage {
-    private static final int WAITS_SHOWN = 12;
+    private static final int INTERVALS_SHOWN = 12;
 
     /// The number of anomalies whose excerpts are expanded initially.
-    private static final int OPENED = 3;
+    private static final int ANOMALIES_EXPANDED = 3;
 
-    private static final DateTimeFormatter WHEN =
+    private static final DateTimeFormatter START_TIME_FORMAT =
             DateTimeFormatter.ofPattern("d MMMM uuuu, HH:mm 'UTC'", Locale.ENGLISH)
                     .withZone(ZoneOffset.UTC);
 
     private final RunReport report;
     private final TimeAxis axis;
-    private final PartitionRows partitions;
+    private final PartitionTimeline partitions;
     private final StringBuilder out = new StringBuilder();
 
     private ReportPage(RunReport report) {
         this.report = report;
         axis = new TimeAxis(Math.max(1, lengthNanos(report)));
-        partitions = new PartitionRows(axis, report.cluster());
+        partitions = new PartitionTimeline(axis, report.cluster());
     }
 
     /// Writes the page, replacing an existing file.
@@ -55,7 +55,7 @@ public final class ReportPage {
     private static long lengthNanos(RunReport report) {
         long load = report.load().isEmpty() ? 0 : report.load().getLast().second() * 1_000_000_000L;
         long cluster = report.cluster().isEmpty() ? 0 : report.cluster().getLast().nanos();
-        return Math.max(report.facts().took().toNanos(), Math.max(load, cluster));
+        return Math.max(report.info().duration().toNanos(), Math.max(load, cluster));
     }
 
     private String page() {
@@ -73,7 +73,7 @@ public final class ReportPage {
         faults();
         out.append("</div>\n<div>\n");
         operations();
-        waits();
+        unavailableIntervals();
         out.append("</div>\n</div>\n");
         skipped();
         replay();
@@ -82,9 +82,9 @@ public final class ReportPage {
     }
 
     private String headline() {
-        if (!report.judgement().anomalies().isEmpty()) {
+        if (!report.checkResult().anomalies().isEmpty()) {
             long total =
-                    report.judgement().counts().values().stream().mapToLong(Long::longValue).sum();
+                    report.checkResult().counts().values().stream().mapToLong(Long::longValue).sum();
             return total == 1 ? "A guarantee was violated" : "Guarantees were violated";
         }
         return report.problems().isEmpty()
@@ -93,7 +93,7 @@ public final class ReportPage {
     }
 
     private void head() {
-        var facts = report.facts();
+        var info = report.info();
         out.append("<span class=\"verdict\">")
                 .append(report.passed() ? "passed" : "failed")
                 .append("</span>\n<h1>")
@@ -103,46 +103,46 @@ public final class ReportPage {
                 Html.escaped(
                         "%s on %s nodes, %s, seed %s, workloads %s. %s."
                                 .formatted(
-                                        facts.broker(),
-                                        facts.nodes(),
-                                        Html.time(facts.took().toNanos()),
-                                        facts.seed(),
-                                        String.join(", ", facts.workloads()),
-                                        WHEN.format(facts.began()))));
+                                        info.broker(),
+                                        info.nodes(),
+                                        Html.duration(info.duration().toNanos()),
+                                        info.seed(),
+                                        String.join(", ", info.workloads()),
+                                        START_TIME_FORMAT.format(info.startTime()))));
         out.append("</p>\n");
     }
 
     private void tiles() {
-        var judgement = report.judgement();
-        long anomalies = judgement.counts().values().stream().mapToLong(Long::longValue).sum();
+        var checkResult = report.checkResult();
+        long anomalies = checkResult.counts().values().stream().mapToLong(Long::longValue).sum();
         out.append("<div class=\"tiles\">\n");
-        tile("", Html.count(judgement.acknowledgedRecords()), "records acknowledged");
+        tile("", Html.count(checkResult.acknowledgedRecords()), "records acknowledged");
         tile(anomalies == 0 ? "good" : "bad", Html.count(anomalies), "anomalies");
         tile(
-                judgement.unseen() == 0 ? "good" : "bad",
-                Html.count(judgement.unseen()),
+                checkResult.unseen() == 0 ? "good" : "bad",
+                Html.count(checkResult.unseen()),
                 "acknowledged and never read");
         tile("", Html.count(report.faults().size()), "faults of " + kinds() + " kinds");
         tile(
                 "",
-                judgement.waits().isEmpty()
+                checkResult.unavailableIntervals().isEmpty()
                         ? "under 0.5 s"
-                        : Html.time(judgement.waits().getFirst().nanos()),
+                        : Html.duration(checkResult.unavailableIntervals().getFirst().nanos()),
                 "longest unavailability of a partition");
         tile(
                 "",
-                Html.time(judgement.recoveryNanos(0.5)),
+                Html.duration(checkResult.recoveryNanos(0.5)),
                 "recovery p50; p99 %s, longest %s"
                         .formatted(
-                                Html.time(judgement.recoveryNanos(0.99)),
-                                Html.time(judgement.recoveryNanos(1))));
-        tile("", Html.count(worstLag()), "maximum consumer group lag");
+                                Html.duration(checkResult.recoveryNanos(0.99)),
+                                Html.duration(checkResult.recoveryNanos(1))));
+        tile("", Html.count(maxLag()), "maximum consumer group lag");
         out.append("</div>\n");
     }
 
-    private void tile(String style, String figure, String label) {
+    private void tile(String style, String value, String label) {
         out.append("<div class=\"tile ").append(style).append("\"><b>");
-        out.append(figure).append("</b><span>");
+        out.append(value).append("</b><span>");
         out.append(Html.escaped(label)).append("</span></div>\n");
     }
 
@@ -150,7 +150,7 @@ public final class ReportPage {
         return report.faults().stream().map(FaultSpan::kind).distinct().count();
     }
 
-    private long worstLag() {
+    private long maxLag() {
         return report.load().stream().mapToLong(LoadSample::lag).max().orElse(0);
     }
 
@@ -159,7 +159,7 @@ public final class ReportPage {
     }
 
     private void skipped() {
-        list("Skipped", "", report.facts().skipped());
+        list("Skipped", "", report.info().skipped());
     }
 
     private void list(String title, String style, List<String> lines) {
@@ -174,14 +174,14 @@ public final class ReportPage {
 
     private void timeline() {
         var svg = new Svg();
-        var faultRows = new FaultRows(axis, report.faults());
+        var faultTimeline = new FaultTimeline(axis, report.faults());
         double faultsTop = LoadCharts.height() + 12;
-        double partitionsTop = faultsTop + faultRows.height();
+        double partitionsTop = faultsTop + faultTimeline.height();
         double bottom = partitionsTop + partitions.height();
         axis.draw(svg, 8, bottom);
-        faultRows.draw(svg, faultsTop, 8);
+        faultTimeline.draw(svg, faultsTop, 8);
         new LoadCharts(axis, report.load()).draw(svg, 0);
-        partitions.draw(svg, partitionsTop, report.judgement().waits());
+        partitions.draw(svg, partitionsTop, report.checkResult().unavailableIntervals());
 
         out.append("<h2>Timeline</h2>\n<p class=\"soft\">Hover over a bar for details.");
         out.append("</p>\n<div class=\"card\">\n");
@@ -192,7 +192,7 @@ public final class ReportPage {
         legend("p99", "latency p99");
         legend("lag", "lag");
         legend("fault", "fault");
-        for (int node = 1; node <= Math.min(5, report.facts().nodes()); node++) {
+        for (int node = 1; node <= Math.min(5, report.info().nodes()); node++) {
             legend("n" + node, "led by node " + node);
         }
         legend("none", "no leader, or unavailable");
@@ -206,26 +206,26 @@ public final class ReportPage {
 
     private void anomalies() {
         out.append("<h2>Anomalies</h2>\n<div class=\"card\">\n");
-        if (report.judgement().anomalies().isEmpty()) {
+        if (report.checkResult().anomalies().isEmpty()) {
             out.append("<p>None. Every acknowledged record was read once, at its offset, in its");
             out.append(" producer's order.</p>\n");
         } else {
             out.append("<p>").append(counts()).append("</p>\n");
-            for (int i = 0; i < report.judgement().anomalies().size(); i++) {
-                anomaly(report.judgement().anomalies().get(i), i < OPENED);
+            for (int i = 0; i < report.checkResult().anomalies().size(); i++) {
+                anomaly(report.checkResult().anomalies().get(i), i < ANOMALIES_EXPANDED);
             }
         }
         out.append("</div>\n");
     }
 
     private String counts() {
-        return report.judgement().counts().entrySet().stream()
+        return report.checkResult().counts().entrySet().stream()
                 .map(count -> Html.count(count.getValue()) + " " + count.getKey())
                 .collect(Collectors.joining(", "));
     }
 
-    private void anomaly(Anomaly anomaly, boolean opened) {
-        out.append(opened ? "<details open>" : "<details>")
+    private void anomaly(Anomaly anomaly, boolean expanded) {
+        out.append(expanded ? "<details open>" : "<details>")
                 .append("<summary><b>")
                 .append(anomaly.kind().label())
                 .append("</b> ");
@@ -256,14 +256,14 @@ public final class ReportPage {
                             .append(Html.escaped(row.kind()))
                             .append("</td><td class=\"soft\">");
                     out.append(Html.escaped(row.targets())).append("</td>");
-                    number(Html.count(row.times()));
-                    number(row.recovered() ? Html.time(row.p50Nanos()) : "–");
-                    number(row.recovered() ? Html.time(row.maxNanos()) : "–");
+                    number(Html.count(row.count()));
+                    number(row.recovered() ? Html.duration(row.p50Nanos()) : "–");
+                    number(row.recovered() ? Html.duration(row.maxNanos()) : "–");
                     out.append("</tr>\n");
                 });
         out.append("</table></div>\n");
         long never =
-                report.judgement().recoveries().stream()
+                report.checkResult().recoveries().stream()
                         .filter(recovery -> recovery.nanos() == Recovery.NEVER)
                         .count();
         if (never > 0) {
@@ -280,7 +280,7 @@ public final class ReportPage {
         out.append("<h2>Operations</h2>\n<div class=\"card\"><table>\n<tr><th>what</th>");
         out.append("<th class=\"number\">ok</th><th class=\"number\">failed</th>");
         out.append("<th class=\"number\">unknown</th></tr>\n");
-        report.judgement()
+        report.checkResult()
                 .operations()
                 .forEach((f, outcomes) -> {
                     out.append("<tr><td>").append(Html.escaped(f)).append("</td>");
@@ -292,34 +292,34 @@ public final class ReportPage {
         out.append("</table></div>\n");
     }
 
-    private void waits() {
-        if (report.judgement().waits().isEmpty()) {
+    private void unavailableIntervals() {
+        if (report.checkResult().unavailableIntervals().isEmpty()) {
             return;
         }
         out.append("<h2>Longest unavailability</h2>\n<div class=\"card\"><table>\n<tr><th>partition</th>");
         out.append(
                 "<th class=\"number\">from</th><th class=\"number\">took no record for</th></tr>\n");
-        report.judgement().waits().stream()
-                .limit(WAITS_SHOWN)
-                .forEach(wait -> {
-                    out.append("<tr><td>").append(Html.escaped(nameOf(wait))).append("</td>");
-                    number(Html.moment(wait.fromNanos()));
-                    number(Html.time(wait.nanos()));
+        report.checkResult().unavailableIntervals().stream()
+                .limit(INTERVALS_SHOWN)
+                .forEach(interval -> {
+                    out.append("<tr><td>").append(Html.escaped(nameOf(interval))).append("</td>");
+                    number(Html.elapsedTime(interval.fromNanos()));
+                    number(Html.duration(interval.nanos()));
                     out.append("</tr>\n");
                 });
         out.append("</table></div>\n");
     }
 
-    private String nameOf(Wait wait) {
+    private String nameOf(UnavailableInterval interval) {
         var names = partitions.names();
-        return wait.key() >= 0 && wait.key() < names.size()
-                ? names.get((int) wait.key())
-                : "key " + wait.key();
+        return interval.key() >= 0 && interval.key() < names.size()
+                ? names.get((int) interval.key())
+                : "key " + interval.key();
     }
 
     private void replay() {
         out.append("<h2>Replay</h2>\n<pre class=\"replay\">");
-        out.append(Html.escaped(report.facts().replay())).append("</pre>\n");
+        out.append(Html.escaped(report.info().replay())).append("</pre>\n");
     }
 
     private static String style() {

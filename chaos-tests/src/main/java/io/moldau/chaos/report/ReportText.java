@@ -1,6 +1,6 @@
 package io.moldau.chaos.report;
 
-import io.moldau.chaos.check.JudgementText;
+import io.moldau.chaos.check.HistoryCheckFormatter;
 import io.moldau.chaos.timeline.LoadSample;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,15 +15,15 @@ public final class ReportText {
     }
 
     static List<String> lines(RunReport report) {
-        var facts = report.facts();
+        var info = report.info();
         var lines = new ArrayList<String>();
         lines.add(
                 "%s, %s nodes, %s, seed %s"
                         .formatted(
-                                facts.broker(),
-                                facts.nodes(),
-                                Html.time(facts.took().toNanos()),
-                                facts.seed()));
+                                info.broker(),
+                                info.nodes(),
+                                Html.duration(info.duration().toNanos()),
+                                info.seed()));
         lines.add("faults            %s".formatted(report.faults().size()));
         FaultTable.of(report)
                 .forEach(row ->
@@ -32,19 +32,19 @@ public final class ReportText {
                                         Locale.ROOT,
                                         "  %-16s%4d  %s",
                                         row.kind(),
-                                        row.times(),
+                                        row.count(),
                                         row.targets())));
-        lines.addAll(JudgementText.of(report.judgement()));
+        lines.addAll(HistoryCheckFormatter.of(report.checkResult()));
         lines.add(
                 "max lag           %s"
                         .formatted(
                                 report.load().stream().mapToLong(LoadSample::lag).max().orElse(0)));
-        facts.skipped().forEach(reason -> lines.add("skipped           " + reason));
+        info.skipped().forEach(reason -> lines.add("skipped           " + reason));
         report.problems().forEach(problem -> lines.add("chaos: FAILED  " + problem));
-        if (!report.judgement().anomalies().isEmpty()) {
-            lines.add("chaos: FAILED  " + report.judgement().counts());
+        if (!report.checkResult().anomalies().isEmpty()) {
+            lines.add("chaos: FAILED  " + report.checkResult().counts());
         }
-        lines.add("replay: " + facts.replay());
+        lines.add("replay: " + info.replay());
         return lines;
     }
 }

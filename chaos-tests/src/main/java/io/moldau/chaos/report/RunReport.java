@@ -1,6 +1,6 @@
 package io.moldau.chaos.report;
 
-import io.moldau.chaos.check.Judgement;
+import io.moldau.chaos.check.HistoryCheckResult;
 import io.moldau.chaos.timeline.ClusterSample;
 import io.moldau.chaos.timeline.FaultSpan;
 import io.moldau.chaos.timeline.LoadSample;
@@ -13,15 +13,15 @@ import java.util.List;
 /// @param faults the injected faults, ordered by start time
 /// @param cluster the cluster samples, ordered by time
 /// @param load one sample per second
-/// @param judgement the anomalies and the unavailability in the history
+/// @param checkResult the anomalies and the unavailability in the history
 /// @param problems the reasons other than anomalies why the run failed; empty if it completed as
 ///     planned
 public record RunReport(
-        Facts facts,
+        RunInfo info,
         List<FaultSpan> faults,
         List<ClusterSample> cluster,
         List<LoadSample> load,
-        Judgement judgement,
+        HistoryCheckResult checkResult,
         List<String> problems) {
     public RunReport {
         faults = List.copyOf(faults);
@@ -32,25 +32,25 @@ public record RunReport(
 
     /// Returns true if no anomaly was found and the run completed as planned.
     public boolean passed() {
-        return judgement.anomalies().isEmpty() && problems.isEmpty();
+        return checkResult.anomalies().isEmpty() && problems.isEmpty();
     }
 
     /// General information about a run.
     ///
     /// @param broker the broker under test, such as `Moldau 0.1.0` or `Apache Kafka 4.3.1`
-    /// @param took the time from the start of the run to the end of the final read
+    /// @param duration the time from the start of the run to the end of the final read
     /// @param replay the command line that reproduces the fault schedule
     /// @param skipped the requested faults and workloads that were skipped, each with its reason
-    public record Facts(
+    public record RunInfo(
             String broker,
             long seed,
             int nodes,
-            Instant began,
-            Duration took,
+            Instant startTime,
+            Duration duration,
             String replay,
             List<String> workloads,
             List<String> skipped) {
-        public Facts {
+        public RunInfo {
             workloads = List.copyOf(workloads);
             skipped = List.copyOf(skipped);
         }

@@ -16,8 +16,8 @@ record TimeAxis(long lengthNanos) {
     };
 
     double x(long nanos) {
-        double part = (double) Math.clamp(nanos, 0, lengthNanos) / lengthNanos;
-        return LEFT + part * (RIGHT - LEFT);
+        double fraction = (double) Math.clamp(nanos, 0, lengthNanos) / lengthNanos;
+        return LEFT + fraction * (RIGHT - LEFT);
     }
 
     double xOfSecond(double second) {
@@ -38,7 +38,7 @@ record TimeAxis(long lengthNanos) {
         for (long second = 0; second <= lengthNanos / 1_000_000_000L; second += step) {
             double x = x(second * 1_000_000_000L);
             svg.line(x, top, x, bottom, "grid");
-            svg.text(x, bottom + 16, "middle", "", Html.moment(second * 1_000_000_000L));
+            svg.text(x, bottom + 16, "middle", "", Html.elapsedTime(second * 1_000_000_000L));
         }
     }
 

@@ -23,7 +23,7 @@ public final class BrokerProcess implements AutoCloseable {
 
     private final Launch launch;
     private int starts;
-    private long beganNanos;
+    private long startNanos;
     private Process process;
 
     private BrokerProcess(Launch launch) {
@@ -121,7 +121,7 @@ public final class BrokerProcess implements AutoCloseable {
     public Duration start() {
         launch();
         awaitServing();
-        return Duration.ofNanos(System.nanoTime() - beganNanos);
+        return Duration.ofNanos(System.nanoTime() - startNanos);
     }
 
     /// Starts the broker without waiting.
@@ -144,7 +144,7 @@ public final class BrokerProcess implements AutoCloseable {
             builder.environment().putAll(environment);
             builder.directory(launch.home().toFile());
             builder.redirectErrorStream(true).redirectOutput(log().toFile());
-            beganNanos = System.nanoTime();
+            startNanos = System.nanoTime();
             process = builder.start();
             process.getOutputStream().close();
         } catch (IOException e) {
@@ -157,14 +157,14 @@ public final class BrokerProcess implements AutoCloseable {
     /// @throws IllegalStateException if it exits or is not ready in time; the message has the end
     ///     of its log
     public void awaitServing() {
-        var probe = new Probe("127.0.0.1", launch.port());
-        while (!probe.answers()) {
+        var probe = new ApiVersionsProbe("127.0.0.1", launch.port());
+        while (!probe.responds()) {
             if (!process.isAlive()) {
                 throw new IllegalStateException(
                         "broker exited with status %s\n%s"
                                 .formatted(process.exitValue(), logTail()));
             }
-            if (System.nanoTime() - beganNanos > START_TIMEOUT.toNanos()) {
+            if (System.nanoTime() - startNanos > START_TIMEOUT.toNanos()) {
                 kill();
                 throw new IllegalStateException("timed out waiting for the broker to start\n" + logTail());
             }
@@ -235,8 +235,8 @@ public final class BrokerProcess implements AutoCloseable {
         return process.pid();
     }
 
-    public ProcessFigures figures() {
-        return ProcessFigures.of(pid());
+    public ProcessStats stats() {
+        return ProcessStats.of(pid());
     }
 
     public String bootstrap() {

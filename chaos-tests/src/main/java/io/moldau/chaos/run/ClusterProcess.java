@@ -70,7 +70,7 @@ public final class ClusterProcess implements AutoCloseable {
     }
 
     /// Adds a node with the next id, without starting it. Its join list has all existing nodes.
-    public BrokerProcess grow() {
+    public BrokerProcess addNode() {
         clusterPorts.add(ports.getAsInt());
         var node = broker(nodes.size() + 1);
         nodes.add(node);

@@ -1,6 +1,6 @@
 package io.moldau.chaos.run;
 
-import io.moldau.env.DiskTrouble;
+import io.moldau.env.DiskErrorType;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -32,8 +32,8 @@ public final class SmallDisk implements AutoCloseable {
         this.megabytes = megabytes;
     }
 
-    /// @return empty if the system does not permit the mount; the reason is added to `whyNot`
-    public static Optional<SmallDisk> mount(Path mountPoint, int megabytes, List<String> whyNot) {
+    /// @return empty if the system does not permit the mount; the reason is added to `skipReasons`
+    public static Optional<SmallDisk> mount(Path mountPoint, int megabytes, List<String> skipReasons) {
         try {
             Files.createDirectories(mountPoint);
             var script =
@@ -49,9 +49,9 @@ public final class SmallDisk implements AutoCloseable {
                 return Optional.of(new SmallDisk(holder, mountPoint, megabytes));
             }
             holder.destroyForcibly();
-            whyNot.add("cannot mount a tmpfs on this machine: " + line);
+            skipReasons.add("cannot mount a tmpfs on this machine: " + line);
         } catch (IOException e) {
-            whyNot.add("cannot create a mount namespace on this machine: " + e.getMessage());
+            skipReasons.add("cannot create a mount namespace on this machine: " + e.getMessage());
         }
         return Optional.empty();
     }
@@ -69,7 +69,7 @@ public final class SmallDisk implements AutoCloseable {
     }
 
     /// Returns the path through which this process can access a file on the disk.
-    public Path outside(String name) {
+    public Path hostPath(String name) {
         return Path.of("/proc/" + holder.pid() + "/root" + mountPoint).resolve(name);
     }
 
@@ -77,15 +77,15 @@ public final class SmallDisk implements AutoCloseable {
     /// frees in response is not taken.
     public void fillUp() {
         var block = ByteBuffer.allocate(64 * 1024);
-        long left = freeBytes();
+        long remaining = freeBytes();
         try (var file =
                 FileChannel.open(
-                        outside(FILLER), StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
-            while (left > 0) {
-                left -= file.write(block.clear().limit((int) Math.min(left, block.capacity())));
+                        hostPath(FILLER), StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
+            while (remaining > 0) {
+                remaining -= file.write(block.clear().limit((int) Math.min(remaining, block.capacity())));
             }
         } catch (IOException full) {
-            if (DiskTrouble.of(full) != DiskTrouble.FULL) {
+            if (DiskErrorType.of(full) != DiskErrorType.FULL) {
                 throw new UncheckedIOException(full);
             }
         }
@@ -97,24 +97,24 @@ public final class SmallDisk implements AutoCloseable {
     ///
     /// @throws IllegalStateException if all attempts fail
     public void shrink() {
-        String refusal = "";
+        String error = "";
         for (int attempt = 0; attempt <= SHRINK_ATTEMPTS; attempt++) {
             long used = ((long) megabytes << 20) - freeBytes();
             // A size of 0 would mean no limit.
             long size = Math.max(used >> 10, 4) + (long) attempt * SHRINK_SLACK_KIB;
-            refusal = resize(size + "k");
-            if (refusal.isEmpty()) {
+            error = resize(size + "k");
+            if (error.isEmpty()) {
                 return;
             }
         }
-        throw new IllegalStateException("cannot shrink the small disk: " + refusal);
+        throw new IllegalStateException("cannot shrink the small disk: " + error);
     }
 
     /// Restores the original size.
     public void grow() {
-        var refusal = resize(megabytes + "m");
-        if (!refusal.isEmpty()) {
-            throw new IllegalStateException("cannot grow the small disk: " + refusal);
+        var error = resize(megabytes + "m");
+        if (!error.isEmpty()) {
+            throw new IllegalStateException("cannot grow the small disk: " + error);
         }
     }
 
@@ -124,8 +124,8 @@ public final class SmallDisk implements AutoCloseable {
         line.addAll(List.of("mount", "-o", "remount,size=" + size, mountPoint.toString()));
         try {
             var mount = new ProcessBuilder(line).redirectErrorStream(true).start();
-            var said = new String(mount.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            return mount.waitFor() == 0 ? "" : "mount failed with size=" + size + ": " + said.strip();
+            var output = new String(mount.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            return mount.waitFor() == 0 ? "" : "mount failed with size=" + size + ": " + output.strip();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
@@ -136,14 +136,14 @@ public final class SmallDisk implements AutoCloseable {
 
     public long freeBytes() {
         try {
-            return Files.getFileStore(outside("")).getUsableSpace();
+            return Files.getFileStore(hostPath("")).getUsableSpace();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     public List<String> names() {
-        try (var entries = Files.list(outside(""))) {
+        try (var entries = Files.list(hostPath(""))) {
             return new ArrayList<>(entries.map(path -> path.getFileName().toString()).toList());
         } catch (IOException e) {
             throw new UncheckedIOException(e);

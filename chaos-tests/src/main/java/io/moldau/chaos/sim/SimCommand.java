@@ -1,9 +1,9 @@
 package io.moldau.chaos.sim;
 
-import io.moldau.chaos.sim.world.Fault;
-import io.moldau.chaos.sim.world.Luck;
-import io.moldau.chaos.sim.world.Mix;
-import io.moldau.chaos.sim.world.Rules;
+import io.moldau.chaos.sim.world.MutationHooks;
+import io.moldau.chaos.sim.world.Scenario;
+import io.moldau.chaos.sim.world.SimFault;
+import io.moldau.chaos.sim.world.SimRandom;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -32,8 +32,8 @@ import picocli.CommandLine.Spec;
         })
 public final class SimCommand implements Callable<Integer> {
     private static final int FAILED = 1;
-    private static final long SEEDS = 10_000;
-    private static final Duration PROGRESS_EVERY = Duration.ofSeconds(5);
+    private static final long DEFAULT_SEEDS = 10_000;
+    private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
 
     @Spec private CommandSpec spec;
 
@@ -54,19 +54,19 @@ public final class SimCommand implements Callable<Integer> {
             split = ",",
             description = "Faults to exclude: ${COMPLETION-CANDIDATES}.",
             paramLabel = "FAULT")
-    private Set<Fault> without = EnumSet.noneOf(Fault.class);
+    private Set<SimFault> excludedFaults = EnumSet.noneOf(SimFault.class);
 
     @Option(
             names = "--with",
             split = ",",
             description = "Runs only seeds that have all of these workloads: ${COMPLETION-CANDIDATES}.",
             paramLabel = "WORKLOAD")
-    private Set<Subject> with = EnumSet.noneOf(Subject.class);
+    private Set<OptionalWorkload> requiredWorkloads = EnumSet.noneOf(OptionalWorkload.class);
 
     @Option(
             names = "--keep-going",
             description = "Continues after a failure and lists all seeds that fail.")
-    private boolean keepsGoing;
+    private boolean keepGoing;
 
     @Option(names = "--trace", description = "With --seed, prints the event trace.")
     private boolean trace;
@@ -90,41 +90,41 @@ public final class SimCommand implements Callable<Integer> {
     }
 
     private int replay(PrintWriter out) {
-        var verdict = Simulation.run(Mix.of(seed, without), Rules.PRODUCTION, trace);
-        var text = format == Format.JSON ? SimReport.json(verdict) : SimReport.text(verdict);
+        var result = Simulation.run(Scenario.of(seed, excludedFaults), MutationHooks.PRODUCTION, trace);
+        var text = format == Format.JSON ? SimReport.json(result) : SimReport.text(result);
         out.print(text);
         out.flush();
-        return verdict.failed() ? FAILED : 0;
+        return result.failed() ? FAILED : 0;
     }
 
     private int search(PrintWriter out) {
         long startNanos = System.nanoTime();
-        long total = count != null ? count : minutes != null ? Long.MAX_VALUE : SEEDS;
+        long total = count != null ? count : minutes != null ? Long.MAX_VALUE : DEFAULT_SEEDS;
         long endNanos =
                 startNanos
                         + (minutes == null
                                 ? Duration.ofDays(365).toNanos()
                                 : (long) (minutes * 60e9));
-        long base = first != null ? first : new Luck(startNanos, 0).next() >>> 24;
-        var run = new SeedRun(Rules.PRODUCTION, without, with, keepsGoing);
-        var report = new SimReport(run, base, startNanos);
+        long firstSeed = first != null ? first : new SimRandom(startNanos, 0).next() >>> 24;
+        var runner = new SeedRunner(MutationHooks.PRODUCTION, excludedFaults, requiredWorkloads, keepGoing);
+        var report = new SimReport(runner, firstSeed, startNanos);
         var progress =
                 format == Format.TEXT
-                        ? Thread.ofVirtual().start(() -> report(report, out))
+                        ? Thread.ofVirtual().start(() -> printProgress(report, out))
                         : Thread.ofVirtual().unstarted(() -> {});
-        var failure = run.run(base, total, endNanos);
+        var failure = runner.run(firstSeed, total, endNanos);
         progress.interrupt();
-        var smallest = failure.map(verdict -> SeedRun.shrunk(verdict, Rules.PRODUCTION));
+        var smallest = failure.map(result -> SeedRunner.shrink(result, MutationHooks.PRODUCTION));
         out.print(format == Format.JSON ? report.json(smallest) : report.text(smallest));
         out.flush();
-        return smallest.isPresent() || run.seeds() == 0 ? FAILED : 0;
+        return smallest.isPresent() || runner.seeds() == 0 ? FAILED : 0;
     }
 
-    private static void report(SimReport report, PrintWriter out) {
+    private static void printProgress(SimReport report, PrintWriter out) {
         try {
             while (true) {
-                Thread.sleep(PROGRESS_EVERY);
-                out.println(report.line());
+                Thread.sleep(PROGRESS_INTERVAL);
+                out.println(report.summaryLine());
                 out.flush();
             }
         } catch (InterruptedException _) {
@@ -133,16 +133,16 @@ public final class SimCommand implements Callable<Integer> {
     }
 
     /// Replays a shrunk failure with tracing enabled.
-    static Verdict traced(Verdict small) {
+    static SeedResult replayWithTrace(SeedResult shrunk) {
         return Simulation.run(
-                Mix.of(small.mix().seed(), EnumSet.complementOf(faults(small))),
-                Rules.PRODUCTION,
+                Scenario.of(shrunk.scenario().seed(), EnumSet.complementOf(faults(shrunk))),
+                MutationHooks.PRODUCTION,
                 true);
     }
 
-    private static EnumSet<Fault> faults(Verdict verdict) {
-        var faults = EnumSet.noneOf(Fault.class);
-        faults.addAll(verdict.mix().faults());
+    private static EnumSet<SimFault> faults(SeedResult result) {
+        var faults = EnumSet.noneOf(SimFault.class);
+        faults.addAll(result.scenario().faults());
         return faults;
     }
 }

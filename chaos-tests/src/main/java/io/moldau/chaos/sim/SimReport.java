@@ -1,7 +1,7 @@
 package io.moldau.chaos.sim;
 
-import io.moldau.chaos.sim.world.Fault;
-import io.moldau.chaos.sim.world.Mix;
+import io.moldau.chaos.sim.world.Scenario;
+import io.moldau.chaos.sim.world.SimFault;
 import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.Locale;
@@ -13,13 +13,13 @@ import java.util.stream.Collectors;
 final class SimReport {
     private static final int TRACE_LINES = 40;
 
-    private final SeedRun run;
-    private final long base;
+    private final SeedRunner runner;
+    private final long firstSeed;
     private final long startNanos;
 
-    SimReport(SeedRun run, long base, long startNanos) {
-        this.run = run;
-        this.base = base;
+    SimReport(SeedRunner runner, long firstSeed, long startNanos) {
+        this.runner = runner;
+        this.firstSeed = firstSeed;
         this.startNanos = startNanos;
     }
 
@@ -28,52 +28,52 @@ final class SimReport {
     }
 
     /// Returns a one-line summary of the progress so far.
-    String line() {
+    String summaryLine() {
         double seconds = seconds();
         return String.format(
                 Locale.ROOT,
                 "%s seeds in %.0f s (%.0f/s), %s with groups, %s with transactions, %.1f virtual"
                         + " hours, %s faults, %s events, %s leader epochs, %s takeovers, %s records and"
                         + " %s commits acknowledged%s",
-                run.seeds(),
+                runner.seeds(),
                 seconds,
-                run.seeds() / seconds,
-                run.seedsWith(Subject.GROUPS),
-                run.seedsWith(Subject.TRANSACTIONS),
-                run.virtualHours(),
-                total(run.struck()),
-                run.events(),
-                run.leaderEpochs(),
-                run.takeovers(),
-                run.acknowledgedRecords(),
-                run.acknowledgedCommits(),
-                run.failedSeeds().isEmpty() ? "" : ", failed: " + run.failedSeeds());
+                runner.seeds() / seconds,
+                runner.seedsWith(OptionalWorkload.GROUPS),
+                runner.seedsWith(OptionalWorkload.TRANSACTIONS),
+                runner.virtualHours(),
+                total(runner.faultCounts()),
+                runner.events(),
+                runner.leaderEpochs(),
+                runner.takeovers(),
+                runner.acknowledgedRecords(),
+                runner.acknowledgedCommits(),
+                runner.failedSeeds().isEmpty() ? "" : ", failed: " + runner.failedSeeds());
     }
 
     /// @param failure the shrunk result of the first failed seed, if there is one
-    String text(Optional<Verdict> failure) {
-        var text = new StringBuilder(line()).append('\n');
-        text.append("seeds: %s to %s%n".formatted(base, run.lastSeed()));
-        text.append("faults: ").append(faults(run.struck(), "%s %s", ", ")).append('\n');
-        if (run.seeds() == 0) {
+    String text(Optional<SeedResult> failure) {
+        var text = new StringBuilder(summaryLine()).append('\n');
+        text.append("seeds: %s to %s%n".formatted(firstSeed, runner.lastSeed()));
+        text.append("faults: ").append(faults(runner.faultCounts(), "%s %s", ", ")).append('\n');
+        if (runner.seeds() == 0) {
             text.append("chaos: FAILED  no seed was run\n");
         }
-        failure.ifPresent(small -> explain(small, text));
+        failure.ifPresent(shrunk -> appendFailure(shrunk, text));
         return text.toString();
     }
 
-    private static void explain(Verdict small, StringBuilder text) {
-        var lines = SimCommand.traced(small).trace().lines().toList();
-        text.append("chaos: FAILED  ").append(small.failure()).append('\n');
-        text.append(small.mix()).append('\n');
+    private static void appendFailure(SeedResult shrunk, StringBuilder text) {
+        var lines = SimCommand.replayWithTrace(shrunk).trace().lines().toList();
+        text.append("chaos: FAILED  ").append(shrunk.failure()).append('\n');
+        text.append(shrunk.scenario()).append('\n');
         text.append("last events:\n");
         lines.stream()
                 .skip(Math.max(0, lines.size() - TRACE_LINES))
                 .forEach(line -> text.append("  ").append(line).append('\n'));
-        text.append("replay: ").append(replayOf(small)).append('\n');
+        text.append("replay: ").append(replayCommand(shrunk)).append('\n');
     }
 
-    String json(Optional<Verdict> failure) {
+    String json(Optional<SeedResult> failure) {
         return String.format(
                 Locale.ROOT,
                 """
@@ -82,71 +82,71 @@ final class SimReport {
                 "virtualHours":%.2f,"events":%s,"reigns":%s,"acknowledged":%s,"commits":%s,\
                 "takeovers":%s,"violations":%s,"faults":{%s}%s}
                 """,
-                run.seeds(),
-                base,
+                runner.seeds(),
+                firstSeed,
                 seconds(),
-                run.seedsWith(Subject.GROUPS),
-                run.seedsWith(Subject.TRANSACTIONS),
-                run.failedSeeds(),
-                run.virtualHours(),
-                run.events(),
-                run.leaderEpochs(),
-                run.acknowledgedRecords(),
-                run.acknowledgedCommits(),
-                run.takeovers(),
-                run.failedSeeds().size(),
-                faults(run.struck(), "\"%s\":%s", ","),
+                runner.seedsWith(OptionalWorkload.GROUPS),
+                runner.seedsWith(OptionalWorkload.TRANSACTIONS),
+                runner.failedSeeds(),
+                runner.virtualHours(),
+                runner.events(),
+                runner.leaderEpochs(),
+                runner.acknowledgedRecords(),
+                runner.acknowledgedCommits(),
+                runner.takeovers(),
+                runner.failedSeeds().size(),
+                faults(runner.faultCounts(), "\"%s\":%s", ","),
                 failure.map(SimReport::failureJson).orElse(""));
     }
 
-    private static String failureJson(Verdict small) {
+    private static String failureJson(SeedResult shrunk) {
         return ",\"seed\":%s,\"failure\":\"%s\",\"replay\":\"%s\""
-                .formatted(small.mix().seed(), escaped(small.failure()), replayOf(small));
+                .formatted(shrunk.scenario().seed(), escaped(shrunk.failure()), replayCommand(shrunk));
     }
 
     /// Formats the result of a replayed seed.
-    static String text(Verdict verdict) {
+    static String text(SeedResult result) {
         return String.format(
                 Locale.ROOT,
                 "%s%n%s%s events, %s leader epochs, %s takeovers, %s records and %s commits"
                         + " acknowledged, trace hash %016x%n%s",
-                verdict.mix(),
-                verdict.trace(),
-                verdict.events(),
-                verdict.leaderEpochs(),
-                verdict.takeovers(),
-                verdict.acknowledgedRecords(),
-                verdict.acknowledgedCommits(),
-                verdict.traceHash(),
-                verdict.failed() ? "chaos: FAILED  %s%n".formatted(verdict.failure()) : "");
+                result.scenario(),
+                result.trace(),
+                result.events(),
+                result.leaderEpochs(),
+                result.takeovers(),
+                result.acknowledgedRecords(),
+                result.acknowledgedCommits(),
+                result.traceHash(),
+                result.failed() ? "chaos: FAILED  %s%n".formatted(result.failure()) : "");
     }
 
-    static String json(Verdict verdict) {
+    static String json(SeedResult result) {
         return """
         {"seed":%s,"events":%s,"reigns":%s,"acknowledged":%s,"commits":%s,"takeovers":%s,\
         "traceHash":"%s","violations":%s,"faults":{%s}%s}
         """
                 .formatted(
-                        verdict.mix().seed(),
-                        verdict.events(),
-                        verdict.leaderEpochs(),
-                        verdict.acknowledgedRecords(),
-                        verdict.acknowledgedCommits(),
-                        verdict.takeovers(),
-                        HexFormat.of().toHexDigits(verdict.traceHash()),
-                        verdict.failed() ? 1 : 0,
-                        faults(verdict.struck(), "\"%s\":%s", ","),
-                        verdict.failed() ? failureJson(verdict) : "");
+                        result.scenario().seed(),
+                        result.events(),
+                        result.leaderEpochs(),
+                        result.acknowledgedRecords(),
+                        result.acknowledgedCommits(),
+                        result.takeovers(),
+                        HexFormat.of().toHexDigits(result.traceHash()),
+                        result.failed() ? 1 : 0,
+                        faults(result.faultCounts(), "\"%s\":%s", ","),
+                        result.failed() ? failureJson(result) : "");
     }
 
-    private static String faults(Map<Fault, Long> struck, String form, String between) {
-        return struck.entrySet().stream()
-                .map(entry -> String.format(Locale.ROOT, form, entry.getKey(), entry.getValue()))
-                .collect(Collectors.joining(between));
+    private static String faults(Map<SimFault, Long> faultCounts, String format, String separator) {
+        return faultCounts.entrySet().stream()
+                .map(entry -> String.format(Locale.ROOT, format, entry.getKey(), entry.getValue()))
+                .collect(Collectors.joining(separator));
     }
 
-    private static long total(Map<Fault, Long> struck) {
-        return struck.values().stream().mapToLong(Long::longValue).sum();
+    private static long total(Map<SimFault, Long> faultCounts) {
+        return faultCounts.values().stream().mapToLong(Long::longValue).sum();
     }
 
     private static String escaped(String text) {
@@ -154,14 +154,14 @@ final class SimReport {
     }
 
     /// Returns the command that replays the shrunk failure.
-    private static String replayOf(Verdict small) {
-        var drawn = Mix.of(small.mix().seed(), EnumSet.noneOf(Fault.class)).faults();
+    private static String replayCommand(SeedResult shrunk) {
+        var drawn = Scenario.of(shrunk.scenario().seed(), EnumSet.noneOf(SimFault.class)).faults();
         var dropped =
                 drawn.stream()
-                        .filter(fault -> !small.mix().has(fault))
-                        .map(Fault::name)
+                        .filter(fault -> !shrunk.scenario().has(fault))
+                        .map(SimFault::name)
                         .collect(Collectors.joining(","));
         return "moldau chaos sim --seed %s%s --trace"
-                .formatted(small.mix().seed(), dropped.isEmpty() ? "" : " --without " + dropped);
+                .formatted(shrunk.scenario().seed(), dropped.isEmpty() ? "" : " --without " + dropped);
     }
 }

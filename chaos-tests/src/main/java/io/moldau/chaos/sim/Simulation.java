@@ -1,21 +1,21 @@
 package io.moldau.chaos.sim;
 
+import io.moldau.broker.logging.LogThreshold;
 import io.moldau.broker.logging.Logging;
-import io.moldau.broker.logging.Threshold;
 import io.moldau.chaos.sim.client.CompetingCommitter;
 import io.moldau.chaos.sim.client.SimAdmin;
 import io.moldau.chaos.sim.client.SimProducer;
-import io.moldau.chaos.sim.client.SimReader;
-import io.moldau.chaos.sim.client.SimTransactor;
-import io.moldau.chaos.sim.client.TransactionDeadlines;
-import io.moldau.chaos.sim.client.TransactionJudge;
+import io.moldau.chaos.sim.client.SimStandaloneConsumer;
+import io.moldau.chaos.sim.client.SimTransactionalProducer;
+import io.moldau.chaos.sim.client.TransactionAtomicityChecker;
+import io.moldau.chaos.sim.client.TransactionTimeoutChecker;
 import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.group.SimGroups;
-import io.moldau.chaos.sim.judge.ReplicaView;
-import io.moldau.chaos.sim.world.Fault;
-import io.moldau.chaos.sim.world.Mix;
-import io.moldau.chaos.sim.world.Rules;
-import io.moldau.chaos.sim.world.Violation;
+import io.moldau.chaos.sim.invariant.ReplicaView;
+import io.moldau.chaos.sim.world.InvariantViolation;
+import io.moldau.chaos.sim.world.MutationHooks;
+import io.moldau.chaos.sim.world.Scenario;
+import io.moldau.chaos.sim.world.SimFault;
 import io.moldau.env.Invariant;
 import io.moldau.env.InvariantError;
 import io.moldau.metadata.PartitionImage;
@@ -32,19 +32,19 @@ import org.jspecify.annotations.Nullable;
 public final class Simulation {
     /// The time allowed for recovery. It covers the backoff for reopening a log after repeated disk
     /// errors, which is at most one minute.
-    private static final long HEAL_MS = 150_000;
+    private static final long RECOVERY_TIMEOUT_MS = 150_000;
 
     private static final long STEP_MS = 250;
-    private static final int FRAMES = 6;
+    private static final int STACK_FRAMES = 6;
 
     /// The production invariant that this thread's seed has violated. It is recorded here because
     /// the error may be swallowed before it reaches [#run].
-    private static final ThreadLocal<InvariantError> BROKEN = new ThreadLocal<>();
+    private static final ThreadLocal<InvariantError> INVARIANT_ERROR = new ThreadLocal<>();
 
     static {
-        Invariant.whenBroken(BROKEN::set);
+        Invariant.setViolationHandler(INVARIANT_ERROR::set);
         // The failures that these loggers report are routine in a simulation.
-        for (var quiet :
+        for (var loggerName :
                 List.of(
                         "log",
                         "broker.replica",
@@ -52,127 +52,127 @@ public final class Simulation {
                         "broker.storage",
                         "broker.txn",
                         "broker.disk")) {
-            Logging.setLevel("io.moldau." + quiet, Optional.of(Threshold.OFF));
+            Logging.setLevel("io.moldau." + loggerName, Optional.of(LogThreshold.OFF));
         }
-        Logging.setLevel("org.apache.kafka.clients", Optional.of(Threshold.OFF));
-        Logging.setLevel("io.moldau.broker.group", Optional.of(Threshold.ERROR));
+        Logging.setLevel("org.apache.kafka.clients", Optional.of(LogThreshold.OFF));
+        Logging.setLevel("io.moldau.broker.group", Optional.of(LogThreshold.ERROR));
     }
 
     private final SimCluster cluster;
     private final SimGroups groups;
-    private final Nemesis nemesis;
+    private final SimNemesis nemesis;
     private final SimAdmin admin;
     private final List<SimProducer> producers = new ArrayList<>();
-    private final List<SimReader> readers = new ArrayList<>();
-    private final List<SimTransactor> transactors = new ArrayList<>();
-    private final TransactionJudge transactions;
-    private final TransactionDeadlines deadlines;
-    private final CompetingCommitter competitor;
+    private final List<SimStandaloneConsumer> consumers = new ArrayList<>();
+    private final List<SimTransactionalProducer> transactionalProducers = new ArrayList<>();
+    private final TransactionAtomicityChecker atomicityChecker;
+    private final TransactionTimeoutChecker timeoutChecker;
+    private final CompetingCommitter competingCommitter;
 
-    private Simulation(Mix mix, Rules rules, boolean tracing) {
-        cluster = new SimCluster(mix, rules, tracing);
+    private Simulation(Scenario scenario, MutationHooks hooks, boolean tracing) {
+        cluster = new SimCluster(scenario, hooks, tracing);
         groups = new SimGroups(cluster);
         admin = new SimAdmin(cluster);
-        nemesis = new Nemesis(cluster, groups, admin);
-        cluster.oracle().listen(nemesis::onImage);
+        nemesis = new SimNemesis(cluster, groups, admin);
+        cluster.replicationChecker().listen(nemesis::onImage);
         cluster.controller().start();
-        for (int id = 0; id < mix.producers(); id++) {
+        for (int id = 0; id < scenario.producers(); id++) {
             producers.add(new SimProducer(id, cluster));
         }
-        transactions = new TransactionJudge(cluster);
-        deadlines = new TransactionDeadlines(cluster);
-        competitor = new CompetingCommitter(cluster);
-        for (int id = 0; id < mix.transactors(); id++) {
-            transactors.add(new SimTransactor(id, cluster, transactions, deadlines, competitor));
+        atomicityChecker = new TransactionAtomicityChecker(cluster);
+        timeoutChecker = new TransactionTimeoutChecker(cluster);
+        competingCommitter = new CompetingCommitter(cluster);
+        for (int id = 0; id < scenario.transactionalProducers(); id++) {
+            transactionalProducers.add(new SimTransactionalProducer(id, cluster, atomicityChecker, timeoutChecker, competingCommitter));
         }
-        for (int id = 0; id < mix.readers(); id++) {
-            readers.add(new SimReader(id, cluster));
+        for (int id = 0; id < scenario.standaloneConsumers(); id++) {
+            consumers.add(new SimStandaloneConsumer(id, cluster));
         }
     }
 
     /// Runs one seed. Any exception or error after the setup, including `OutOfMemoryError`, is
     /// reported in the result.
     @SuppressWarnings("CatchingUnchecked") // Any throwable is a failure of the seed.
-    public static Verdict run(Mix mix, Rules rules, boolean tracing) {
-        BROKEN.remove();
-        var simulation = new Simulation(mix, rules, tracing);
+    public static SeedResult run(Scenario scenario, MutationHooks hooks, boolean tracing) {
+        INVARIANT_ERROR.remove();
+        var simulation = new Simulation(scenario, hooks, tracing);
         String failure = null;
         try {
-            simulation.play();
-        } catch (Violation violation) {
+            simulation.runPhases();
+        } catch (InvariantViolation violation) {
             failure = violation.getMessage();
         } catch (RuntimeException | Error e) {
-            failure = told(e);
+            failure = describe(e);
         }
-        var broken = BROKEN.get();
-        return simulation.verdict(broken == null ? failure : told(broken));
+        var invariantError = INVARIANT_ERROR.get();
+        return simulation.result(invariantError == null ? failure : describe(invariantError));
     }
 
-    private static String told(Throwable failure) {
-        var frames = Arrays.stream(failure.getStackTrace()).limit(FRAMES).toList();
+    private static String describe(Throwable failure) {
+        var frames = Arrays.stream(failure.getStackTrace()).limit(STACK_FRAMES).toList();
         return "%s at %s".formatted(failure, frames);
     }
 
-    private Verdict verdict(String failure) {
+    private SeedResult result(String failure) {
         int leaderEpochs = 0;
-        for (int number = 0; number < cluster.mix().logs(); number++) {
-            leaderEpochs += cluster.partition(number).leaderEpoch() + 1;
+        for (int logIndex = 0; logIndex < cluster.scenario().logCount(); logIndex++) {
+            leaderEpochs += cluster.partition(logIndex).leaderEpoch() + 1;
         }
-        return new Verdict(
-                cluster.mix(),
+        return new SeedResult(
+                cluster.scenario(),
                 failure,
-                cluster.timeline().hash(),
-                cluster.timeline().events(),
-                cluster.oracle().acknowledgedRecords(),
+                cluster.scheduler().hash(),
+                cluster.scheduler().events(),
+                cluster.replicationChecker().acknowledgedRecords(),
                 groups.acknowledgedCommits(),
                 groups.takeovers(),
                 leaderEpochs,
-                cluster.timeline().nowMs(),
-                cluster.struck(),
-                cluster.timeline().trace());
+                cluster.scheduler().nowMs(),
+                cluster.faultCounts(),
+                cluster.scheduler().trace());
     }
 
-    private void play() {
-        var timeline = cluster.timeline();
-        long chaosMs = cluster.mix().chaosMs();
-        timeline.runUntil(chaosMs);
+    private void runPhases() {
+        var scheduler = cluster.scheduler();
+        long faultPhaseMs = cluster.scenario().faultPhaseMs();
+        scheduler.runUntil(faultPhaseMs);
         nemesis.heal();
         groups.heal();
-        deadlines.onHealed();
-        timeline.note(11, 0, 0, 0, () -> "healed");
-        timeline.runUntil(chaosMs + STEP_MS);
+        timeoutChecker.onHealed();
+        scheduler.recordEvent(11, 0, 0, 0, () -> "healed");
+        scheduler.runUntil(faultPhaseMs + STEP_MS);
         producers.forEach(SimProducer::stop);
-        transactors.forEach(SimTransactor::stop);
-        competitor.stop();
-        String unfinished = "";
-        for (long ms = chaosMs; ms < chaosMs + HEAL_MS && unfinished != null; ms += STEP_MS) {
-            nemesis.repair();
-            timeline.runUntil(ms + 2 * STEP_MS);
-            unfinished = unfinished();
-            unfinished = unfinished == null ? groups.unfinished() : unfinished;
+        transactionalProducers.forEach(SimTransactionalProducer::stop);
+        competingCommitter.stop();
+        String unmetCondition = "";
+        for (long ms = faultPhaseMs; ms < faultPhaseMs + RECOVERY_TIMEOUT_MS && unmetCondition != null; ms += STEP_MS) {
+            nemesis.electUncleanLeadersIfAllowed();
+            scheduler.runUntil(ms + 2 * STEP_MS);
+            unmetCondition = unmetCondition();
+            unmetCondition = unmetCondition == null ? groups.unmetCondition() : unmetCondition;
         }
-        if (unfinished != null) {
-            throw new Violation("cluster did not recover: " + unfinished);
+        if (unmetCondition != null) {
+            throw new InvariantViolation("cluster did not recover: " + unmetCondition);
         }
-        for (int number = 0; number < cluster.mix().logs(); number++) {
-            cluster.oracle().checkOnce(number);
-            for (int id : cluster.partition(number).replicas()) {
-                cluster.oracle().checkDisk(cluster.node(id).replica(number));
+        for (int logIndex = 0; logIndex < cluster.scenario().logCount(); logIndex++) {
+            cluster.replicationChecker().checkExactlyOnce(logIndex);
+            for (int id : cluster.partition(logIndex).replicas()) {
+                cluster.replicationChecker().checkDisk(cluster.node(id).replica(logIndex));
             }
         }
         groups.checkStates();
-        if (!transactors.isEmpty()) {
-            transactions.judge();
+        if (!transactionalProducers.isEmpty()) {
+            atomicityChecker.check();
         }
     }
 
     /// Describes the first liveness condition that is not met yet, or returns null if the cluster
     /// has recovered.
-    private @Nullable String unfinished() {
-        for (int number = 0; number < cluster.mix().logs(); number++) {
-            var unfinished = unfinished(number);
-            if (unfinished != null) {
-                return "partition %s: %s".formatted(number, unfinished);
+    private @Nullable String unmetCondition() {
+        for (int logIndex = 0; logIndex < cluster.scenario().logCount(); logIndex++) {
+            var unmetCondition = unmetCondition(logIndex);
+            if (unmetCondition != null) {
+                return "partition %s: %s".formatted(logIndex, unmetCondition);
             }
         }
         for (int id = 0; id < producers.size(); id++) {
@@ -180,26 +180,26 @@ public final class Simulation {
                 return "producer %s is waiting for an acknowledgement".formatted(id);
             }
         }
-        for (int id = 0; id < transactors.size(); id++) {
-            if (!transactors.get(id).isDone()) {
+        for (int id = 0; id < transactionalProducers.size(); id++) {
+            if (!transactionalProducers.get(id).isDone()) {
                 return "transactional producer %s has not finished".formatted(id);
             }
         }
-        var unmarked = transactors.isEmpty() ? null : transactions.unfinished();
-        if (unmarked != null) {
-            return unmarked;
+        var pendingTransaction = transactionalProducers.isEmpty() ? null : atomicityChecker.unmetCondition();
+        if (pendingTransaction != null) {
+            return pendingTransaction;
         }
-        for (var reader : readers) {
-            var unfinished = reader.unfinished();
-            if (unfinished != null) {
-                return unfinished;
+        for (var consumer : consumers) {
+            var unmetCondition = consumer.unmetCondition();
+            if (unmetCondition != null) {
+                return unmetCondition;
             }
         }
-        return admin.unfinished();
+        return admin.unmetCondition();
     }
 
-    private @Nullable String unfinished(int number) {
-        var partition = cluster.partition(number);
+    private @Nullable String unmetCondition(int logIndex) {
+        var partition = cluster.partition(logIndex);
         if (partition.leader() == PartitionImage.NO_LEADER) {
             return "no leader: " + partition;
         }
@@ -207,26 +207,26 @@ public final class Simulation {
                 || !new HashSet<>(partition.isr()).equals(new HashSet<>(partition.replicas()))) {
             return "not all replicas are in the ISR: " + partition;
         }
-        var leader = cluster.node(partition.leader()).replica(number);
-        if (leader.ledEpoch() != partition.leaderEpoch()
+        var leader = cluster.node(partition.leader()).replica(logIndex);
+        if (leader.activeLeaderEpoch() != partition.leaderEpoch()
                 || leader.highWatermark() != leader.logEndOffset()) {
             return "node %s is not an active leader with a fully committed log: %s".formatted(partition.leader(), partition);
         }
         for (int id : partition.replicas()) {
-            if (!cluster.node(id).isAlive() || !cluster.node(id).replica(number).isOfToday()) {
+            if (!cluster.node(id).isAlive() || !cluster.node(id).replica(logIndex).hasCurrentTopicId()) {
                 return "node %s is down or does not have the current topic".formatted(id);
             }
-            if (cluster.node(id).replica(number).isAway()) {
+            if (cluster.node(id).replica(logIndex).isOffline()) {
                 return "the replica on node %s is offline".formatted(id);
             }
         }
         for (int id : partition.replicas()) {
-            if (cluster.mix().has(Fault.BIT_ROT) && isRotten(cluster.node(id).replica(number))) {
+            if (cluster.scenario().has(SimFault.BIT_ROT) && mayBeCorrupt(cluster.node(id).replica(logIndex))) {
                 return "node %s may have corruption to repair".formatted(id);
             }
         }
         for (int id : partition.replicas()) {
-            var difference = difference(cluster.node(id).replica(number), leader);
+            var difference = difference(cluster.node(id).replica(logIndex), leader);
             if (difference != null) {
                 return "the replica on node %s differs from leader %s: %s"
                         .formatted(id, partition.leader(), difference);
@@ -237,7 +237,7 @@ public final class Simulation {
 
     /// Returns true if the replica is corrupt or cannot be scrubbed yet. The log is flushed first,
     /// because a scrub reads only durable data.
-    private boolean isRotten(ReplicaView replica) {
+    private boolean mayBeCorrupt(ReplicaView replica) {
         var broker = cluster.node(replica.nodeId()).broker();
         if (!broker.flush(replica.partition()) || broker.scrub(replica.partition())) {
             return true;
@@ -253,16 +253,16 @@ public final class Simulation {
                 || replica.logStartOffset() < leader.logStartOffset()) {
             return "found %s, expected %s".formatted(bounds(replica), bounds(leader));
         }
-        for (long at = replica.logStartOffset(); at < replica.logEndOffset(); at++) {
-            if (replica.record(at) != leader.record(at) || replica.epoch(at) != leader.epoch(at)) {
+        for (long offset = replica.logStartOffset(); offset < replica.logEndOffset(); offset++) {
+            if (replica.record(offset) != leader.record(offset) || replica.epoch(offset) != leader.epoch(offset)) {
                 return String.format(
                         Locale.ROOT,
                         "offset %s has record %x of epoch %s, expected %x of epoch %s",
-                        at,
-                        replica.record(at),
-                        replica.epoch(at),
-                        leader.record(at),
-                        leader.epoch(at));
+                        offset,
+                        replica.record(offset),
+                        replica.epoch(offset),
+                        leader.record(offset),
+                        leader.epoch(offset));
             }
         }
         return null;

@@ -1,7 +1,7 @@
 /// Deterministic simulation of a cluster with fault injection, on one thread and in virtual time.
 ///
-/// This package runs one seed ([Simulation]), injects its faults ([Nemesis]), runs many seeds in
-/// parallel ([SeedRun]) and implements `moldau chaos sim`. Simulated code must not use the system
+/// This package runs one seed ([Simulation]), injects its faults ([SimNemesis]), runs many seeds in
+/// parallel ([SeedRunner]) and implements `moldau chaos sim`. Simulated code must not use the system
 /// clock or real files. The subpackages depend on each other as follows:
 ///
 /// ```

@@ -3,7 +3,7 @@ package io.moldau.chaos.timeline;
 /// A monotonic clock that measures nanoseconds since the start of a run. The history, the faults
 /// and the samples all use it. Thread-safe.
 public final class RunClock {
-    private final long zeroNanos = System.nanoTime();
+    private final long startNanos = System.nanoTime();
 
     private RunClock() {}
 
@@ -13,6 +13,6 @@ public final class RunClock {
     }
 
     public long nanos() {
-        return System.nanoTime() - zeroNanos;
+        return System.nanoTime() - startNanos;
     }
 }

@@ -18,8 +18,8 @@ final class ClientSettings {
 
     private ClientSettings() {}
 
-    static Map<String, Object> producer(WorkloadPlan plan, String clientId) {
-        var settings = common(plan, clientId);
+    static Map<String, Object> producer(WorkloadConfig config, String clientId) {
+        var settings = common(config, clientId);
         settings.put("acks", "all");
         settings.put("enable.idempotence", "true");
         settings.put("delivery.timeout.ms", Integer.toString(DELIVERY_TIMEOUT_MS));
@@ -27,8 +27,8 @@ final class ClientSettings {
         return settings;
     }
 
-    static Map<String, Object> transactional(WorkloadPlan plan, String transactionalId) {
-        var settings = producer(plan, transactionalId);
+    static Map<String, Object> transactional(WorkloadConfig config, String transactionalId) {
+        var settings = producer(config, transactionalId);
         var timeoutMs = Integer.toString(TRANSACTION_TIMEOUT_MS);
         settings.put("transactional.id", transactionalId);
         settings.put("transaction.timeout.ms", timeoutMs);
@@ -39,15 +39,15 @@ final class ClientSettings {
 
     /// Returns the configuration of a member of a consumer group (KIP-848).
     static Map<String, Object> consumerProtocolMember(
-            WorkloadPlan plan, String clientId, String group) {
-        var settings = consumer(plan, clientId);
+            WorkloadConfig config, String clientId, String group) {
+        var settings = consumer(config, clientId);
         settings.put("group.id", group);
         settings.put("group.protocol", "consumer");
         return settings;
     }
 
-    static Map<String, Object> consumer(WorkloadPlan plan, String clientId) {
-        var settings = common(plan, clientId);
+    static Map<String, Object> consumer(WorkloadConfig config, String clientId) {
+        var settings = common(config, clientId);
         settings.put("auto.offset.reset", "earliest");
         settings.put("enable.auto.commit", "false");
         settings.put("isolation.level", "read_committed");
@@ -56,9 +56,9 @@ final class ClientSettings {
         return settings;
     }
 
-    static Map<String, Object> member(
-            WorkloadPlan plan, String clientId, String group, String assignor) {
-        var settings = consumer(plan, clientId);
+    static Map<String, Object> classicMember(
+            WorkloadConfig config, String clientId, String group, String assignor) {
+        var settings = consumer(config, clientId);
         settings.put("group.id", group);
         settings.put("session.timeout.ms", "10000");
         settings.put("heartbeat.interval.ms", "2000");
@@ -67,16 +67,16 @@ final class ClientSettings {
     }
 
     /// @param retries 0 if a retry would hide the outcome of the first attempt
-    static Map<String, Object> admin(WorkloadPlan plan, String clientId, int retries) {
-        var settings = common(plan, clientId);
+    static Map<String, Object> admin(WorkloadConfig config, String clientId, int retries) {
+        var settings = common(config, clientId);
         settings.put("retries", Integer.toString(retries));
         settings.put("default.api.timeout.ms", "15000");
         return settings;
     }
 
-    private static Map<String, Object> common(WorkloadPlan plan, String clientId) {
-        var settings = new HashMap<String, Object>(plan.security());
-        settings.put("bootstrap.servers", plan.bootstrap());
+    private static Map<String, Object> common(WorkloadConfig config, String clientId) {
+        var settings = new HashMap<String, Object>(config.security());
+        settings.put("bootstrap.servers", config.bootstrap());
         settings.put("client.id", clientId);
         settings.put("request.timeout.ms", REQUEST_TIMEOUT_MS);
         settings.put("reconnect.backoff.max.ms", "500");

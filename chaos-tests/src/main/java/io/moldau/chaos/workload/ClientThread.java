@@ -5,16 +5,16 @@ package io.moldau.chaos.workload;
 abstract class ClientThread implements LoadClient {
     private final String name;
     private Thread thread;
-    private volatile boolean crashing;
-    private volatile boolean stopping;
+    private volatile boolean crashRequested;
+    private volatile boolean stopRequested;
 
     ClientThread(String name) {
         this.name = name;
     }
 
-    /// Starts the thread. Must be called once, after all state that `life` uses is initialized.
-    final void start(Runnable life) {
-        thread = Thread.ofPlatform().name(name).start(life);
+    /// Starts the thread. Must be called once, after all state that `task` uses is initialized.
+    final void start(Runnable task) {
+        thread = Thread.ofPlatform().name(name).start(task);
     }
 
     final Thread thread() {
@@ -22,24 +22,24 @@ abstract class ClientThread implements LoadClient {
     }
 
     /// Returns true if neither a stop nor a crash was requested.
-    final boolean goesOn() {
-        return !stopping && !crashing;
+    final boolean shouldContinue() {
+        return !stopRequested && !crashRequested;
     }
 
     final boolean isStopping() {
-        return stopping;
+        return stopRequested;
     }
 
     final boolean isCrashing() {
-        return crashing;
+        return crashRequested;
     }
 
     /// Returns true if a crash was requested, and clears the request.
-    final boolean takeCrash() {
-        if (!crashing) {
+    final boolean consumeCrashRequest() {
+        if (!crashRequested) {
             return false; // A write here could overwrite a concurrent request.
         }
-        crashing = false;
+        crashRequested = false;
         return true;
     }
 
@@ -50,12 +50,12 @@ abstract class ClientThread implements LoadClient {
 
     @Override
     public void crash() {
-        crashing = true;
+        crashRequested = true;
     }
 
     @Override
     public void stop() {
-        stopping = true;
+        stopRequested = true;
     }
 
     @Override

@@ -57,11 +57,11 @@ final class KeySpace {
         return keys.get(partition);
     }
 
-    List<Long> keysOf(Iterable<TopicPartition> some) {
-        var found = new ArrayList<Long>();
-        some.forEach(partition -> found.add((long) key(partition)));
-        found.sort(null);
-        return found;
+    List<Long> keysOf(Iterable<TopicPartition> selected) {
+        var result = new ArrayList<Long>();
+        selected.forEach(partition -> result.add((long) key(partition)));
+        result.sort(null);
+        return result;
     }
 
     /// Returns an unused value of `key`.

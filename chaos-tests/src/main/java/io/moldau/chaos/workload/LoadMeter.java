@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
 
 /// Samples the throughput, latency and lag of the clients once per second. Thread-safe.
 final class LoadMeter implements AutoCloseable {
-    private static final LoadSample NOTHING = new LoadSample(0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
+    private static final LoadSample EMPTY = new LoadSample(0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
     private final RunClock clock;
     private final LongSupplier lag;
@@ -21,7 +21,7 @@ final class LoadMeter implements AutoCloseable {
     private final LongAdder failed = new LongAdder();
     private final LongAdder unknown = new LongAdder();
     private final LongAdder polled = new LongAdder();
-    private final Latencies latencies = new Latencies();
+    private final LatencyHistogram latencies = new LatencyHistogram();
     private final List<LoadSample> samples = new ArrayList<>();
     private final ScheduledExecutorService ticker =
             Executors.newSingleThreadScheduledExecutor(
@@ -60,7 +60,7 @@ final class LoadMeter implements AutoCloseable {
 
     private synchronized void tick() {
         int second = (int) TimeUnit.NANOSECONDS.toSeconds(clock.nanos());
-        var times = latencies.take();
+        var quantiles = latencies.snapshotAndReset();
         samples.add(
                 new LoadSample(
                         second,
@@ -68,16 +68,16 @@ final class LoadMeter implements AutoCloseable {
                         acknowledged.sumThenReset(),
                         failed.sumThenReset(),
                         unknown.sumThenReset(),
-                        times[0],
-                        times[1],
-                        times[2],
+                        quantiles[0],
+                        quantiles[1],
+                        quantiles[2],
                         polled.sumThenReset(),
                         lag.getAsLong()));
     }
 
     /// Returns the sample of the last full second, or zeros if there is none yet.
     synchronized LoadSample last() {
-        return samples.isEmpty() ? NOTHING : samples.getLast();
+        return samples.isEmpty() ? EMPTY : samples.getLast();
     }
 
     synchronized List<LoadSample> samples() {

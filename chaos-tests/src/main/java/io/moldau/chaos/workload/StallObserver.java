@@ -11,16 +11,16 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 /// A `read_committed` consumer of all partitions that only measures its stalls. It is in no group
 /// and is never crashed, so that a stall is caused by the cluster.
 final class StallObserver extends ClientThread {
-    private static final Duration POLL = Duration.ofMillis(200);
+    private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
 
-    private final Scene scene;
+    private final WorkloadContext context;
     private final long[] positions;
     private final StallTracker tracker = new StallTracker();
 
-    StallObserver(Scene scene) {
+    StallObserver(WorkloadContext context) {
         super("stall-observer");
-        this.scene = scene;
-        positions = new long[scene.keys().size()];
+        this.context = context;
+        positions = new long[context.keys().size()];
     }
 
     void begin() {
@@ -32,10 +32,10 @@ final class StallObserver extends ClientThread {
     }
 
     private void consume() {
-        var keys = scene.keys();
+        var keys = context.keys();
         var consumer =
                 new KafkaConsumer<>(
-                        ClientSettings.consumer(scene.plan(), name()),
+                        ClientSettings.consumer(context.config(), name()),
                         new ByteArrayDeserializer(),
                         new ByteArrayDeserializer());
         try {
@@ -43,7 +43,7 @@ final class StallObserver extends ClientThread {
             keys.partitions()
                     .forEach(partition -> consumer.seek(partition, positions[keys.key(partition)]));
             while (!isStopping()) {
-                var records = consumer.poll(POLL);
+                var records = consumer.poll(POLL_TIMEOUT);
                 for (var partition : records.partitions()) {
                     positions[keys.key(partition)] =
                             records.records(partition).getLast().offset() + 1;
@@ -51,18 +51,18 @@ final class StallObserver extends ClientThread {
                 observe();
             }
         } catch (KafkaException failure) {
-            scene.history().note(name() + " failed: " + failure);
+            context.history().comment(name() + " failed: " + failure);
             observe();
-            Threads.pause(POLL);
+            Threads.pause(POLL_TIMEOUT);
         } finally {
             consumer.close(CloseOptions.timeout(Duration.ZERO));
         }
     }
 
     private void observe() {
-        long nowNanos = scene.clock().nanos();
+        long nowNanos = context.clock().nanos();
         for (int key = 0; key < positions.length; key++) {
-            tracker.observe(key, positions[key], scene.keys().readableEnd(key), nowNanos);
+            tracker.observe(key, positions[key], context.keys().readableEnd(key), nowNanos);
         }
     }
 

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 /// Derives stalls from the successive positions of one consumer. Not thread-safe.
 final class StallTracker {
     /// Shorter stalls are the latency of a fetch and are not kept.
-    private static final long KEPT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long STALL_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Map<Integer, Stall> open = new HashMap<>();
     private final List<Stall> ended = new ArrayList<>();
@@ -26,7 +26,7 @@ final class StallTracker {
                 open.put(key, stall);
                 return;
             }
-            if (stall.nanos() >= KEPT_NANOS) {
+            if (stall.nanos() >= STALL_MIN_NANOS) {
                 ended.add(stall);
             }
         }
@@ -38,7 +38,7 @@ final class StallTracker {
     /// Includes those that have not ended, up to their last observation.
     List<Stall> stalls() {
         var all = new ArrayList<>(ended);
-        open.values().stream().filter(stall -> stall.nanos() >= KEPT_NANOS).forEach(all::add);
+        open.values().stream().filter(stall -> stall.nanos() >= STALL_MIN_NANOS).forEach(all::add);
         return all;
     }
 }

@@ -16,9 +16,9 @@ public final class Threads {
     }
 
     /// @return true if the thread ended within the timeout
-    static boolean join(Thread thread, Duration patience) {
+    static boolean join(Thread thread, Duration timeout) {
         try {
-            return thread.join(patience);
+            return thread.join(timeout);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while waiting for " + thread.getName(), e);

@@ -1,9 +1,9 @@
 package io.moldau.chaos.workload;
 
 import io.moldau.chaos.history.HistoryWriter;
-import io.moldau.chaos.history.Notes;
 import io.moldau.chaos.history.Operation.Stage;
-import io.moldau.chaos.history.Value;
+import io.moldau.chaos.history.OperationAnnotations;
+import io.moldau.chaos.history.OperationValue;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -29,7 +29,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 final class TopicAdmin extends ClientThread {
     private static final int PARTITIONS_MAX = 4;
 
-    private final WorkloadPlan plan;
+    private final WorkloadConfig config;
     private final HistoryWriter history;
     private final TopicNames names;
     private final double operationsPerSecond;
@@ -38,20 +38,20 @@ final class TopicAdmin extends ClientThread {
     private int process;
 
     TopicAdmin(
-            WorkloadPlan plan,
+            WorkloadConfig config,
             HistoryWriter history,
             TopicNames names,
             String name,
             double operationsPerSecond,
             long seed) {
         super(name);
-        this.plan = plan;
+        this.config = config;
         this.history = history;
         this.names = names;
         this.operationsPerSecond = operationsPerSecond;
         this.random = new Random(seed);
         process = history.newProcess();
-        admin = Admin.create(ClientSettings.admin(plan, name, 0));
+        admin = Admin.create(ClientSettings.admin(config, name, 0));
         start(this::run);
     }
 
@@ -63,45 +63,45 @@ final class TopicAdmin extends ClientThread {
             int partitions = 1 + random.nextInt(PARTITIONS_MAX);
             switch (random.nextInt(5)) {
                 case 0, 1 -> create(topic, partitions);
-                case 2, 3 -> grow(topic, partitions);
+                case 2, 3 -> createPartitions(topic, partitions);
                 default -> delete(topic);
             }
         }
     }
 
     private void create(String topic, int partitions) {
-        var asked = new Value.Other(List.of(topic, (long) partitions));
-        history.invoke(process, "create-topic", asked);
-        var topics = List.of(new NewTopic(topic, partitions, plan.replicationFactor()));
-        end("create-topic", asked, admin.createTopics(topics).all());
+        var request = new OperationValue.Other(List.of(topic, (long) partitions));
+        history.invoke(process, "create-topic", request);
+        var topics = List.of(new NewTopic(topic, partitions, config.replicationFactor()));
+        complete("create-topic", request, admin.createTopics(topics).all());
     }
 
-    private void grow(String topic, int partitions) {
-        var asked = new Value.Other(List.of(topic, (long) partitions));
-        history.invoke(process, "create-partitions", asked);
-        var more = Map.of(topic, NewPartitions.increaseTo(partitions));
-        end("create-partitions", asked, admin.createPartitions(more).all());
+    private void createPartitions(String topic, int partitions) {
+        var request = new OperationValue.Other(List.of(topic, (long) partitions));
+        history.invoke(process, "create-partitions", request);
+        var increase = Map.of(topic, NewPartitions.increaseTo(partitions));
+        complete("create-partitions", request, admin.createPartitions(increase).all());
     }
 
     private void delete(String topic) {
-        var asked = new Value.Other(List.of(topic));
-        history.invoke(process, "delete-topic", asked);
-        end("delete-topic", asked, admin.deleteTopics(List.of(topic)).all());
+        var request = new OperationValue.Other(List.of(topic));
+        history.invoke(process, "delete-topic", request);
+        complete("delete-topic", request, admin.deleteTopics(List.of(topic)).all());
     }
 
-    private void end(String f, Value asked, KafkaFuture<Void> future) {
+    private void complete(String f, OperationValue request, KafkaFuture<Void> future) {
         try {
             future.get();
-            history.complete(process, Stage.OK, f, asked, Notes.NONE);
+            history.complete(process, Stage.OK, f, request, OperationAnnotations.NONE);
         } catch (ExecutionException e) {
-            fail(f, asked, e.getCause());
+            fail(f, request, e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while waiting for " + f, e);
         }
     }
 
-    private void fail(String f, Value asked, Throwable failure) {
+    private void fail(String f, OperationValue request, Throwable failure) {
         var type =
                 switch (failure) {
                     case TopicExistsException _,
@@ -115,7 +115,7 @@ final class TopicAdmin extends ClientThread {
                             Stage.FAIL;
                     default -> Stage.INFO;
                 };
-        history.complete(process, type, f, asked, Notes.ofError(reason(failure)));
+        history.complete(process, type, f, request, OperationAnnotations.ofError(reason(failure)));
         if (type == Stage.INFO) {
             process = history.newProcess();
         }
@@ -144,18 +144,18 @@ final class TopicAdmin extends ClientThread {
     }
 
     private void describe(String topic) {
-        var asked = new Value.Other(Arrays.asList(topic, null));
-        history.invoke(process, "describe-topic", asked);
+        var request = new OperationValue.Other(Arrays.asList(topic, null));
+        history.invoke(process, "describe-topic", request);
         try {
-            var told = admin.describeTopics(List.of(topic)).topicNameValues().get(topic).get();
-            var value = new Value.Other(List.of(topic, (long) told.partitions().size()));
-            history.complete(process, Stage.OK, "describe-topic", value, Notes.NONE);
+            var description = admin.describeTopics(List.of(topic)).topicNameValues().get(topic).get();
+            var value = new OperationValue.Other(List.of(topic, (long) description.partitions().size()));
+            history.complete(process, Stage.OK, "describe-topic", value, OperationAnnotations.NONE);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof UnknownTopicOrPartitionException) {
-                history.complete(process, Stage.OK, "describe-topic", asked, Notes.NONE);
+                history.complete(process, Stage.OK, "describe-topic", request, OperationAnnotations.NONE);
             } else {
-                var notes = Notes.ofError(e.getCause().toString());
-                history.complete(process, Stage.FAIL, "describe-topic", asked, notes);
+                var annotations = OperationAnnotations.ofError(e.getCause().toString());
+                history.complete(process, Stage.FAIL, "describe-topic", request, annotations);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

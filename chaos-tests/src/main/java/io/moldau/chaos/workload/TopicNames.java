@@ -8,8 +8,8 @@ import java.util.stream.IntStream;
 /// Generates the names of the topics that admin clients create and delete. Each name is used
 /// briefly and by few operations, which keeps the linearizability check tractable. Thread-safe.
 final class TopicNames {
-    private static final int OPERATIONS_OF_A_NAME = 12;
-    private static final int NAMES_AT_ONCE = 2;
+    private static final int OPERATIONS_PER_NAME = 12;
+    private static final int ACTIVE_NAMES = 2;
 
     private final String prefix;
     private final AtomicInteger operations = new AtomicInteger();
@@ -19,8 +19,8 @@ final class TopicNames {
     }
 
     String next(Random random) {
-        int number = operations.getAndIncrement() / (OPERATIONS_OF_A_NAME * NAMES_AT_ONCE);
-        return name(number * NAMES_AT_ONCE + random.nextInt(NAMES_AT_ONCE));
+        int number = operations.getAndIncrement() / (OPERATIONS_PER_NAME * ACTIVE_NAMES);
+        return name(number * ACTIVE_NAMES + random.nextInt(ACTIVE_NAMES));
     }
 
     private String name(int number) {
@@ -29,9 +29,9 @@ final class TopicNames {
 
     /// Returns all names that may have been used.
     List<String> used() {
-        int rounds = operations.get() / (OPERATIONS_OF_A_NAME * NAMES_AT_ONCE) + 1;
+        int rounds = operations.get() / (OPERATIONS_PER_NAME * ACTIVE_NAMES) + 1;
         return operations.get() == 0
                 ? List.of()
-                : IntStream.range(0, rounds * NAMES_AT_ONCE).mapToObj(this::name).toList();
+                : IntStream.range(0, rounds * ACTIVE_NAMES).mapToObj(this::name).toList();
     }
 }

@@ -15,12 +15,12 @@ final class TransactionalCommits implements AutoCloseable {
     /// How the Java client reports an error code that the request must not receive.
     private static final String UNEXPECTED_ERROR = "Unexpected error in";
 
-    private final Scene scene;
+    private final WorkloadContext context;
     private final String name;
     private @Nullable KafkaProducer<byte[], byte[]> producer;
 
-    TransactionalCommits(Scene scene, String name) {
-        this.scene = scene;
+    TransactionalCommits(WorkloadContext context, String name) {
+        this.context = context;
         this.name = name;
     }
 
@@ -31,7 +31,7 @@ final class TransactionalCommits implements AutoCloseable {
             if (producer == null) {
                 producer =
                         new KafkaProducer<>(
-                                ClientSettings.transactional(scene.plan(), name),
+                                ClientSettings.transactional(context.config(), name),
                                 new ByteArraySerializer(),
                                 new ByteArraySerializer());
                 producer.initTransactions();
@@ -41,9 +41,9 @@ final class TransactionalCommits implements AutoCloseable {
             producer.commitTransaction();
         } catch (KafkaException failure) {
             close();
-            var error = PollStep.failed(failure).error();
+            var error = PollResults.failed(failure).error();
             if (error.contains(UNEXPECTED_ERROR)) {
-                scene.problems().add("a transactional offset commit failed fatally: " + error);
+                context.problems().add("a transactional offset commit failed fatally: " + error);
             }
             throw failure;
         }

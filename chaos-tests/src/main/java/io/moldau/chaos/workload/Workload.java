@@ -2,10 +2,10 @@ package io.moldau.chaos.workload;
 
 import io.moldau.chaos.history.Edn.Keyword;
 import io.moldau.chaos.history.HistoryWriter;
-import io.moldau.chaos.history.Notes;
 import io.moldau.chaos.history.Operation;
 import io.moldau.chaos.history.Operation.Stage;
-import io.moldau.chaos.history.Value;
+import io.moldau.chaos.history.OperationAnnotations;
+import io.moldau.chaos.history.OperationValue;
 import io.moldau.chaos.timeline.FaultSpan;
 import io.moldau.chaos.timeline.LoadSample;
 import io.moldau.chaos.timeline.RunClock;
@@ -21,95 +21,95 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /// Runs the clients of a run, from the first record to the final read.
 public final class Workload implements AutoCloseable {
-    private static final int READERS = 2;
-    private static final int LAST_READERS = 3;
-    private static final int RECORDS_OF_A_SENDER = 1_000;
+    private static final int CONSUMERS = 2;
+    private static final int FINAL_READERS = 3;
+    private static final int RATE_PER_PRODUCER = 1_000;
 
     /// A record that is still missing from a log this long after the cluster has recovered is
     /// considered lost.
-    private static final Duration LOST_AFTER = Duration.ofSeconds(20);
+    private static final Duration LOG_END_TIMEOUT = Duration.ofSeconds(20);
 
     /// Longer than any timeout of a transactional producer.
-    private static final Duration CHOSEN_WITHIN = Duration.ofSeconds(45);
+    private static final Duration ALL_PARTITIONS_TIMEOUT = Duration.ofSeconds(45);
 
     /// The name prefix of the topics that hold the records of a run.
     private static final String TOPIC_PREFIX = "chaos-";
 
-    private final WorkloadPlan plan;
+    private final WorkloadConfig config;
     private final RunClock clock;
     private final List<LoadTopic> topics;
     private final Path historyFile;
     private final Path metadataFile;
     private final HistoryWriter history;
     private final HistoryWriter metadataHistory;
-    private final Scene scene;
+    private final WorkloadContext context;
     private final GroupProgress progress;
-    private final Crew crew;
+    private final WorkloadClients clients;
     private final StallObserver observer;
     private final Random random;
 
-    private Workload(WorkloadPlan plan, RunClock clock) {
-        this.plan = plan;
+    private Workload(WorkloadConfig config, RunClock clock) {
+        this.config = config;
         this.clock = clock;
-        random = new Random(plan.seed());
+        random = new Random(config.seed());
         topics =
-                IntStream.range(0, plan.topics())
-                        .mapToObj(i -> new LoadTopic(TOPIC_PREFIX + i, plan.partitions()))
+                IntStream.range(0, config.topics())
+                        .mapToObj(i -> new LoadTopic(TOPIC_PREFIX + i, config.partitions()))
                         .toList();
-        historyFile = plan.folder().resolve("history.edn");
-        metadataFile = plan.folder().resolve("metadata.edn");
+        historyFile = config.directory().resolve("history.edn");
+        metadataFile = config.directory().resolve("metadata.edn");
         history = HistoryWriter.open(historyFile, clock::nanos);
         metadataHistory = HistoryWriter.open(metadataFile, clock::nanos);
         var keys = new KeySpace(topics);
         progress = new GroupProgress(keys);
         var meter = new LoadMeter(clock, this::lag);
-        scene = new Scene(plan, clock, history, keys, meter);
-        crew = new Crew(scene, metadataHistory, progress);
-        observer = new StallObserver(scene);
+        context = new WorkloadContext(config, clock, history, keys, meter);
+        clients = new WorkloadClients(context, metadataHistory, progress);
+        observer = new StallObserver(context);
     }
 
     /// Creates the topics and starts all clients.
     ///
     /// @throws IllegalStateException if the topics cannot be created
-    public static Workload start(WorkloadPlan plan, RunClock clock) {
-        TopicMaker.make(plan, TOPIC_PREFIX);
-        var workload = new Workload(plan, clock);
+    public static Workload start(WorkloadConfig config, RunClock clock) {
+        WorkloadTopicCreator.create(config, TOPIC_PREFIX);
+        var workload = new Workload(config, clock);
         workload.begin();
         return workload;
     }
 
     private void begin() {
-        noteKeys();
-        scene.meter().start();
+        recordKeyMapping();
+        context.meter().start();
         observer.begin();
-        if (plan.kinds().contains(WorkloadKind.ASSIGN)
-                || plan.kinds().contains(WorkloadKind.GROUP)) {
-            int senders = 2 + plan.recordsPerSecond() / RECORDS_OF_A_SENDER;
-            crew.startSenders(senders, random);
+        if (config.kinds().contains(WorkloadKind.ASSIGN)
+                || config.kinds().contains(WorkloadKind.GROUP)) {
+            int producers = 2 + config.recordsPerSecond() / RATE_PER_PRODUCER;
+            clients.startProducers(producers, random);
         }
-        if (plan.kinds().contains(WorkloadKind.ASSIGN)) {
-            crew.startReaders(READERS, random);
+        if (config.kinds().contains(WorkloadKind.ASSIGN)) {
+            clients.startConsumers(CONSUMERS, random);
         }
-        if (plan.kinds().contains(WorkloadKind.GROUP)) {
-            crew.startGroups(random);
+        if (config.kinds().contains(WorkloadKind.GROUP)) {
+            clients.startGroups(random);
         }
-        if (plan.kinds().contains(WorkloadKind.TXN)) {
-            crew.startTransactors(random);
+        if (config.kinds().contains(WorkloadKind.TXN)) {
+            clients.startTransactionalClients(random);
         }
-        if (plan.kinds().contains(WorkloadKind.METADATA)) {
-            crew.startAdmins(random);
+        if (config.kinds().contains(WorkloadKind.METADATA)) {
+            clients.startAdmins(random);
         }
-        crew.startOthers(plan.kinds(), random);
+        clients.startPythonClients(config.kinds(), random);
     }
 
-    private void noteKeys() {
-        for (int key = 0; key < scene.keys().size(); key++) {
-            history.note("key " + key + " is " + scene.keys().partition(key));
+    private void recordKeyMapping() {
+        for (int key = 0; key < context.keys().size(); key++) {
+            history.comment("key " + key + " is " + context.keys().partition(key));
         }
     }
 
     private long lag() {
-        return plan.kinds().contains(WorkloadKind.GROUP) ? progress.lag() : 0;
+        return config.kinds().contains(WorkloadKind.GROUP) ? progress.lag() : 0;
     }
 
     /// Returns the topics whose partitions faults may reassign and elect leaders for.
@@ -121,23 +121,23 @@ public final class Workload implements AutoCloseable {
     ///
     /// @return the name of the client, or an empty string if there is none
     public String crashOne(long seed) {
-        return crew.crashOne(new Random(seed));
+        return clients.crashOne(new Random(seed));
     }
 
     /// Records a fault in the history after it has ended, as Jepsen's nemesis does.
-    public void noteFault(FaultSpan fault) {
-        var said = new LinkedHashMap<Object, Object>();
-        said.put(new Keyword("target"), fault.target());
-        said.put(new Keyword("began"), fault.beganNanos());
-        said.put(new Keyword("ended"), fault.endedNanos());
-        said.put(new Keyword("said"), fault.said());
+    public void recordFault(FaultSpan fault) {
+        var fields = new LinkedHashMap<Object, Object>();
+        fields.put(new Keyword("target"), fault.target());
+        fields.put(new Keyword("began"), fault.startNanos());
+        fields.put(new Keyword("ended"), fault.endNanos());
+        fields.put(new Keyword("said"), fault.details());
         history.complete(
-                Operation.NEMESIS, Stage.INFO, fault.kind(), new Value.Other(said), Notes.NONE);
+                Operation.NEMESIS, Stage.INFO, fault.kind(), new OperationValue.Other(fields), OperationAnnotations.NONE);
     }
 
     /// Returns the sample of the last full second.
     public LoadSample sample() {
-        return scene.meter().last();
+        return context.meter().last();
     }
 
     /// Stops the producers, waits for outstanding responses, lets the group catch up, and reads all
@@ -145,34 +145,34 @@ public final class Workload implements AutoCloseable {
     ///
     /// @param timeout applies separately to catching up and to reading
     public WorkloadResult finish(Duration timeout) {
-        if (plan.kinds().contains(WorkloadKind.TXN)) {
-            awaitRecordsEverywhere();
+        if (config.kinds().contains(WorkloadKind.TXN)) {
+            awaitRecordOnEveryPartition();
         }
-        crew.stopSending();
-        boolean nothingCut = awaitLogEnds();
-        boolean caughtUp = crew.awaitGroups(System.nanoTime() + timeout.toNanos());
-        crew.stopReading();
+        clients.stopProducing();
+        boolean nothingTruncated = awaitLogEnds();
+        boolean caughtUp = clients.awaitGroups(System.nanoTime() + timeout.toNanos());
+        clients.stopConsuming();
         boolean complete = readAll(System.nanoTime() + timeout.toNanos());
-        crew.describeTopics(timeout);
+        clients.describeTopics(timeout);
         close();
         return new WorkloadResult(
                 historyFile,
                 metadataFile,
-                scene.meter().samples(),
-                crew.skipped(),
-                nothingCut && caughtUp && complete,
+                context.meter().samples(),
+                clients.skipped(),
+                nothingTruncated && caughtUp && complete,
                 observer.stalls(),
-                List.copyOf(scene.problems()));
+                List.copyOf(context.problems()));
     }
 
     /// Waits until every partition has acknowledged another record. Transactions choose partitions
     /// at random, and a partition without a send since the last fault would be reported as not
     /// recovered.
-    private void awaitRecordsEverywhere() {
-        long deadlineNanos = System.nanoTime() + CHOSEN_WITHIN.toNanos();
-        for (int key = 0; key < scene.keys().size(); key++) {
-            long end = scene.keys().acknowledgedEnd(key);
-            while (scene.keys().acknowledgedEnd(key) == end
+    private void awaitRecordOnEveryPartition() {
+        long deadlineNanos = System.nanoTime() + ALL_PARTITIONS_TIMEOUT.toNanos();
+        for (int key = 0; key < context.keys().size(); key++) {
+            long end = context.keys().acknowledgedEnd(key);
+            while (context.keys().acknowledgedEnd(key) == end
                     && System.nanoTime() - deadlineNanos < 0) {
                 Threads.pause(Duration.ofMillis(10));
             }
@@ -182,39 +182,39 @@ public final class Workload implements AutoCloseable {
     private boolean awaitLogEnds() {
         try (var consumer =
                 new KafkaConsumer<>(
-                        ClientSettings.consumer(plan, "log-ends"),
+                        ClientSettings.consumer(config, "log-ends"),
                         new ByteArrayDeserializer(),
                         new ByteArrayDeserializer())) {
-            return LogEnds.await(consumer, scene.keys(), LOST_AFTER);
+            return LogEndOffsetCheck.await(consumer, context.keys(), LOG_END_TIMEOUT);
         }
     }
 
     private boolean readAll(long deadlineNanos) {
-        var reads = new ArrayList<LastRead>();
+        var reads = new ArrayList<FinalRead>();
         var threads = new ArrayList<Thread>();
-        for (int i = 0; i < LAST_READERS; i++) {
+        for (int i = 0; i < FINAL_READERS; i++) {
             int first = i;
             var keys =
-                    IntStream.range(0, scene.keys().size())
-                            .filter(key -> key % LAST_READERS == first)
+                    IntStream.range(0, context.keys().size())
+                            .filter(key -> key % FINAL_READERS == first)
                             .boxed()
                             .toList();
             if (!keys.isEmpty()) {
-                var read = new LastRead(scene, keys, deadlineNanos);
+                var read = new FinalRead(context, keys, deadlineNanos);
                 reads.add(read);
                 threads.add(read.start("last-read-" + i));
             }
         }
         threads.forEach(Threads::join);
-        return reads.stream().allMatch(LastRead::complete);
+        return reads.stream().allMatch(FinalRead::complete);
     }
 
     /// Closes all remaining clients and the histories.
     @Override
     public void close() {
-        crew.close();
+        clients.close();
         observer.close();
-        scene.meter().close();
+        context.meter().close();
         history.close();
         metadataHistory.close();
     }

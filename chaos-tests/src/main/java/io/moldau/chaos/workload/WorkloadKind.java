@@ -30,7 +30,7 @@ public enum WorkloadKind {
 
     /// Returns the default workloads. [#TXN] is excluded because it cannot be combined with the
     /// kafka-python consumer, which also reads aborted records.
-    public static Set<WorkloadKind> usual() {
+    public static Set<WorkloadKind> defaults() {
         return EnumSet.complementOf(EnumSet.of(TXN));
     }
 

@@ -10,22 +10,22 @@ import java.util.List;
 /// @param history the history of the producers and consumers
 /// @param metadataHistory the history of the admin clients; it has no operations if that workload
 ///     did not run
-/// @param seconds one sample per second
+/// @param samples one sample per second
 /// @param skipped the requested workloads that were skipped, each with its reason
-/// @param readToTheEnd whether the final read reached the last acknowledged offset of every
+/// @param finalReadComplete whether the final read reached the last acknowledged offset of every
 ///     partition
 /// @param stalls the stalls of a `read_committed` consumer of all partitions
 /// @param problems errors that clients received and that fail the run
 public record WorkloadResult(
         Path history,
         Path metadataHistory,
-        List<LoadSample> seconds,
+        List<LoadSample> samples,
         List<String> skipped,
-        boolean readToTheEnd,
+        boolean finalReadComplete,
         List<Stall> stalls,
         List<String> problems) {
     public WorkloadResult {
-        seconds = List.copyOf(seconds);
+        samples = List.copyOf(samples);
         skipped = List.copyOf(skipped);
     }
 }

@@ -13,20 +13,20 @@ final class TornBatches {
 
     /// Rewrites the checksum of every full-length batch to match its contents, so that recovery
     /// keeps it.
-    static void keep(SimDisk disk, Path root) {
-        for (var folder : disk.list(root)) {
-            for (var name : disk.list(root.resolve(folder))) {
+    static void resealChecksums(SimDisk disk, Path root) {
+        for (var directory : disk.list(root)) {
+            for (var name : disk.list(root.resolve(directory))) {
                 if (name.endsWith(".log")) {
-                    keep(
+                    resealChecksums(
                             disk,
-                            root.resolve(folder).resolve(name),
-                            disk.size(root.resolve(folder).resolve(name)));
+                            root.resolve(directory).resolve(name),
+                            disk.size(root.resolve(directory).resolve(name)));
                 }
             }
         }
     }
 
-    private static void keep(SimDisk disk, Path file, long sizeBytes) {
+    private static void resealChecksums(SimDisk disk, Path file, long sizeBytes) {
         var content = ByteBuffer.allocate((int) sizeBytes);
         try (var channel = disk.open(file)) {
             channel.read(content, 0);
@@ -36,7 +36,7 @@ final class TornBatches {
                 if (size < BatchLayout.HEADER_BYTES || at + size > sizeBytes) {
                     return;
                 }
-                BatchLayout.sealChecksum(content, at, (int) size);
+                BatchLayout.updateCrc(content, at, (int) size);
                 channel.write(content.slice(at, (int) size), at);
                 at += (int) size;
             }

@@ -13,13 +13,13 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 class CheckCommandTest {
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
 
     @Test
-    void aGoodHistoryEndsWithZero() throws URISyntaxException {
+    void exitsWithZeroForAValidHistory() throws URISyntaxException {
         // when
         int status = check(history("good"));
 
@@ -31,7 +31,7 @@ class CheckCommandTest {
     }
 
     @Test
-    void aBadOneEndsWithOneAndIsQuoted() throws URISyntaxException {
+    void exitsWithOneAndPrintsAnExcerptForAnAnomaly() throws URISyntaxException {
         // when
         int status = check(history("lost-write"));
 
@@ -41,7 +41,7 @@ class CheckCommandTest {
     }
 
     @Test
-    void whatAdminsWereToldIsJudgedToo() throws URISyntaxException {
+    void checksTheMetadataHistory() throws URISyntaxException {
         // when
         int status = check(history("good"), "--metadata", history("not-linearizable"));
 
@@ -51,9 +51,9 @@ class CheckCommandTest {
     }
 
     @Test
-    void whatIsNoHistoryEndsWithTwoAndItsLineIsNamed() throws IOException {
+    void exitsWithTwoAndReportsTheLineOfAParseError() throws IOException {
         // given
-        var file = Files.writeString(folder.resolve("history.edn"), "{:index 0}\n");
+        var file = Files.writeString(directory.resolve("history.edn"), "{:index 0}\n");
 
         // when
         int status = check(file.toString());

@@ -13,7 +13,7 @@ import net.jqwik.api.constraints.IntRange;
 class HistoryCheckerPropertyTest {
     /// The streaming checker finds the same kinds of anomalies as the pairwise reference checker.
     @Property(tries = 200)
-    void findsWhatTheDullCheckerFinds(
+    void agreesWithTheNaiveChecker(
             @ForAll long seed, @ForAll @IntRange(min = 1, max = 60) int operations) {
         // given
         var history = RandomHistory.of(seed, operations);
@@ -24,15 +24,15 @@ class HistoryCheckerPropertyTest {
         // then
         assertThat(counts.keySet())
                 .isEqualTo(
-                        DullChecker.check(history).stream()
+                        NaiveHistoryChecker.check(history).stream()
                                 .map(Kind::label)
                                 .collect(Collectors.toSet()));
     }
 
     private static HistoryChecker streamed(List<Operation> history) {
         var checker = new HistoryChecker(List.of());
-        history.forEach(checker::on);
-        checker.end();
+        history.forEach(checker::accept);
+        checker.finish();
         return checker;
     }
 }

@@ -16,23 +16,23 @@ import net.jqwik.api.Provide;
 class PrimitivesPropertyTest {
     /// The primitive collections behave like a `HashMap`.
     @Property(tries = 200)
-    void keepWhatAMapKeeps(@ForAll("indexes") List<Long> places) {
+    void behaveLikeAHashMap(@ForAll("indexes") List<Long> indexes) {
         // given
         Map<Long, Long> boxed = new HashMap<>();
         var map = new LongMap();
         var paged = new PagedLongs();
 
         // when
-        for (int i = 0; i < places.size(); i++) {
-            boxed.put(places.get(i), (long) i);
-            map.put(places.get(i), i);
-            paged.put(places.get(i), i);
+        for (int i = 0; i < indexes.size(); i++) {
+            boxed.put(indexes.get(i), (long) i);
+            map.put(indexes.get(i), i);
+            paged.put(indexes.get(i), i);
         }
 
         // then
-        for (long place : places) {
-            assertThat(map.get(place)).isEqualTo(boxed.get(place));
-            assertThat(paged.get(place)).isEqualTo(boxed.get(place));
+        for (long index : indexes) {
+            assertThat(map.get(index)).isEqualTo(boxed.get(index));
+            assertThat(paged.get(index)).isEqualTo(boxed.get(index));
         }
         assertThat(map.get(12_345)).isEqualTo(boxed.getOrDefault(12_345L, LongMap.ABSENT));
         assertThat(paged.get(12_345)).isEqualTo(boxed.getOrDefault(12_345L, PagedLongs.ABSENT));
@@ -40,26 +40,26 @@ class PrimitivesPropertyTest {
 
     /// Flags accumulate, and each index with a flag is visited once.
     @Property(tries = 200)
-    void marksAddUp(@ForAll("indexes") List<Long> places) {
+    void flagsAccumulate(@ForAll("indexes") List<Long> indexes) {
         // given
         Map<Long, Integer> boxed = new TreeMap<>();
-        var marks = new PagedMarks();
+        var flags = new PagedFlags();
 
         // when
-        for (int i = 0; i < places.size(); i++) {
-            int mark = 1 << i % 7;
-            int before = boxed.getOrDefault(places.get(i), 0);
-            assertThat(marks.add(places.get(i), mark)).isEqualTo(before);
-            boxed.put(places.get(i), before | mark);
+        for (int i = 0; i < indexes.size(); i++) {
+            int flag = 1 << i % 7;
+            int before = boxed.getOrDefault(indexes.get(i), 0);
+            assertThat(flags.add(indexes.get(i), flag)).isEqualTo(before);
+            boxed.put(indexes.get(i), before | flag);
         }
 
         // then
-        var shown = new ArrayList<Long>();
-        marks.forEach((index, found) -> {
-            shown.add(index);
-            assertThat(found).isEqualTo(boxed.get(index));
+        var visited = new ArrayList<Long>();
+        flags.forEach((index, actual) -> {
+            visited.add(index);
+            assertThat(actual).isEqualTo(boxed.get(index));
         });
-        assertThat(shown).containsExactlyInAnyOrderElementsOf(boxed.keySet());
+        assertThat(visited).containsExactlyInAnyOrderElementsOf(boxed.keySet());
     }
 
     @Provide

@@ -1,16 +1,16 @@
 package io.moldau.chaos.check;
 
-import io.moldau.chaos.history.Mop;
-import io.moldau.chaos.history.Mop.Batch;
-import io.moldau.chaos.history.Mop.Found;
-import io.moldau.chaos.history.Mop.Poll;
-import io.moldau.chaos.history.Mop.Polled;
-import io.moldau.chaos.history.Mop.Send;
-import io.moldau.chaos.history.Mop.Sent;
-import io.moldau.chaos.history.Notes;
+import io.moldau.chaos.history.MicroOp;
+import io.moldau.chaos.history.MicroOp.Batch;
+import io.moldau.chaos.history.MicroOp.Poll;
+import io.moldau.chaos.history.MicroOp.Polled;
+import io.moldau.chaos.history.MicroOp.PolledRecord;
+import io.moldau.chaos.history.MicroOp.Send;
+import io.moldau.chaos.history.MicroOp.Sent;
 import io.moldau.chaos.history.Operation;
 import io.moldau.chaos.history.Operation.Stage;
-import io.moldau.chaos.history.Value;
+import io.moldau.chaos.history.OperationAnnotations;
+import io.moldau.chaos.history.OperationValue;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -24,17 +24,17 @@ final class RandomHistory {
     private static final int KEYS = 2;
 
     private final Random random;
-    private final int mischief;
+    private final int errorPercent;
     private final List<Operation> history = new ArrayList<>();
     private final List<List<Long>> logs = List.of(new ArrayList<>(), new ArrayList<>());
     private final Map<String, Integer> positions = new HashMap<>();
-    private final int[] names = {0, 1, 2};
-    private int nextName = PROCESSES;
+    private final int[] processNumbers = {0, 1, 2};
+    private int nextProcessNumber = PROCESSES;
     private long nextValue;
 
     private RandomHistory(long seed) {
         random = new Random(seed);
-        mischief = random.nextInt(30); // 0 gives a correct broker.
+        errorPercent = random.nextInt(30); // 0 gives a correct broker.
     }
 
     static List<Operation> of(long seed, int operations) {
@@ -51,38 +51,38 @@ final class RandomHistory {
     }
 
     private boolean misbehaves() {
-        return random.nextInt(100) < mischief;
+        return random.nextInt(100) < errorPercent;
     }
 
     private void send(int client) {
         int key = random.nextInt(KEYS);
-        var sends = new ArrayList<Mop>();
+        var sends = new ArrayList<MicroOp>();
         for (int i = 0; i <= random.nextInt(3); i++) {
             sends.add(new Send(key, nextValue++));
         }
         add(client, Stage.INVOKE, "send", sends);
-        int fate = random.nextInt(10);
-        if (fate == 0) {
+        int outcome = random.nextInt(10);
+        if (outcome == 0) {
             if (misbehaves()) {
                 append(key, sends);
             }
             add(client, Stage.FAIL, "send", sends);
-        } else if (fate == 1) {
+        } else if (outcome == 1) {
             if (random.nextBoolean()) {
                 append(key, sends);
             }
             add(client, Stage.INFO, "send", sends);
-            names[client] = nextName++;
+            processNumbers[client] = nextProcessNumber++;
         } else {
             add(client, Stage.OK, "send", append(key, sends));
         }
     }
 
-    private List<Mop> append(int key, List<Mop> sends) {
+    private List<MicroOp> append(int key, List<MicroOp> sends) {
         var log = logs.get(key);
-        var sent = new ArrayList<Mop>();
-        for (var mop : sends) {
-            long value = ((Send) mop).value();
+        var sent = new ArrayList<MicroOp>();
+        for (var microOp : sends) {
+            long value = ((Send) microOp).value();
             long offset = misbehaves() && !log.isEmpty() ? random.nextInt(log.size()) : log.size();
             sent.add(new Sent(key, value, offset));
             if (!misbehaves()) {
@@ -100,29 +100,29 @@ final class RandomHistory {
         var batches = new ArrayList<Batch>();
         for (int key = 0; key < KEYS; key++) {
             var log = logs.get(key);
-            int position = positions.getOrDefault(names[client] + "/" + key, 0);
+            int position = positions.getOrDefault(processNumbers[client] + "/" + key, 0);
             if (misbehaves() && !log.isEmpty()) {
                 position = random.nextInt(log.size());
             }
-            var found = new ArrayList<Found>();
+            var records = new ArrayList<PolledRecord>();
             for (int i = 0; i < 3 && position < log.size(); i++, position++) {
-                found.add(new Found(position, misbehaves() ? -nextValue++ : log.get(position)));
+                records.add(new PolledRecord(position, misbehaves() ? -nextValue++ : log.get(position)));
             }
-            positions.put(names[client] + "/" + key, position);
-            batches.add(new Batch(key, found));
+            positions.put(processNumbers[client] + "/" + key, position);
+            batches.add(new Batch(key, records));
         }
         add(client, Stage.OK, "poll", List.of(new Polled(batches)));
     }
 
-    private void add(int client, Stage type, String f, List<Mop> mops) {
+    private void add(int client, Stage type, String f, List<MicroOp> microOps) {
         history.add(
                 new Operation(
                         history.size(),
                         history.size(),
-                        names[client],
+                        processNumbers[client],
                         type,
                         f,
-                        new Value.Mops(mops),
-                        Notes.NONE));
+                        new OperationValue.MicroOps(microOps),
+                        OperationAnnotations.NONE));
     }
 }

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import io.moldau.broker.security.TestTokens;
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.BrokerProcess.Launch;
 import java.net.InetAddress;
@@ -60,7 +60,7 @@ class AuthenticationPluginsIT {
             }
             """;
 
-    @TempDir static Path folder;
+    @TempDir static Path directory;
     private static TestTokens tokens;
     private static HttpServer jwks;
     private static Path strimzi;
@@ -68,9 +68,9 @@ class AuthenticationPluginsIT {
 
     @BeforeAll
     static void prepare() throws Exception {
-        strimzi = Acceptance.client("strimzi-oauth");
+        strimzi = AcceptanceSupport.client("strimzi-oauth");
         assumeTrue(Files.isDirectory(strimzi), "Maven could not fetch Strimzi's OAuth library");
-        tokens = new TestTokens(folder.resolve("tokens"));
+        tokens = new TestTokens(directory.resolve("tokens"));
         var keys = Files.readString(tokens.keys()).getBytes(UTF_8);
         jwks = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         jwks.createContext(
@@ -82,10 +82,10 @@ class AuthenticationPluginsIT {
                     exchange.close();
                 });
         jwks.start();
-        classes = Files.createDirectory(folder.resolve("classes"));
-        var source = Files.writeString(folder.resolve("ListenerPrincipals.java"), BUILDER_SOURCE);
+        classes = Files.createDirectory(directory.resolve("classes"));
+        var source = Files.writeString(directory.resolve("ListenerPrincipals.java"), BUILDER_SOURCE);
         var kafkaClients =
-                Acceptance.client("kafka-clients-3.9.1").resolve("kafka-clients-3.9.1.jar");
+                AcceptanceSupport.client("kafka-clients-3.9.1").resolve("kafka-clients-3.9.1.jar");
         int status =
                 ToolProvider.getSystemJavaCompiler()
                         .run(
@@ -108,8 +108,8 @@ class AuthenticationPluginsIT {
     }
 
     private static BrokerProcess start(String mode, int oauthPort) {
-        var home = folder.resolve(mode);
-        var launch = Launch.bare(Acceptance.executable(), home, Acceptance.freePort(), Map.of());
+        var home = directory.resolve(mode);
+        var launch = Launch.bare(AcceptanceSupport.executable(), home, AcceptanceSupport.freePort(), Map.of());
         var options =
                 " oauth.jwks.endpoint.uri=\"http://127.0.0.1:%s/jwks\" oauth.valid.issuer.uri=\"%s\" oauth.check.access.token.type=\"false\";"
                         .formatted(jwks.getAddress().getPort(), TestTokens.ISSUER);
@@ -177,8 +177,8 @@ class AuthenticationPluginsIT {
     @ParameterizedTest
     @ValueSource(strings = {"CLASSPATH", "plugin.path"})
     void pluginsAuthenticateClients(String mode) throws Exception {
-        int port = Acceptance.freePort();
-        var forger = new TestTokens(folder.resolve("forger"));
+        int port = AcceptanceSupport.freePort();
+        var untrustedIssuer = new TestTokens(directory.resolve("forger"));
         var unsigned = sasl("OAUTHBEARER", OAUTH_MODULE + " unsecuredLoginStringClaim_sub=ann;");
         var unsignedOverPlain = overPlain(TestTokens.unsigned("ann", "kafka"));
 
@@ -188,7 +188,7 @@ class AuthenticationPluginsIT {
             describeAcls(port, overPlain(tokens.token("ann", "kafka")));
             assertThatThrownBy(() -> describeAcls(port, bearer(tokens, "bob")))
                     .hasCauseInstanceOf(ClusterAuthorizationException.class);
-            for (var invalid : List.of(bearer(forger, "ann"), unsigned, unsignedOverPlain)) {
+            for (var invalid : List.of(bearer(untrustedIssuer, "ann"), unsigned, unsignedOverPlain)) {
                 assertThatThrownBy(() -> describeAcls(port, invalid))
                         .hasCauseInstanceOf(SaslAuthenticationException.class);
             }

@@ -3,9 +3,9 @@ package io.moldau.chaos.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.clients.ClientProcess.Outcome;
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
-import io.moldau.chaos.run.Topics;
+import io.moldau.chaos.run.TopicFixtures;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -35,16 +35,16 @@ class ClientMatrixIT {
     private static final int RECORDS = 10_000;
     private static final int PARTITIONS = 4;
     private static final int MEMBERS_MAX = 4;
-    private static final int MORE = 500;
+    private static final int RECORDS_PER_STEP = 500;
 
-    private final Matrix matrix = new Matrix();
-    private final Map<String, List<String>> topicsOf = new HashMap<>();
+    private final ClientMatrixReport matrix = new ClientMatrixReport();
+    private final Map<String, List<String>> topicsByClient = new HashMap<>();
 
     /// The clients that have run the produce step. A later step that runs alone, as in a rerun,
     /// runs that step first.
-    private final Set<String> writers = new HashSet<>();
+    private final Set<String> clientsThatProduced = new HashSet<>();
 
-    private final Map<String, Long> written = new HashMap<>();
+    private final Map<String, Long> recordCountByTopic = new HashMap<>();
     private final Map<String, Map<String, Long>> committedBefore = new HashMap<>();
     private final Map<String, ClientProcess> producers = new HashMap<>();
     private BrokerProcess broker;
@@ -52,7 +52,7 @@ class ClientMatrixIT {
 
     @BeforeAll
     void startBroker() {
-        broker = Acceptance.startBroker("client-matrix", "group.initial.rebalance.delay.ms=0");
+        broker = AcceptanceSupport.startBroker("client-matrix", "group.initial.rebalance.delay.ms=0");
     }
 
     @AfterAll
@@ -64,53 +64,53 @@ class ClientMatrixIT {
         }
     }
 
-    static List<Client> clients() {
-        return Client.all().stream().filter(Client::isWanted).toList();
+    static List<ClientLibrary> clients() {
+        return ClientLibrary.all().stream().filter(ClientLibrary::isSelected).toList();
     }
 
     /// Returns all clients, plus Java clients that use the cooperative sticky assignor.
-    static List<Client> clientsInGroups() {
+    static List<ClientLibrary> clientsInGroups() {
         var sticky =
                 "partition.assignment.strategy=org.apache.kafka.clients.consumer.CooperativeStickyAssignor";
-        var clients = new ArrayList<>(Client.all());
-        clients.add(new Client.Java("4.4.0", List.of(sticky)));
-        clients.add(new Client.Java("2.5.1", List.of(sticky)));
-        return clients.stream().filter(Client::isWanted).toList();
+        var clients = new ArrayList<>(ClientLibrary.all());
+        clients.add(new ClientLibrary.Java("4.4.0", List.of(sticky)));
+        clients.add(new ClientLibrary.Java("2.5.1", List.of(sticky)));
+        return clients.stream().filter(ClientLibrary::isSelected).toList();
     }
 
     @Order(1)
     @ParameterizedTest(name = "{0}")
     @MethodSource("clients")
-    void carriesEveryCompression(Client client) throws Exception {
-        assumePresent(client);
-        writers.add(client.name());
+    void producesWithEveryCodec(ClientLibrary client) throws Exception {
+        assumeAvailable(client);
+        clientsThatProduced.add(client.name());
         var failures = new ArrayList<String>();
         for (var codec : CODECS) {
             try {
-                carry(client, codec);
+                produceAndVerify(client, codec);
             } catch (AssertionError e) {
                 matrix.put(client.label(), codec, "FAILED");
                 failures.add(codec + ": " + e.getMessage());
             }
         }
         assertThat(failures).isEmpty();
-        assertThat(topicsOf.get(client.name())).as("topics written, at least the uncompressed one").isNotEmpty();
+        assertThat(topicsByClient.get(client.name())).as("topics written, at least the uncompressed one").isNotEmpty();
     }
 
-    private void carry(Client client, String codec) throws Exception {
+    private void produceAndVerify(ClientLibrary client, String codec) throws Exception {
         var topic = topic(client, codec);
         createTopic(topic);
-        long begin = System.nanoTime();
+        long startNanos = System.nanoTime();
         switch (producerOf(client).produce(topic, codec, 0, RECORDS)) {
             case Outcome.Done() -> {
-                long tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
-                KeyedTopic.assertWhole(KeyedTopic.read(broker.bootstrap(), topic), RECORDS);
-                assertThat(KeyedTopic.codecsOnDisk(broker.data(), topic)).containsExactly(codec);
-                topicsOf.computeIfAbsent(client.name(), _ -> new ArrayList<>()).add(topic);
-                written.put(topic, (long) RECORDS);
-                matrix.put(client.label(), codec, "ok %s ms".formatted(tookMs));
+                long elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+                KeyedTopicVerifier.assertComplete(KeyedTopicVerifier.read(broker.bootstrap(), topic), RECORDS);
+                assertThat(KeyedTopicVerifier.codecsOnDisk(broker.data(), topic)).containsExactly(codec);
+                topicsByClient.computeIfAbsent(client.name(), _ -> new ArrayList<>()).add(topic);
+                recordCountByTopic.put(topic, (long) RECORDS);
+                matrix.put(client.label(), codec, "ok %s ms".formatted(elapsedMs));
             }
-            case Outcome.Cannot(var reason) -> {
+            case Outcome.Unsupported(var reason) -> {
                 matrix.put(client.label(), codec, "cannot");
                 matrix.note(client.label(), codec, reason);
             }
@@ -121,7 +121,7 @@ class ClientMatrixIT {
         }
     }
 
-    private ClientProcess producerOf(Client client) {
+    private ClientProcess producerOf(ClientLibrary client) {
         return producers.computeIfAbsent(
                 client.name(), name -> client.start("producer " + name, broker.bootstrap()));
     }
@@ -129,38 +129,38 @@ class ClientMatrixIT {
     @Order(2)
     @ParameterizedTest(name = "{0}")
     @MethodSource("clientsInGroups")
-    void sharesAGroupThatGrowsAndShrinks(Client client) throws Exception {
-        assumePresent(client);
+    void consumesInAGroupThatGrowsAndShrinks(ClientLibrary client) throws Exception {
+        assumeAvailable(client);
         var topics = topicsFor(client);
         matrix.put(client.label(), "group 1-4-1", "FAILED");
-        long begin = System.nanoTime();
+        long startNanos = System.nanoTime();
         var producer = producerOf(client);
-        try (var group = new GroupRun(client, broker.bootstrap(), group(client), topics)) {
+        try (var group = new DriverGroup(client, broker.bootstrap(), group(client), topics)) {
             for (int members = 1; members <= MEMBERS_MAX; members++) {
-                group.grow();
-                feed(producer, topics.get(members % topics.size()));
+                group.addMember();
+                produceMore(producer, topics.get(members % topics.size()));
             }
             for (int members = MEMBERS_MAX; members > 1; members--) {
-                group.shrink();
-                feed(producer, topics.get(members % topics.size()));
+                group.removeMember();
+                produceMore(producer, topics.get(members % topics.size()));
             }
-            group.awaitAll();
-            group.shrink();
-            group.awaitAll();
-            assertThat(group.committed()).containsAllEntriesOf(withRecords(group.endOffsets()));
-            committedBefore.put(group(client), group.committed());
+            group.awaitAllConsumed();
+            group.removeMember();
+            group.awaitAllConsumed();
+            assertThat(group.committedOffsets()).containsAllEntriesOf(nonEmptyPartitions(group.endOffsets()));
+            committedBefore.put(group(client), group.committedOffsets());
         }
-        long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begin);
+        long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos);
         matrix.put(client.label(), "group 1-4-1", "ok %s s".formatted(seconds));
     }
 
     @Order(3)
     @ParameterizedTest(name = "{0}")
     @MethodSource("clients")
-    void resumesAtItsCommitsAfterARestart(Client client) throws Exception {
-        assumePresent(client);
-        if (!writers.contains(client.name())) {
-            sharesAGroupThatGrowsAndShrinks(client);
+    void resumesFromCommittedOffsetsAfterARestart(ClientLibrary client) throws Exception {
+        assumeAvailable(client);
+        if (!clientsThatProduced.contains(client.name())) {
+            consumesInAGroupThatGrowsAndShrinks(client);
             restarted = false;
         }
         var before = committedBefore.get(group(client));
@@ -169,19 +169,19 @@ class ClientMatrixIT {
         restartOnce();
         var topics = topicsFor(client);
         var producer = producerOf(client);
-        try (var group = new GroupRun(client, broker.bootstrap(), group(client), topics)) {
-            assertThat(group.committed()).isEqualTo(before);
-            feed(producer, topics.getFirst());
+        try (var group = new DriverGroup(client, broker.bootstrap(), group(client), topics)) {
+            assertThat(group.committedOffsets()).isEqualTo(before);
+            produceMore(producer, topics.getFirst());
             int unread = Math.toIntExact(sum(group.endOffsets()) - sum(before));
-            group.grow();
+            group.addMember();
             group.awaitReceived(unread);
-            group.shrink();
-            group.assertNothingWrong();
-            assertThat(unread).isGreaterThanOrEqualTo(MORE);
+            group.removeMember();
+            group.assertNoViolations();
+            assertThat(unread).isGreaterThanOrEqualTo(RECORDS_PER_STEP);
             assertThat(group.receivedCount())
                     .as("records received: only the new ones")
                     .isEqualTo(unread);
-            assertThat(group.committed()).containsAllEntriesOf(withRecords(group.endOffsets()));
+            assertThat(group.committedOffsets()).containsAllEntriesOf(nonEmptyPartitions(group.endOffsets()));
         }
         matrix.put(client.label(), "after restart", "ok");
     }
@@ -194,39 +194,39 @@ class ClientMatrixIT {
         }
     }
 
-    private void feed(ClientProcess producer, String topic) {
-        long from = written.merge(topic, (long) MORE, Long::sum) - MORE;
+    private void produceMore(ClientProcess producer, String topic) {
+        long from = recordCountByTopic.merge(topic, (long) RECORDS_PER_STEP, Long::sum) - RECORDS_PER_STEP;
         var codec = topic.substring(topic.lastIndexOf('.') + 1);
-        assertThat(producer.produce(topic, codec, from, MORE)).isEqualTo(new Outcome.Done());
+        assertThat(producer.produce(topic, codec, from, RECORDS_PER_STEP)).isEqualTo(new Outcome.Done());
     }
 
     private static long sum(Map<String, Long> offsets) {
         return offsets.values().stream().mapToLong(Long::longValue).sum();
     }
 
-    private static Map<String, Long> withRecords(Map<String, Long> endOffsets) {
-        var some = new HashMap<>(endOffsets);
-        some.values().removeIf(end -> end == 0);
-        return some;
+    private static Map<String, Long> nonEmptyPartitions(Map<String, Long> endOffsets) {
+        var nonEmpty = new HashMap<>(endOffsets);
+        nonEmpty.values().removeIf(end -> end == 0);
+        return nonEmpty;
     }
 
     /// Returns the client's topics. A variant that runs only in the group test reads the topics of
     /// the same version with default settings.
-    private List<String> topicsFor(Client client) throws Exception {
-        var twin =
-                client instanceof Client.Java java
-                        ? new Client.Java(java.version(), List.of())
+    private List<String> topicsFor(ClientLibrary client) throws Exception {
+        var baseClient =
+                client instanceof ClientLibrary.Java java
+                        ? new ClientLibrary.Java(java.version(), List.of())
                         : client;
-        if (!writers.contains(twin.name())) {
-            carriesEveryCompression(twin);
+        if (!clientsThatProduced.contains(baseClient.name())) {
+            producesWithEveryCodec(baseClient);
         }
-        var topics = topicsOf.get(twin.name());
+        var topics = topicsByClient.get(baseClient.name());
         Assumptions.assumeTrue(topics != null, "the produce test of this client wrote no topic");
         return topics;
     }
 
-    private void assumePresent(Client client) {
-        client.missing()
+    private void assumeAvailable(ClientLibrary client) {
+        client.unavailableReason()
                 .ifPresent(reason -> {
                     matrix.put(client.label(), "none", "unavailable");
                     matrix.note(client.label(), "not run", reason);
@@ -234,15 +234,15 @@ class ClientMatrixIT {
                 });
     }
 
-    private static String topic(Client client, String codec) {
+    private static String topic(ClientLibrary client, String codec) {
         return "matrix." + client.name().replace(' ', '-') + "." + codec;
     }
 
-    private static String group(Client client) {
+    private static String group(ClientLibrary client) {
         return "group." + client.name().replace(' ', '-');
     }
 
     private void createTopic(String name) {
-        Topics.create(broker.bootstrap(), name, PARTITIONS);
+        TopicFixtures.create(broker.bootstrap(), name, PARTITIONS);
     }
 }

@@ -9,7 +9,7 @@ interface ClientProcess extends AutoCloseable {
         record Done() implements Outcome {}
 
         /// The library does not support the operation with any broker. Nothing was sent.
-        record Cannot(String reason) implements Outcome {}
+        record Unsupported(String reason) implements Outcome {}
 
         record Failed(String reason) implements Outcome {}
     }

@@ -2,7 +2,7 @@ package io.moldau.chaos.clients;
 
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.run.AcceptanceSupport;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -19,12 +19,12 @@ import java.util.List;
 final class ConnectWorker {
     private static final int CREATED = 201;
 
-    private final String address = "http://127.0.0.1:" + Acceptance.freePort();
+    private final String address = "http://127.0.0.1:" + AcceptanceSupport.freePort();
 
     /// Returns the command line that starts the worker.
     ///
-    /// @param folder the directory to which the worker's configuration is written
-    List<String> commandLine(String bootstrap, Path folder) throws IOException {
+    /// @param directory the directory to which the worker's configuration is written
+    List<String> commandLine(String bootstrap, Path directory) throws IOException {
         var settings =
                 """
                 bootstrap.servers=%s
@@ -39,13 +39,13 @@ final class ConnectWorker {
                 plugin.discovery=service_load
                 """
                         .formatted(bootstrap, address);
-        var line = new ArrayList<>(Acceptance.java("256m"));
+        var line = new ArrayList<>(AcceptanceSupport.java("256m"));
         line.addAll(
                 List.of(
                         "-cp",
-                        Acceptance.client("kafka-connect-4.3.1") + "/*",
+                        AcceptanceSupport.client("kafka-connect-4.3.1") + "/*",
                         "org.apache.kafka.connect.cli.ConnectDistributed",
-                        Files.writeString(folder.resolve("worker.properties"), settings)
+                        Files.writeString(directory.resolve("worker.properties"), settings)
                                 .toString()));
         return line;
     }
@@ -55,7 +55,7 @@ final class ConnectWorker {
     ///
     /// The batch size is never reached, because after a full batch the source holds back the
     /// remaining lines until the file grows.
-    void follow(Path file, String topic) {
+    void createFileSource(Path file, String topic) {
         var connector =
                 """
                 {"connector.class": "FileStreamSource", "exactly.once.support": "required",

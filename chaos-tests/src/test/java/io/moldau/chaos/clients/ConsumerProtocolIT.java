@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.clients.ClientProcess.Outcome;
 import io.moldau.chaos.load.GroupChecker;
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
-import io.moldau.chaos.run.Topics;
+import io.moldau.chaos.run.TopicFixtures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// available from 4.0.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConsumerProtocolIT {
-    private static final Duration SETTLES = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int RECORDS = 1_000;
 
     private BrokerProcess broker;
@@ -36,7 +36,7 @@ class ConsumerProtocolIT {
     @BeforeAll
     void startBroker() {
         broker =
-                Acceptance.startBroker(
+                AcceptanceSupport.startBroker(
                         "consumer-protocol",
                         "group.consumer.min.heartbeat.interval.ms=500",
                         "group.consumer.heartbeat.interval.ms=500");
@@ -49,43 +49,43 @@ class ConsumerProtocolIT {
         }
     }
 
-    static List<Client> clients() {
+    static List<ClientLibrary> clients() {
         return Stream.of("4.4.0", "4.0.0", "3.9.1")
-                .<Client>map(
-                        version -> new Client.Java(version, List.of("group.protocol=consumer")))
-                .filter(Client::isWanted)
+                .<ClientLibrary>map(
+                        version -> new ClientLibrary.Java(version, List.of("group.protocol=consumer")))
+                .filter(ClientLibrary::isSelected)
                 .toList();
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("clients")
-    void sharesAGroupThatGrowsAndShrinks(Client client) throws Exception {
+    void consumesInAGroupThatGrowsAndShrinks(ClientLibrary client) throws Exception {
         // given
         var topic = "own-" + client.name().replace(' ', '-').replace('=', '-');
-        Topics.create(broker.bootstrap(), topic, 4);
+        TopicFixtures.create(broker.bootstrap(), topic, 4);
         produce(topic, 0);
 
         // when
         try (var group =
-                new GroupRun(client, broker.bootstrap(), topic + ".group", List.of(topic))) {
-            group.grow();
-            group.grow();
-            group.grow();
+                new DriverGroup(client, broker.bootstrap(), topic + ".group", List.of(topic))) {
+            group.addMember();
+            group.addMember();
+            group.addMember();
             produce(topic, RECORDS);
-            group.shrink();
-            group.awaitAll();
+            group.removeMember();
+            group.awaitAllConsumed();
 
             // then
-            assertThat(type(topic + ".group")).isEqualTo(GroupType.CONSUMER);
-            assertThat(group.committed()).containsAllEntriesOf(group.endOffsets());
+            assertThat(groupType(topic + ".group")).isEqualTo(GroupType.CONSUMER);
+            assertThat(group.committedOffsets()).containsAllEntriesOf(group.endOffsets());
         }
     }
 
     @Test
-    void allReleasesShareOneGroup() throws Exception {
+    void allClientVersionsConsumeInOneGroup() throws Exception {
         // given
         var topic = "mixed-releases";
-        Topics.create(broker.bootstrap(), topic, 6);
+        TopicFixtures.create(broker.bootstrap(), topic, 6);
         var members = new ArrayList<ClientProcess>();
 
         // when
@@ -96,7 +96,7 @@ class ConsumerProtocolIT {
                 member.join(topic + ".group", List.of(topic));
             }
             await("two partitions each")
-                    .atMost(SETTLES)
+                    .atMost(TIMEOUT)
                     .untilAsserted(() ->
                             assertThat(members)
                                     .allSatisfy(member ->
@@ -105,7 +105,7 @@ class ConsumerProtocolIT {
 
             // then
             await("all records")
-                    .atMost(SETTLES)
+                    .atMost(TIMEOUT)
                     .until(() ->
                             members.stream().mapToInt(m -> m.history().receivedCount()).sum()
                                     >= RECORDS);
@@ -124,31 +124,31 @@ class ConsumerProtocolIT {
 
     /// Covers librdkafka, on which the Python, Go and C# clients are built.
     @Test
-    void librdkafkaSharesAGroupWithJava() throws Exception {
+    void librdkafkaAndJavaConsumeInOneGroup() throws Exception {
         // given
         var settings = List.of("group.protocol=consumer");
-        var librdkafka = Client.confluentPython(settings, Librdkafka.environment());
-        librdkafka.missing().or(Librdkafka::missing).ifPresent(Assumptions::abort);
+        var librdkafka = ClientLibrary.confluentPython(settings, Librdkafka.environment());
+        librdkafka.unavailableReason().or(Librdkafka::unavailableReason).ifPresent(Assumptions::abort);
         var topic = "c-and-java";
         var group = topic + ".group";
-        Topics.create(broker.bootstrap(), topic, 4);
+        TopicFixtures.create(broker.bootstrap(), topic, 4);
 
         try (var java =
-                        new Client.Java("4.4.0", settings)
+                        new ClientLibrary.Java("4.4.0", settings)
                                 .start("java with c", broker.bootstrap());
                 var c = librdkafka.start("c with java", broker.bootstrap())) {
             // when
             java.join(group, List.of(topic));
             c.join(group, List.of(topic));
-            awaitShares(2, java, c);
+            awaitAssignmentSize(2, java, c);
             produce(topic, 0);
-            await("all records").atMost(SETTLES).until(() -> received(java, c) >= RECORDS);
+            await("all records").atMost(TIMEOUT).until(() -> receivedCount(java, c) >= RECORDS);
             c.leave();
 
             // then
-            awaitShares(4, java);
-            assertThat(type(group)).isEqualTo(GroupType.CONSUMER);
-            assertThat(received(java, c)).isEqualTo(RECORDS); // Its commits were kept.
+            awaitAssignmentSize(4, java);
+            assertThat(groupType(group)).isEqualTo(GroupType.CONSUMER);
+            assertThat(receivedCount(java, c)).isEqualTo(RECORDS); // Its commits were kept.
             assertThat(c.history().receivedCount()).isPositive();
             assertThat(
                             GroupChecker.check(
@@ -158,9 +158,9 @@ class ConsumerProtocolIT {
         }
     }
 
-    private static void awaitShares(int size, ClientProcess... members) {
+    private static void awaitAssignmentSize(int size, ClientProcess... members) {
         await(size + " partitions each")
-                .atMost(SETTLES)
+                .atMost(TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(members)
                                 .allSatisfy(member -> {
@@ -169,11 +169,11 @@ class ConsumerProtocolIT {
                                 }));
     }
 
-    private static int received(ClientProcess... members) {
+    private static int receivedCount(ClientProcess... members) {
         return Stream.of(members).mapToInt(member -> member.history().receivedCount()).sum();
     }
 
-    private GroupType type(String group) throws Exception {
+    private GroupType groupType(String group) throws Exception {
         try (var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
             return admin.describeConsumerGroups(List.of(group)).all().get().get(group).type();
         }
@@ -181,7 +181,7 @@ class ConsumerProtocolIT {
 
     private void produce(String topic, long from) {
         try (var producer =
-                new Client.Java("4.4.0", List.of())
+                new ClientLibrary.Java("4.4.0", List.of())
                         .start("producer " + topic + from, broker.bootstrap())) {
             assertThat(producer.produce(topic, "none", from, RECORDS))
                     .isEqualTo(new Outcome.Done());

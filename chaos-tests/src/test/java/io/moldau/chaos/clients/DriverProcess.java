@@ -15,68 +15,68 @@ import java.util.concurrent.TimeUnit;
 
 /// Runs a driver program, written in any language, and exchanges commands and events with it.
 final class DriverProcess implements ClientProcess {
-    private static final int ANSWER_TIMEOUT_S = 120;
-    private static final int END_TIMEOUT_S = 10;
+    private static final int RESPONSE_TIMEOUT_S = 120;
+    private static final int EXIT_TIMEOUT_S = 10;
 
     private final Process process;
     private final MemberHistory history;
-    private final BlockingQueue<String[]> answers = new ArrayBlockingQueue<>(100);
-    private final Path errors;
+    private final BlockingQueue<String[]> responses = new ArrayBlockingQueue<>(100);
+    private final Path stderrFile;
 
     DriverProcess(
-            String name, List<String> commandLine, Map<String, String> environment, Path errors) {
-        this.errors = errors;
+            String name, List<String> commandLine, Map<String, String> environment, Path stderrFile) {
+        this.stderrFile = stderrFile;
         history = new MemberHistory(name);
         try {
-            Files.createDirectories(errors.getParent());
-            var builder = new ProcessBuilder(commandLine).redirectError(errors.toFile());
+            Files.createDirectories(stderrFile.getParent());
+            var builder = new ProcessBuilder(commandLine).redirectError(stderrFile.toFile());
             builder.environment().putAll(environment);
             process = builder.start();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        Thread.ofPlatform().daemon().name(name).start(this::listen);
+        Thread.ofPlatform().daemon().name(name).start(this::readOutput);
     }
 
-    private void listen() {
+    private void readOutput() {
         try (var lines =
                 new BufferedReader(
                         new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
             for (var line = lines.readLine(); line != null; line = lines.readLine()) {
                 var fields = line.split("\t", -1);
                 switch (fields[0]) {
-                    case "produced", "cannot", "left" -> answers.add(fields);
+                    case "produced", "cannot", "left" -> responses.add(fields);
                     case "failed" -> {
-                        history.take(fields);
-                        answers.add(fields);
+                        history.onEvent(fields);
+                        responses.add(fields);
                     }
                     case "assigned", "revoked", "record", "committed", "log" ->
-                            history.take(fields);
+                            history.onEvent(fields);
                     default -> System.err.println(line); // For example, JVM warnings.
                 }
             }
         } catch (IOException e) {
-            answers.add(new String[] {"failed", "0", "cannot read the output: " + e.getMessage()});
+            responses.add(new String[] {"failed", "0", "cannot read the output: " + e.getMessage()});
         }
-        answers.offer(new String[] {"failed", "0", "the driver exited, see " + errors});
+        responses.offer(new String[] {"failed", "0", "the driver exited, see " + stderrFile});
     }
 
-    private void command(String line) {
+    private void sendCommand(String line) {
         try {
             var commands = process.getOutputStream();
             commands.write((line + "\n").getBytes(StandardCharsets.UTF_8));
             commands.flush();
         } catch (IOException e) {
-            throw new UncheckedIOException("the driver exited, see " + errors, e);
+            throw new UncheckedIOException("the driver exited, see " + stderrFile, e);
         }
     }
 
-    private String[] answer() {
+    private String[] awaitResponse() {
         try {
-            var answer = answers.poll(ANSWER_TIMEOUT_S, TimeUnit.SECONDS);
-            return answer == null
-                    ? new String[] {"failed", "0", "timed out waiting for a response, see " + errors}
-                    : answer;
+            var response = responses.poll(RESPONSE_TIMEOUT_S, TimeUnit.SECONDS);
+            return response == null
+                    ? new String[] {"failed", "0", "timed out waiting for a response, see " + stderrFile}
+                    : response;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);
@@ -85,36 +85,36 @@ final class DriverProcess implements ClientProcess {
 
     @Override
     public Outcome produce(String topic, String codec, long from, int count) {
-        command("produce %s %s %s %s".formatted(topic, codec, from, count));
-        return outcome();
+        sendCommand("produce %s %s %s %s".formatted(topic, codec, from, count));
+        return awaitOutcome();
     }
 
     @Override
     public Outcome transact(String topic, String group) {
-        command("transact %s %s".formatted(topic, group));
-        return outcome();
+        sendCommand("transact %s %s".formatted(topic, group));
+        return awaitOutcome();
     }
 
-    private Outcome outcome() {
-        var answer = answer();
-        return switch (answer[0]) {
+    private Outcome awaitOutcome() {
+        var response = awaitResponse();
+        return switch (response[0]) {
             case "produced" -> new Outcome.Done();
-            case "cannot" -> new Outcome.Cannot(answer[2]);
-            default -> new Outcome.Failed(answer[2]);
+            case "cannot" -> new Outcome.Unsupported(response[2]);
+            default -> new Outcome.Failed(response[2]);
         };
     }
 
     @Override
     public void join(String group, List<String> topics) {
-        command("join %s %s".formatted(group, String.join(",", topics)));
+        sendCommand("join %s %s".formatted(group, String.join(",", topics)));
     }
 
     @Override
     public void leave() {
-        command("leave");
-        var answer = answer();
-        if (!answer[0].equals("left")) {
-            throw new IllegalStateException(history + " failed to leave the group: " + answer[2]);
+        sendCommand("leave");
+        var response = awaitResponse();
+        if (!response[0].equals("left")) {
+            throw new IllegalStateException(history + " failed to leave the group: " + response[2]);
         }
     }
 
@@ -132,7 +132,7 @@ final class DriverProcess implements ClientProcess {
     public void close() {
         try {
             process.getOutputStream().close();
-            if (!process.waitFor(END_TIMEOUT_S, TimeUnit.SECONDS)) {
+            if (!process.waitFor(EXIT_TIMEOUT_S, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
             }
         } catch (IOException e) {

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.ClusterProcess;
-import io.moldau.chaos.run.Topics;
+import io.moldau.chaos.run.TopicFixtures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,16 +42,16 @@ class ExactlyOnceIT {
 
     /// The maximum number of transactions. Up to this many records, each record has its own
     /// transaction, as is usual with Spring.
-    private static final int SPRING_TRANSACTIONS = 2_000;
+    private static final int MAX_SPRING_TRANSACTIONS = 2_000;
 
     private static final int SPRING_RECORDS =
-            Integer.getInteger("moldau.spring.records", SPRING_TRANSACTIONS);
+            Integer.getInteger("moldau.spring.records", MAX_SPRING_TRANSACTIONS);
 
     /// The input rate, which is limited so that the application is processing records at every
     /// kill.
     private static final int RECORDS_PER_MS = 2;
 
-    private static final Duration BETWEEN_KILLS =
+    private static final Duration KILL_INTERVAL =
             Duration.ofSeconds(Integer.getInteger("moldau.streams.kill.s", 4));
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
     private static final int PARTITIONS = 4;
@@ -63,12 +63,12 @@ class ExactlyOnceIT {
 
     /// Supplies input records to an application.
     private interface Input {
-        void give(String key, String number) throws IOException;
+        void send(String key, String number) throws IOException;
     }
 
     @BeforeAll
     void startCluster() {
-        cluster = Acceptance.startCluster("exactly-once", NODES);
+        cluster = AcceptanceSupport.startCluster("exactly-once", NODES);
     }
 
     @AfterAll
@@ -80,70 +80,70 @@ class ExactlyOnceIT {
 
     @ParameterizedTest(name = "Kafka Streams {0}")
     @ValueSource(strings = {"4.4.0", "3.9.1"})
-    void eachRecordIsCountedOnceThoughNodesAreKilled(String version) throws Exception {
+    void streamsCountsEachRecordOnceWhileNodesAreKilled(String version) throws Exception {
         var name = "streams-" + version;
-        var store = Acceptance.emptied(Acceptance.work().resolve(name + "-store"));
+        var store = AcceptanceSupport.cleanDirectory(AcceptanceSupport.workDirectory().resolve(name + "-store"));
 
-        var told =
-                pass(name, java(CountingStream.class, "kafka-" + name), RECORDS, store.toString());
+        var results =
+                runApplication(name, javaCommandLine(CountingStreamsApp.class, "kafka-" + name), RECORDS, store.toString());
 
-        assertNumbersFromOne(told, RECORDS);
+        assertConsecutiveValuesPerKey(results, RECORDS);
     }
 
     @Test
-    void aSpringServicePassesEachRecordOnOnceThoughNodesAreKilled() throws Exception {
-        var together = Integer.toString(Math.ceilDiv(SPRING_RECORDS, SPRING_TRANSACTIONS));
+    void springForwardsEachRecordOnceWhileNodesAreKilled() throws Exception {
+        var recordsPerTransaction = Integer.toString(Math.ceilDiv(SPRING_RECORDS, MAX_SPRING_TRANSACTIONS));
 
-        var told =
-                pass(
+        var results =
+                runApplication(
                         "spring",
-                        java(ForwardingService.class, "spring-kafka"),
+                        javaCommandLine(SpringForwardingService.class, "spring-kafka"),
                         SPRING_RECORDS,
-                        together);
+                        recordsPerTransaction);
 
-        assertNumbersFromOne(told, SPRING_RECORDS);
+        assertConsecutiveValuesPerKey(results, SPRING_RECORDS);
     }
 
     @Test
-    void librdkafkaPassesEachRecordOnOnceThoughNodesAreKilled() throws Exception {
-        Client.confluentPython().missing().ifPresent(Assumptions::abort);
-        var script = Client.extracted("forwarding_confluent_kafka_python.py");
+    void librdkafkaForwardsEachRecordOnceWhileNodesAreKilled() throws Exception {
+        ClientLibrary.confluentPython().unavailableReason().ifPresent(Assumptions::abort);
+        var script = ClientLibrary.extractScript("forwarding_confluent_kafka_python.py");
 
-        var told = pass("librdkafka", List.of(Client.Python.PYTHON, script.toString()), RECORDS);
+        var results = runApplication("librdkafka", List.of(ClientLibrary.Python.PYTHON, script.toString()), RECORDS);
 
-        assertNumbersFromOne(told, RECORDS);
+        assertConsecutiveValuesPerKey(results, RECORDS);
     }
 
     @Test
-    void connectSendsEachLineOfAFileOnceThoughNodesAreKilled() throws Exception {
+    void connectSendsEachLineOnceWhileNodesAreKilled() throws Exception {
         // given
-        var output = topic("out-connect", 1); // Lines have no key, so use one partition.
-        var folder = folder("connect");
-        var file = Files.createFile(folder.resolve("lines.txt"));
+        var output = createTopic("out-connect", 1); // Lines have no key, so use one partition.
+        var directory = createDirectory("connect");
+        var file = Files.createFile(directory.resolve("lines.txt"));
         var worker = new ConnectWorker();
-        var process = start(worker.commandLine(cluster.bootstrap(), folder), folder);
+        var process = start(worker.commandLine(cluster.bootstrap(), directory), directory);
 
         // when
-        List<String> told;
+        List<String> results;
         try (var lines = Files.newOutputStream(file)) {
-            worker.follow(file, output);
+            worker.createFileSource(file, output);
             Input input = (key, number) -> lines.write((key + " " + number + "\n").getBytes(UTF_8));
-            told = readWhileKilling(input, output, RECORDS);
+            results = readWhileKilling(input, output, RECORDS);
         } finally {
             process.destroyForcibly();
         }
 
         // then
-        assertNumbersFromOne(told, RECORDS);
+        assertConsecutiveValuesPerKey(results, RECORDS);
     }
 
     /// Asserts that the output values of each key are 1, 2, 3 and so on, which holds for every
     /// application here.
-    private static void assertNumbersFromOne(List<String> told, int records) {
-        assertThat(told.size()).as("output records").isEqualTo(records);
+    private static void assertConsecutiveValuesPerKey(List<String> results, int records) {
+        assertThat(results.size()).as("output records").isEqualTo(records);
         for (int i = 0; i < KEYS; i++) {
             var key = "key" + i + " ";
-            assertThat(told.stream().filter(line -> line.startsWith(key)).toList())
+            assertThat(results.stream().filter(line -> line.startsWith(key)).toList())
                     .isEqualTo(
                             IntStream.rangeClosed(1, records / KEYS)
                                     .mapToObj(n -> key + n)
@@ -153,55 +153,55 @@ class ExactlyOnceIT {
 
     /// Sends records through an application that reads one topic and writes another.
     ///
-    /// @param program the command line, to which the bootstrap address, the two topics and `more`
+    /// @param program the command line, to which the bootstrap address, the two topics and `extraArguments`
     ///     are appended
-    private List<String> pass(String name, List<String> program, int records, String... more)
+    private List<String> runApplication(String name, List<String> program, int records, String... extraArguments)
             throws IOException {
-        var input = topic("in-" + name, PARTITIONS);
-        var output = topic("out-" + name, PARTITIONS);
-        var line = new ArrayList<>(program);
-        line.addAll(List.of(cluster.bootstrap(), input, output));
-        line.addAll(List.of(more));
-        var process = start(line, folder(name));
+        var input = createTopic("in-" + name, PARTITIONS);
+        var output = createTopic("out-" + name, PARTITIONS);
+        var commandLine = new ArrayList<>(program);
+        commandLine.addAll(List.of(cluster.bootstrap(), input, output));
+        commandLine.addAll(List.of(extraArguments));
+        var process = start(commandLine, createDirectory(name));
         var settings = Map.<String, Object>of("bootstrap.servers", cluster.bootstrap());
         try (var producer =
                 new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
-            Input sending =
+            Input producerInput =
                     (key, number) -> {
                         var _ = producer.send(new ProducerRecord<>(input, key, number));
                     };
-            return readWhileKilling(sending, output, records);
+            return readWhileKilling(producerInput, output, records);
         } finally {
             process.destroyForcibly();
         }
     }
 
-    private String topic(String name, int partitions) {
-        var safe = Map.of("min.insync.replicas", "2");
-        Topics.create(
-                cluster.bootstrap(), new NewTopic(name, partitions, (short) NODES).configs(safe));
+    private String createTopic(String name, int partitions) {
+        var topicConfig = Map.of("min.insync.replicas", "2");
+        TopicFixtures.create(
+                cluster.bootstrap(), new NewTopic(name, partitions, (short) NODES).configs(topicConfig));
         return name;
     }
 
-    private static Path folder(String name) throws IOException {
-        return Files.createDirectories(Acceptance.emptied(Acceptance.work().resolve(name)));
+    private static Path createDirectory(String name) throws IOException {
+        return Files.createDirectories(AcceptanceSupport.cleanDirectory(AcceptanceSupport.workDirectory().resolve(name)));
     }
 
-    private static List<String> java(Class<?> program, String jars) {
-        var line = new ArrayList<>(Acceptance.java("256m"));
-        line.add("-Dorg.slf4j.simpleLogger.defaultLogLevel=warn");
-        line.addAll(
+    private static List<String> javaCommandLine(Class<?> program, String jars) {
+        var commandLine = new ArrayList<>(AcceptanceSupport.java("256m"));
+        commandLine.add("-Dorg.slf4j.simpleLogger.defaultLogLevel=warn");
+        commandLine.addAll(
                 List.of(
                         "-cp",
-                        Acceptance.classPath(program, Acceptance.client(jars)),
+                        AcceptanceSupport.classPath(program, AcceptanceSupport.client(jars)),
                         program.getName()));
-        return line;
+        return commandLine;
     }
 
-    private static Process start(List<String> line, Path folder) throws IOException {
-        return new ProcessBuilder(line)
+    private static Process start(List<String> commandLine, Path directory) throws IOException {
+        return new ProcessBuilder(commandLine)
                 .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("output.log").toFile())
+                .redirectOutput(directory.resolve("output.log").toFile())
                 .start();
     }
 
@@ -211,35 +211,35 @@ class ExactlyOnceIT {
     /// @return the records committed to `output`, each as the key, a space and the value
     private List<String> readWhileKilling(Input input, String output, int records)
             throws IOException {
-        var told = new ArrayList<String>();
-        try (var consumer = KeyedTopic.consumerOf(cluster.bootstrap(), output, "read_committed")) {
-            input.give("key0", "1");
+        var results = new ArrayList<String>();
+        try (var consumer = KeyedTopicVerifier.consumerOf(cluster.bootstrap(), output, "read_committed")) {
+            input.send("key0", "1");
             await("the first output record")
                     .pollInSameThread()
                     .atMost(TIMEOUT)
-                    .until(() -> told.addAll(poll(consumer, 200)));
-            long begin = System.nanoTime();
-            long nextKill = begin + BETWEEN_KILLS.toNanos() / 8;
+                    .until(() -> results.addAll(poll(consumer, 200)));
+            long startNanos = System.nanoTime();
+            long nextKill = startNanos + KILL_INTERVAL.toNanos() / 8;
             int kills = 0;
-            for (int given = 1; told.size() < records && since(begin).compareTo(TIMEOUT) < 0; ) {
+            for (int sent = 1; results.size() < records && since(startNanos).compareTo(TIMEOUT) < 0; ) {
                 for (;
-                        given < Math.min(records, since(begin).toMillis() * RECORDS_PER_MS);
-                        given++) {
-                    input.give("key" + given % KEYS, Integer.toString(1 + given / KEYS));
+                        sent < Math.min(records, since(startNanos).toMillis() * RECORDS_PER_MS);
+                        sent++) {
+                    input.send("key" + sent % KEYS, Integer.toString(1 + sent / KEYS));
                 }
                 if (System.nanoTime() > nextKill) {
-                    killOne();
+                    killAndRestartRandomNode();
                     kills++;
-                    nextKill = System.nanoTime() + BETWEEN_KILLS.toNanos();
+                    nextKill = System.nanoTime() + KILL_INTERVAL.toNanos();
                 }
-                told.addAll(poll(consumer, 100));
+                results.addAll(poll(consumer, 100));
             }
-            told.addAll(poll(consumer, 1_000)); // Any further record is a duplicate.
+            results.addAll(poll(consumer, 1_000)); // Any further record is a duplicate.
             System.out.printf(
                     "%s: %s records in %s s, %s nodes killed%n",
-                    output, told.size(), since(begin).toSeconds(), kills);
+                    output, results.size(), since(startNanos).toSeconds(), kills);
         }
-        return told;
+        return results;
     }
 
     private static Duration since(long nanos) {
@@ -254,7 +254,7 @@ class ExactlyOnceIT {
         return lines;
     }
 
-    private void killOne() {
+    private void killAndRestartRandomNode() {
         var node = cluster.node(1 + random.nextInt(NODES));
         node.kill();
         node.start();

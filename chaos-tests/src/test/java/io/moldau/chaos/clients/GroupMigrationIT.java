@@ -3,13 +3,13 @@ package io.moldau.chaos.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.chaos.load.Event;
+import io.moldau.chaos.load.DeliveryEvent;
 import io.moldau.chaos.load.GroupChecker;
-import io.moldau.chaos.load.MovingMember;
-import io.moldau.chaos.load.MovingMember.Register;
-import io.moldau.chaos.load.Producers;
-import io.moldau.chaos.run.Acceptance;
-import io.moldau.chaos.run.Topics;
+import io.moldau.chaos.load.IdempotentProducers;
+import io.moldau.chaos.load.MigrationGroupMember;
+import io.moldau.chaos.load.MigrationGroupMember.OwnershipTracker;
+import io.moldau.chaos.run.AcceptanceSupport;
+import io.moldau.chaos.run.TopicFixtures;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -30,56 +30,56 @@ import org.junit.jupiter.api.Test;
 class GroupMigrationIT {
     private static final int MEMBERS = Integer.getInteger("moldau.migration.members", 20);
     private static final int PARTITIONS = 2 * MEMBERS;
-    private static final Duration SETTLES = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String TOPIC = "moving";
     private static final String GROUP = "movers";
 
-    private final Register register = new Register();
-    private final Deque<MovingMember> members = new ArrayDeque<>();
-    private final List<MovingMember> all = new ArrayList<>();
+    private final OwnershipTracker ownership = new OwnershipTracker();
+    private final Deque<MigrationGroupMember> members = new ArrayDeque<>();
+    private final List<MigrationGroupMember> allMembers = new ArrayList<>();
 
     @Test
-    void aGroupMovesUnderLoadAndLosesNothing() {
+    void migratesUnderLoadWithoutLosingRecords() {
         try (var broker =
-                        Acceptance.startBroker(
+                        AcceptanceSupport.startBroker(
                                 "migration",
                                 "group.initial.rebalance.delay.ms=0",
                                 "group.consumer.heartbeat.interval.ms=300",
                                 "group.consumer.assignment.interval.ms=0");
                 var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
-            Topics.create(broker.bootstrap(), TOPIC, PARTITIONS);
-            var producers = new Producers(broker.bootstrap(), TOPIC, PARTITIONS);
+            TopicFixtures.create(broker.bootstrap(), TOPIC, PARTITIONS);
+            var producers = new IdempotentProducers(broker.bootstrap(), TOPIC, PARTITIONS);
             try (producers) {
                 producers.start(1);
                 for (int i = 0; i < MEMBERS; i++) {
-                    add(broker.bootstrap(), "classic");
+                    addMember(broker.bootstrap(), "classic");
                 }
                 awaitAllOwned();
-                move(broker.bootstrap(), "consumer");
-                assertThat(type(admin)).isEqualTo(GroupType.CONSUMER);
-                move(broker.bootstrap(), "classic");
-                assertThat(type(admin)).isEqualTo(GroupType.CLASSIC);
+                migrateTo(broker.bootstrap(), "consumer");
+                assertThat(groupType(admin)).isEqualTo(GroupType.CONSUMER);
+                migrateTo(broker.bootstrap(), "classic");
+                assertThat(groupType(admin)).isEqualTo(GroupType.CLASSIC);
             }
             awaitAllRead(producers.history());
-            members.forEach(MovingMember::close);
-            assertThat(register.faults()).isEmpty();
+            members.forEach(MigrationGroupMember::close);
+            assertThat(ownership.violations()).isEmpty();
         }
     }
 
-    private void add(String bootstrap, String protocol) {
-        var name = "member-" + all.size();
-        var member = new MovingMember(bootstrap, GROUP, TOPIC, protocol, name, register);
-        all.add(member);
+    private void addMember(String bootstrap, String protocol) {
+        var name = "member-" + allMembers.size();
+        var member = new MigrationGroupMember(bootstrap, GROUP, TOPIC, protocol, name, ownership);
+        allMembers.add(member);
         members.add(member);
     }
 
     /// Replaces the members, one at a time, with members that use `protocol`.
-    private void move(String bootstrap, String protocol) {
+    private void migrateTo(String bootstrap, String protocol) {
         for (int i = 0; i < MEMBERS; i++) {
-            add(bootstrap, protocol);
+            addMember(bootstrap, protocol);
             members.removeFirst().close();
             await("the new member has an assignment")
-                    .atMost(SETTLES)
+                    .atMost(TIMEOUT)
                     .until(members.getLast()::hasPartitions);
         }
         awaitAllOwned();
@@ -87,11 +87,11 @@ class GroupMigrationIT {
 
     private void awaitAllOwned() {
         await("every partition is assigned")
-                .atMost(SETTLES)
-                .until(() -> register.ownedCount() == PARTITIONS);
+                .atMost(TIMEOUT)
+                .until(() -> ownership.ownedCount() == PARTITIONS);
     }
 
-    private static GroupType type(Admin admin) {
+    private static GroupType groupType(Admin admin) {
         return get(admin.listGroups().all()).stream()
                 .filter(group -> group.groupId().equals(GROUP))
                 .findFirst()
@@ -103,20 +103,20 @@ class GroupMigrationIT {
         return future.toCompletionStage().toCompletableFuture().join();
     }
 
-    private void awaitAllRead(List<Event> produced) {
-        var ends = new HashMap<String, Long>();
+    private void awaitAllRead(List<DeliveryEvent> produced) {
+        var endOffsets = new HashMap<String, Long>();
         for (var event : produced) {
-            if (event instanceof Event.Acknowledged(_, var partition, _, long offset)) {
-                ends.merge(partition, offset + 1, Math::max);
+            if (event instanceof DeliveryEvent.Acknowledged(_, var partition, _, long offset)) {
+                endOffsets.merge(partition, offset + 1, Math::max);
             }
         }
         await("every record is consumed")
-                .atMost(SETTLES)
+                .atMost(TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(
                                         GroupChecker.check(
-                                                all.stream().map(MovingMember::history).toList(),
-                                                ends))
+                                                allMembers.stream().map(MigrationGroupMember::history).toList(),
+                                                endOffsets))
                                 .isEmpty());
     }
 }

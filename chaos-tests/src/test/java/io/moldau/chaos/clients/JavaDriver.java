@@ -21,8 +21,8 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /// The driver for `kafka-clients`. It is compiled once and runs against every version from 2.5 on.
-final class JavaDriver extends Driver {
-    private final Map<String, Object> extra = new HashMap<>();
+final class JavaDriver extends ClientDriver {
+    private final Map<String, Object> consumerOverrides = new HashMap<>();
     private Member member;
 
     private JavaDriver(String bootstrap) {
@@ -34,9 +34,9 @@ final class JavaDriver extends Driver {
         var driver = new JavaDriver(arguments[0]);
         for (int i = 1; i < arguments.length; i++) {
             var setting = arguments[i].split("=", 2);
-            driver.extra.put(setting[0], setting[1]);
+            driver.consumerOverrides.put(setting[0], setting[1]);
         }
-        driver.obey();
+        driver.runCommandLoop();
     }
 
     @Override
@@ -65,24 +65,24 @@ final class JavaDriver extends Driver {
     @Override
     String transact(String topic, String group) throws Exception {
         try (var consumer = newConsumer(group);
-                var producer = newTransactor(topic)) {
+                var producer = newTransactionalProducer(topic)) {
             producer.initTransactions();
             transact(producer, topic, 0, consumer.groupMetadata(), 5);
             producer.commitTransaction();
             transact(producer, topic, 10, consumer.groupMetadata(), 9);
             producer.abortTransaction();
             transact(producer, topic, 20, consumer.groupMetadata(), 7);
-            try (var successor = newTransactor(topic)) {
+            try (var successor = newTransactionalProducer(topic)) {
                 successor.initTransactions();
             }
-            if (commits(producer)) {
+            if (tryCommit(producer)) {
                 throw new IllegalStateException("a fenced producer committed its transaction");
             }
             return null;
         }
     }
 
-    private static boolean commits(KafkaProducer<String, String> producer) {
+    private static boolean tryCommit(KafkaProducer<String, String> producer) {
         try {
             producer.commitTransaction();
             return true;
@@ -110,7 +110,7 @@ final class JavaDriver extends Driver {
                 Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(offset)), group);
     }
 
-    private KafkaProducer<String, String> newTransactor(String topic) {
+    private KafkaProducer<String, String> newTransactionalProducer(String topic) {
         var settings = new HashMap<String, Object>();
         settings.put("bootstrap.servers", bootstrap);
         settings.put("transactional.id", topic);
@@ -129,11 +129,11 @@ final class JavaDriver extends Driver {
         settings.put("group.id", group);
         settings.put("auto.offset.reset", "earliest");
         settings.put("enable.auto.commit", "false");
-        if (!"consumer".equals(extra.get("group.protocol"))) { // KIP-848: group settings.
+        if (!"consumer".equals(consumerOverrides.get("group.protocol"))) { // KIP-848: group settings.
             settings.put("heartbeat.interval.ms", "300");
             settings.put("session.timeout.ms", "30000");
         }
-        settings.putAll(extra);
+        settings.putAll(consumerOverrides);
         return new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
     }
 
@@ -162,7 +162,7 @@ final class JavaDriver extends Driver {
                     consume();
                 }
             } catch (RuntimeException e) {
-                tell("failed", String.valueOf(e).replace('\n', ' '));
+                emit("failed", String.valueOf(e).replace('\n', ' '));
             }
         }
 
@@ -170,8 +170,8 @@ final class JavaDriver extends Driver {
             var polled = consumer.poll(Duration.ofMillis(POLL_MS));
             var positions = new HashMap<TopicPartition, OffsetAndMetadata>();
             for (var record : polled) {
-                var number = numberIn(record.value());
-                tell(
+                var number = recordNumber(record.value());
+                emit(
                         "record",
                         record.topic(),
                         record.partition(),
@@ -185,25 +185,25 @@ final class JavaDriver extends Driver {
             if (!positions.isEmpty()) {
                 consumer.commitSync(positions);
                 positions.forEach((tp, position) ->
-                        tell("committed", tp.topic(), tp.partition(), position.offset()));
+                        emit("committed", tp.topic(), tp.partition(), position.offset()));
             }
         }
 
         @Override
         public void onPartitionsAssigned(Collection<TopicPartition> added) {
-            tellAssignment();
+            emitAssignment();
         }
 
         @Override
         public void onPartitionsRevoked(Collection<TopicPartition> revoked) {
-            tell("revoked", named(revoked));
+            emit("revoked", format(revoked));
         }
 
-        private void tellAssignment() {
-            tell("assigned", named(consumer.assignment()));
+        private void emitAssignment() {
+            emit("assigned", format(consumer.assignment()));
         }
 
-        private static String named(Collection<TopicPartition> partitions) {
+        private static String format(Collection<TopicPartition> partitions) {
             return partitions.stream()
                     .map(TopicPartition::toString)
                     .sorted()

@@ -36,7 +36,7 @@ final class KcatProcess implements ClientProcess {
     private final MemberHistory history;
     private final Map<String, Long> positions = new HashMap<>();
     private Process member;
-    private Thread listener;
+    private Thread outputReader;
 
     KcatProcess(String name, String bootstrap, Path log) {
         this.bootstrap = bootstrap;
@@ -46,7 +46,7 @@ final class KcatProcess implements ClientProcess {
 
     @Override
     public Outcome transact(String topic, String group) {
-        return new Outcome.Cannot("kcat does not support transactions");
+        return new Outcome.Unsupported("kcat does not support transactions");
     }
 
     @Override
@@ -75,11 +75,11 @@ final class KcatProcess implements ClientProcess {
                             .start();
             try (var in = process.outputWriter(StandardCharsets.UTF_8)) {
                 for (long i = from; i < from + count; i++) {
-                    in.write(Driver.keyOf(i) + ":" + Driver.valueOf(i) + "\n");
+                    in.write(ClientDriver.keyOf(i) + ":" + ClientDriver.valueOf(i) + "\n");
                 }
             }
-            boolean ended = process.waitFor(TIMEOUT_S, TimeUnit.SECONDS);
-            if (ended && process.exitValue() == 0) {
+            boolean exited = process.waitFor(TIMEOUT_S, TimeUnit.SECONDS);
+            if (exited && process.exitValue() == 0) {
                 return new Outcome.Done();
             }
             process.destroyForcibly();
@@ -109,7 +109,7 @@ final class KcatProcess implements ClientProcess {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        listener = Thread.ofPlatform().daemon().start(this::readOutput);
+        outputReader = Thread.ofPlatform().daemon().start(this::readOutput);
     }
 
     private void readOutput() {
@@ -117,39 +117,39 @@ final class KcatProcess implements ClientProcess {
                 new BufferedReader(
                         new InputStreamReader(member.getInputStream(), StandardCharsets.UTF_8))) {
             for (var line = lines.readLine(); line != null; line = lines.readLine()) {
-                listen(line, System.currentTimeMillis());
+                onLine(line, System.currentTimeMillis());
             }
         } catch (IOException e) {
-            history.take(new String[] {"failed", "0", "cannot read the output: " + e.getMessage()});
+            history.onEvent(new String[] {"failed", "0", "cannot read the output: " + e.getMessage()});
         }
     }
 
-    private void listen(String line, long timeMs) {
+    private void onLine(String line, long timeMs) {
         var rebalance = REBALANCE.matcher(line);
         if (line.startsWith("record\t")) {
             var fields = line.split("\t", -1);
             var partition = fields[1] + "-" + fields[2];
             long offset = Long.parseLong(fields[3]);
-            history.received(timeMs, partition, offset);
+            history.onReceived(timeMs, partition, offset);
             positions.put(partition, offset + 1);
         } else if (rebalance.matches()) {
-            var partitions = partitionsIn(rebalance.group(2));
+            var partitions = parsePartitions(rebalance.group(2));
             if (rebalance.group(1).equals("assigned")) {
-                history.assigned(timeMs, partitions);
+                history.onAssigned(timeMs, partitions);
             } else {
-                history.revoked(timeMs, partitions);
+                history.onRevoked(timeMs, partitions);
                 positions.keySet().removeAll(partitions);
             }
         }
     }
 
     /// Returns a predicate that is true while the value does not change.
-    private static Predicate<Integer> same() {
+    private static Predicate<Integer> unchanged() {
         var last = new AtomicInteger(-1);
         return count -> last.getAndSet(count) == count;
     }
 
-    private static Set<String> partitionsIn(String text) {
+    private static Set<String> parsePartitions(String text) {
         return PARTITION
                 .matcher(text)
                 .results()
@@ -164,23 +164,23 @@ final class KcatProcess implements ClientProcess {
         await("kcat is idle")
                 .atMost(Duration.ofSeconds(TIMEOUT_S))
                 .during(IDLE)
-                .until(history::receivedCount, same());
-        var held = history.assignment();
+                .until(history::receivedCount, unchanged());
+        var assignment = history.assignment();
         member.toHandle()
                 .destroy(); // Unlike Process.destroy(), this keeps the output open.
         try {
             if (!member.waitFor(TIMEOUT_S, TimeUnit.SECONDS)) {
                 throw new IllegalStateException("kcat did not exit");
             }
-            listener.join();
+            outputReader.join();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);
         }
         long now = System.currentTimeMillis();
         positions.forEach((partition, position) -> {
-            if (held.contains(partition)) {
-                history.committed(now, partition, position);
+            if (assignment.contains(partition)) {
+                history.onCommitted(now, partition, position);
             }
         });
     }

@@ -1,6 +1,6 @@
 package io.moldau.chaos.clients;
 
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.run.AcceptanceSupport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -30,12 +30,12 @@ final class Librdkafka {
     private Librdkafka() {}
 
     /// Builds the library if necessary, and returns the reason if that fails.
-    static Optional<String> missing() {
-        var library = folder().resolve("librdkafka.so.1");
+    static Optional<String> unavailableReason() {
+        var library = libraryDirectory().resolve("librdkafka.so.1");
         if (Files.exists(library)) {
             return Optional.empty();
         }
-        var home = Acceptance.emptied(home());
+        var home = AcceptanceSupport.cleanDirectory(home());
         try {
             Files.createDirectories(home);
             var log = home.resolve("build.log");
@@ -59,14 +59,14 @@ final class Librdkafka {
 
     /// Returns the environment that makes a program load this library instead of the system's.
     static Map<String, String> environment() {
-        return Map.of("LD_LIBRARY_PATH", folder().toString());
+        return Map.of("LD_LIBRARY_PATH", libraryDirectory().toString());
     }
 
     private static Path home() {
-        return Acceptance.client("librdkafka");
+        return AcceptanceSupport.client("librdkafka");
     }
 
-    private static Path folder() {
+    private static Path libraryDirectory() {
         return home().resolve("src");
     }
 }

@@ -1,10 +1,10 @@
 package io.moldau.chaos.clients;
 
-import io.moldau.chaos.load.GroupEvent;
-import io.moldau.chaos.load.GroupEvent.Assigned;
-import io.moldau.chaos.load.GroupEvent.Committed;
-import io.moldau.chaos.load.GroupEvent.Received;
-import io.moldau.chaos.load.GroupEvent.Revoked;
+import io.moldau.chaos.load.MemberEvent;
+import io.moldau.chaos.load.MemberEvent.Assigned;
+import io.moldau.chaos.load.MemberEvent.Committed;
+import io.moldau.chaos.load.MemberEvent.Received;
+import io.moldau.chaos.load.MemberEvent.Revoked;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,49 +16,49 @@ import java.util.TreeSet;
 /// and read by the test.
 final class MemberHistory {
     private final String member;
-    private final List<GroupEvent> events = new ArrayList<>();
+    private final List<MemberEvent> events = new ArrayList<>();
     private final List<String> log = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();
     private final Set<String> assignment = new TreeSet<>();
-    private int received;
+    private int receivedCount;
 
     MemberHistory(String member) {
         this.member = member;
     }
 
     /// Records one line of a driver's output, split into its fields.
-    synchronized void take(String[] fields) {
+    synchronized void onEvent(String[] fields) {
         long timeMs = Long.parseLong(fields[1]);
         switch (fields[0]) {
-            case "assigned" -> assigned(timeMs, partitions(fields));
-            case "revoked" -> revoked(timeMs, partitions(fields));
+            case "assigned" -> onAssigned(timeMs, partitions(fields));
+            case "revoked" -> onRevoked(timeMs, partitions(fields));
             case "record" ->
-                    received(timeMs, fields[2] + "-" + fields[3], Long.parseLong(fields[4]));
+                    onReceived(timeMs, fields[2] + "-" + fields[3], Long.parseLong(fields[4]));
             case "committed" ->
-                    committed(timeMs, fields[2] + "-" + fields[3], Long.parseLong(fields[4]));
+                    onCommitted(timeMs, fields[2] + "-" + fields[3], Long.parseLong(fields[4]));
             case "log" -> log.add(fields[2]);
             case "failed" -> failures.add(fields[2]);
             default -> throw new IllegalArgumentException("unknown event " + fields[0]);
         }
     }
 
-    synchronized void assigned(long timeMs, Set<String> partitions) {
+    synchronized void onAssigned(long timeMs, Set<String> partitions) {
         events.add(new Assigned(member, timeMs, partitions));
         assignment.clear();
         assignment.addAll(partitions);
     }
 
-    synchronized void revoked(long timeMs, Set<String> partitions) {
+    synchronized void onRevoked(long timeMs, Set<String> partitions) {
         events.add(new Revoked(member, timeMs, partitions));
         assignment.removeAll(partitions);
     }
 
-    synchronized void received(long timeMs, String partition, long offset) {
+    synchronized void onReceived(long timeMs, String partition, long offset) {
         events.add(new Received(member, timeMs, partition, offset));
-        received++;
+        receivedCount++;
     }
 
-    synchronized void committed(long timeMs, String partition, long offset) {
+    synchronized void onCommitted(long timeMs, String partition, long offset) {
         events.add(new Committed(member, timeMs, partition, offset));
     }
 
@@ -70,12 +70,12 @@ final class MemberHistory {
         return Set.copyOf(assignment);
     }
 
-    synchronized List<GroupEvent> events() {
+    synchronized List<MemberEvent> events() {
         return List.copyOf(events);
     }
 
     synchronized int receivedCount() {
-        return received;
+        return receivedCount;
     }
 
     /// Returns the longest interval between two records of a partition that stayed assigned to the
@@ -88,8 +88,8 @@ final class MemberHistory {
                 case Assigned assigned -> lastMs.keySet().retainAll(assigned.partitions());
                 case Revoked revoked -> lastMs.keySet().removeAll(revoked.partitions());
                 case Received record -> {
-                    var before = lastMs.put(record.partition(), record.timeMs());
-                    longestMs = Math.max(longestMs, before == null ? 0 : record.timeMs() - before);
+                    var previousMs = lastMs.put(record.partition(), record.timeMs());
+                    longestMs = Math.max(longestMs, previousMs == null ? 0 : record.timeMs() - previousMs);
                 }
                 case Committed _ -> {
                     // Commits do not affect the pause.
@@ -111,6 +111,6 @@ final class MemberHistory {
     @Override
     public synchronized String toString() {
         return "%s owns %s, received %s%s"
-                .formatted(member, assignment, received, failures.isEmpty() ? "" : ", " + failures);
+                .formatted(member, assignment, receivedCount, failures.isEmpty() ? "" : ", " + failures);
     }
 }

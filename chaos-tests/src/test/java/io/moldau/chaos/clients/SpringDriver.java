@@ -32,8 +32,8 @@ import org.springframework.kafka.support.Acknowledgment;
 ///
 /// The assignment is parsed from the line that Spring logs, because that line is what Spring's
 /// users see.
-final class SpringDriver extends Driver {
-    private static final Logger SPRING = Logger.getLogger("org.springframework.kafka");
+final class SpringDriver extends ClientDriver {
+    private static final Logger SPRING_LOGGER = Logger.getLogger("org.springframework.kafka");
     private static final Pattern REBALANCE =
             Pattern.compile(".*: partitions (assigned|revoked): \\[(.*)]");
 
@@ -47,23 +47,23 @@ final class SpringDriver extends Driver {
 
     /// The settings common to all clients of the application.
     record Settings(Map<String, Object> values) {
-        private Map<String, Object> with(Map<String, Object> more) {
+        private Map<String, Object> with(Map<String, Object> overrides) {
             var all = new HashMap<>(values);
-            all.putAll(more);
+            all.putAll(overrides);
             return all;
         }
     }
 
     /// @param arguments the bootstrap address, then `key=value` settings for all clients
     public static void main(String[] arguments) throws IOException {
-        SPRING.addHandler(new RebalanceLines());
+        SPRING_LOGGER.addHandler(new RebalanceLogHandler());
         var settings = new HashMap<String, Object>();
         for (int i = 1; i < arguments.length; i++) {
             var setting = arguments[i].split("=", 2);
             settings.put(setting[0], setting[1]);
         }
         settings.put("bootstrap.servers", arguments[0]);
-        new SpringDriver(arguments[0], new Settings(settings)).obey();
+        new SpringDriver(arguments[0], new Settings(settings)).runCommandLoop();
     }
 
     @Override
@@ -87,13 +87,13 @@ final class SpringDriver extends Driver {
 
     @Override
     void join(String group, List<String> topics) {
-        var facts =
+        var properties =
                 Map.<String, Object>of(
                         "moldau.group", group, "moldau.topics", String.join(",", topics));
         context = new AnnotationConfigApplicationContext();
         context.getEnvironment()
                 .getPropertySources()
-                .addFirst(new MapPropertySource("moldau", facts));
+                .addFirst(new MapPropertySource("moldau", properties));
         context.registerBean(Settings.class, () -> common);
         context.register(Application.class);
         context.refresh();
@@ -137,8 +137,8 @@ final class SpringDriver extends Driver {
                 List<ConsumerRecord<String, String>> records, Acknowledgment acknowledgment) {
             var positions = new HashMap<String, Long>();
             for (var record : records) {
-                var number = numberIn(record.value());
-                tell(
+                var number = recordNumber(record.value());
+                emit(
                         "record",
                         record.topic(),
                         record.partition(),
@@ -148,32 +148,32 @@ final class SpringDriver extends Driver {
                 positions.put(record.topic() + "\t" + record.partition(), record.offset() + 1);
             }
             acknowledgment.acknowledge();
-            positions.forEach((partition, offset) -> tell("committed", partition, offset));
+            positions.forEach((partition, offset) -> emit("committed", partition, offset));
         }
     }
 
     /// Parses lines such as `edu-topic01-cg: partitions assigned: [edu-topic01-0, edu-topic01-1]`.
     /// With the consumer protocol, a line lists only the added or revoked partitions.
-    private static final class RebalanceLines extends Handler {
+    private static final class RebalanceLogHandler extends Handler {
         private final Set<String> owned = new TreeSet<>();
 
         @Override
         public void publish(LogRecord line) {
             var rebalance = REBALANCE.matcher(line.getMessage());
             if (rebalance.matches()) {
-                tell("log", line.getMessage());
-                follow(rebalance.group(1), rebalance.group(2).replace(" ", ""));
+                emit("log", line.getMessage());
+                updateAssignment(rebalance.group(1), rebalance.group(2).replace(" ", ""));
             }
         }
 
-        private void follow(String event, String named) {
-            var partitions = named.isEmpty() ? Set.<String>of() : Set.of(named.split(","));
+        private void updateAssignment(String event, String partitionList) {
+            var partitions = partitionList.isEmpty() ? Set.<String>of() : Set.of(partitionList.split(","));
             if (event.equals("assigned")) {
                 owned.addAll(partitions);
-                tell(event, String.join(",", owned));
+                emit(event, String.join(",", owned));
             } else {
                 owned.removeAll(partitions);
-                tell(event, named);
+                emit(event, partitionList);
             }
         }
 

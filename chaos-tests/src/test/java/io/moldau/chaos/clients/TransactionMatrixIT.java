@@ -3,9 +3,9 @@ package io.moldau.chaos.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.clients.ClientProcess.Outcome;
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
-import io.moldau.chaos.run.Topics;
+import io.moldau.chaos.run.TopicFixtures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +27,7 @@ class TransactionMatrixIT {
 
     @BeforeAll
     void startBroker() {
-        broker = Acceptance.startBroker("transaction-matrix");
+        broker = AcceptanceSupport.startBroker("transaction-matrix");
     }
 
     @AfterAll
@@ -37,20 +37,20 @@ class TransactionMatrixIT {
         }
     }
 
-    static List<Client> clients() {
-        var clients = new ArrayList<>(Client.all());
-        clients.add(1, new Client.Java("4.0.0", List.of()));
-        return clients.stream().filter(Client::isWanted).toList();
+    static List<ClientLibrary> clients() {
+        var clients = new ArrayList<>(ClientLibrary.all());
+        clients.add(1, new ClientLibrary.Java("4.0.0", List.of()));
+        return clients.stream().filter(ClientLibrary::isSelected).toList();
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("clients")
-    void whatIsCommittedIsThereAndNothingElse(Client client) throws Exception {
+    void onlyCommittedRecordsAndOffsetsAreVisible(ClientLibrary client) throws Exception {
         // given
-        client.missing().ifPresent(Assumptions::abort);
+        client.unavailableReason().ifPresent(Assumptions::abort);
         var topic = "transactions." + client.name().replace(' ', '-');
         var group = "group." + topic;
-        Topics.create(broker.bootstrap(), topic, 3);
+        TopicFixtures.create(broker.bootstrap(), topic, 3);
 
         // when
         Outcome outcome;
@@ -59,16 +59,16 @@ class TransactionMatrixIT {
         }
 
         // then
-        Assumptions.assumeFalse(outcome instanceof Outcome.Cannot, outcome::toString);
+        Assumptions.assumeFalse(outcome instanceof Outcome.Unsupported, outcome::toString);
         assertThat(outcome).isEqualTo(new Outcome.Done());
-        assertThat(KeyedTopic.readCommitted(broker.bootstrap(), topic, 10))
+        assertThat(KeyedTopicVerifier.readCommitted(broker.bootstrap(), topic, 10))
                 .extracting(ConsumerRecord::value)
-                .extracting(value -> Driver.numberIn(value))
+                .extracting(value -> ClientDriver.recordNumber(value))
                 .containsExactlyInAnyOrder("0", "1", "2", "3", "4", "5", "6", "7", "8", "9");
-        assertThat(committed(group, topic)).isEqualTo(5);
+        assertThat(committedOffset(group, topic)).isEqualTo(5);
     }
 
-    private long committed(String group, String topic) throws Exception {
+    private long committedOffset(String group, String topic) throws Exception {
         try (var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
             return admin.listConsumerGroupOffsets(group)
                     .partitionsToOffsetAndMetadata()

@@ -2,7 +2,7 @@ package io.moldau.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,20 +37,20 @@ class AcksTableIT {
     private static final int REPLICAS = 3;
     private static final int LEADER = 1;
     private static final List<String> ACKS = List.of("0", "1", "all");
-    private static final String RECORD_INTO = System.getProperty("moldau.golden.record");
+    private static final String GOLDEN_OUTPUT_DIRECTORY = System.getProperty("moldau.golden.record");
 
     /// How long to wait for accepted records to become readable. A record that takes longer counts
     /// as unreadable.
-    private static final Duration BECOMES_READABLE = Duration.ofSeconds(4);
+    private static final Duration READ_DURATION = Duration.ofSeconds(4);
 
     private static final Duration POLL = Duration.ofMillis(100);
 
-    private static final Map<String, String> ANSWERS = new LinkedHashMap<>();
-    private static final Map<String, Long> READABLE = new LinkedHashMap<>();
+    private static final Map<String, String> PRODUCE_RESULTS = new LinkedHashMap<>();
+    private static final Map<String, Long> READABLE_COUNTS = new LinkedHashMap<>();
 
     @BeforeAll
-    static void playAllCells() throws IOException {
-        try (var cluster = Acceptance.startCluster("acks-table", NODES);
+    static void runAllCombinations() throws IOException {
+        try (var cluster = AcceptanceSupport.startCluster("acks-table", NODES);
                 var view = new ClusterView(cluster.bootstrap())) {
             view.awaitNodes(NODES);
             var topics = new ArrayList<String>();
@@ -62,29 +62,29 @@ class AcksTableIT {
             }
             var bootstrap = cluster.node(LEADER).bootstrap();
             for (int alive = REPLICAS; alive > 0; alive--) {
-                int left = alive;
-                topics.forEach(topic -> view.awaitIsr(topic, left));
-                playCellsOf(alive, bootstrap);
+                int isrSize = alive;
+                topics.forEach(topic -> view.awaitIsr(topic, isrSize));
+                runCombinations(alive, bootstrap);
                 cluster.node(alive).kill();
             }
             // Kafka brokers cannot complete a controlled shutdown when so few are left.
             cluster.nodes().stream().filter(BrokerProcess::isAlive).forEach(BrokerProcess::kill);
         }
-        if (RECORD_INTO != null) {
-            record();
+        if (GOLDEN_OUTPUT_DIRECTORY != null) {
+            writeGoldenFiles();
         }
     }
 
-    private static void playCellsOf(int alive, String bootstrap) {
+    private static void runCombinations(int alive, String bootstrap) {
         for (int minIsr = 1; minIsr <= REPLICAS; minIsr++) {
             for (var acks : ACKS) {
-                ANSWERS.put(
+                PRODUCE_RESULTS.put(
                         "%s,%s,%s".formatted(alive, minIsr, acks),
-                        answer(bootstrap, topic(minIsr), acks));
+                        produceResult(bootstrap, topic(minIsr), acks));
             }
         }
-        readable(bootstrap)
-                .forEach((topic, count) -> READABLE.put("%s,%s".formatted(alive, topic), count));
+        readableCounts(bootstrap)
+                .forEach((topic, count) -> READABLE_COUNTS.put("%s,%s".formatted(alive, topic), count));
     }
 
     private static String topic(int minIsr) {
@@ -92,7 +92,7 @@ class AcksTableIT {
     }
 
     /// Sends one record without retries and returns `ok` or the name of the error.
-    private static String answer(String bootstrap, String topic, String acks) {
+    private static String produceResult(String bootstrap, String topic, String acks) {
         var settings =
                 Map.<String, Object>of(
                         "bootstrap.servers",
@@ -120,8 +120,8 @@ class AcksTableIT {
     }
 
     /// Returns the number of records that a consumer can read from each topic within
-    /// [#BECOMES_READABLE].
-    private static Map<String, Long> readable(String bootstrap) {
+    /// [#READ_DURATION].
+    private static Map<String, Long> readableCounts(String bootstrap) {
         var settings = Map.<String, Object>of("bootstrap.servers", bootstrap);
         var counts = new HashMap<String, Long>();
         try (var consumer =
@@ -133,7 +133,7 @@ class AcksTableIT {
             }
             consumer.assign(partitions);
             consumer.seekToBeginning(partitions);
-            long end = System.nanoTime() + BECOMES_READABLE.toNanos();
+            long end = System.nanoTime() + READ_DURATION.toNanos();
             while (System.nanoTime() < end) {
                 consumer.poll(POLL).forEach(record -> counts.merge(record.topic(), 1L, Long::sum));
             }
@@ -141,27 +141,27 @@ class AcksTableIT {
         return counts;
     }
 
-    private static void record() throws IOException {
-        var folder = Files.createDirectories(Path.of(RECORD_INTO));
-        var answers = new StringBuilder("alive,min.insync.replicas,acks,answer\n");
-        ANSWERS.forEach((cell, answer) -> answers.append(cell + "," + answer + "\n"));
-        Files.writeString(folder.resolve("acks-answers.csv"), answers);
+    private static void writeGoldenFiles() throws IOException {
+        var directory = Files.createDirectories(Path.of(GOLDEN_OUTPUT_DIRECTORY));
+        var results = new StringBuilder("alive,min.insync.replicas,acks,answer\n");
+        PRODUCE_RESULTS.forEach((combination, result) -> results.append(combination + "," + result + "\n"));
+        Files.writeString(directory.resolve("acks-answers.csv"), results);
         var readable = new StringBuilder("alive,topic,readable\n");
-        READABLE.forEach((row, count) -> readable.append(row + "," + count + "\n"));
-        Files.writeString(folder.resolve("acks-readable.csv"), readable);
+        READABLE_COUNTS.forEach((row, count) -> readable.append(row + "," + count + "\n"));
+        Files.writeString(directory.resolve("acks-readable.csv"), readable);
     }
 
     @ParameterizedTest(name = "{0} alive, min.insync.replicas={1}, acks={2}: {3}")
     @CsvFileSource(resources = "/cluster/acks-answers.csv", numLinesToSkip = 1)
-    void aProducerIsAnsweredAsByKafka(int alive, int minIsr, String acks, String answer) {
-        assertThat(ANSWERS).containsEntry("%s,%s,%s".formatted(alive, minIsr, acks), answer);
+    void produceResultMatchesKafka(int alive, int minIsr, String acks, String result) {
+        assertThat(PRODUCE_RESULTS).containsEntry("%s,%s,%s".formatted(alive, minIsr, acks), result);
     }
 
     /// Below `min.insync.replicas`, no new record becomes readable, and earlier records stay
     /// readable.
     @ParameterizedTest(name = "{0} alive, {1}: {2} records")
     @CsvFileSource(resources = "/cluster/acks-readable.csv", numLinesToSkip = 1)
-    void aConsumerReadsWhatItReadsFromKafka(int alive, String topic, long count) {
-        assertThat(READABLE).containsEntry("%s,%s".formatted(alive, topic), count);
+    void readableRecordCountMatchesKafka(int alive, String topic, long count) {
+        assertThat(READABLE_COUNTS).containsEntry("%s,%s".formatted(alive, topic), count);
     }
 }

@@ -4,7 +4,7 @@ import static io.moldau.chaos.cluster.ClusterView.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.ClusterProcess;
 import java.time.Duration;
@@ -38,11 +38,11 @@ class AnyNodeIT {
     private static final int NODES = 3;
     private static final int TOPICS = Integer.getInteger("moldau.anynode.topics", 30);
     private static final int GROUPS = 20;
-    private static final Duration SETTLES = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @Test
-    void everyNodeDoesAndShowsTheSame() {
-        try (var cluster = Acceptance.cluster("any-node", NODES);
+    void everyNodeHandlesAdminRequestsConsistently() {
+        try (var cluster = AcceptanceSupport.cluster("any-node", NODES);
                 var view = new ClusterView(cluster.bootstrap())) {
             cluster.start();
             view.awaitNodes(NODES);
@@ -50,9 +50,9 @@ class AnyNodeIT {
             try {
                 producesThroughOtherNodesAsSoonAsATopicIsCreated(cluster, admins);
                 view.awaitFullIsr("topic-0");
-                movesAPartitionAndItsLeaderBack(admins);
+                reassignsAPartitionAndRestoresItsPreferredLeader(admins);
                 listsEachGroupOnce(admins);
-                describesTheQuorumAlike(admins);
+                describesTheQuorumConsistently(admins);
                 changesTheSettingsOfAnotherNode(admins);
             } finally {
                 admins.forEach(Admin::close);
@@ -88,17 +88,17 @@ class AnyNodeIT {
         try (var producer =
                 new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
             for (int partition = 0; partition < 3; partition++) {
-                sends(producer, new ProducerRecord<>("topic-" + (TOPICS - 1), partition, "k", "v"));
+                assertSendSucceeds(producer, new ProducerRecord<>("topic-" + (TOPICS - 1), partition, "k", "v"));
             }
         }
     }
 
-    private static void sends(
+    private static void assertSendSucceeds(
             KafkaProducer<String, String> producer, ProducerRecord<String, String> record) {
-        assertThat(producer.send(record)).succeedsWithin(SETTLES);
+        assertThat(producer.send(record)).succeedsWithin(TIMEOUT);
     }
 
-    private static void movesAPartitionAndItsLeaderBack(List<Admin> admins) {
+    private static void reassignsAPartitionAndRestoresItsPreferredLeader(List<Admin> admins) {
         var partition = new TopicPartition("topic-0", 0);
         var before = replicas(admins.get(0), partition);
         var target = List.of(before.get(1), before.get(2));
@@ -110,26 +110,26 @@ class AnyNodeIT {
                                         Optional.of(new NewPartitionReassignment(target))))
                         .all());
         await("the reassignment completes")
-                .atMost(SETTLES)
+                .atMost(TIMEOUT)
                 .until(() ->
                         get(admins.get(2).listPartitionReassignments().reassignments()).isEmpty());
         assertThat(replicas(admins.get(0), partition)).isEqualTo(target);
 
-        var widened = List.of(before.get(0), before.get(1), before.get(2));
+        var original = List.of(before.get(0), before.get(1), before.get(2));
         get(
                 admins.get(2)
                         .alterPartitionReassignments(
                                 Map.of(
                                         partition,
-                                        Optional.of(new NewPartitionReassignment(widened))))
+                                        Optional.of(new NewPartitionReassignment(original))))
                         .all());
         await("the reassignment to the original replicas completes")
-                .atMost(SETTLES)
+                .atMost(TIMEOUT)
                 .until(() ->
                         get(admins.get(0).listPartitionReassignments().reassignments()).isEmpty());
         get(admins.get(0).electLeaders(ElectionType.PREFERRED, null).partitions());
         await("the preferred replica is the leader")
-                .atMost(SETTLES)
+                .atMost(TIMEOUT)
                 .until(() -> leader(admins.get(1), partition) == before.getFirst());
     }
 
@@ -179,7 +179,7 @@ class AnyNodeIT {
         assertThat(coordinators).isEqualTo(Set.of(1, 2, 3));
     }
 
-    private static void describesTheQuorumAlike(List<Admin> admins) {
+    private static void describesTheQuorumConsistently(List<Admin> admins) {
         for (var admin : admins) {
             QuorumInfo quorum = get(admin.describeMetadataQuorum().quorumInfo());
             assertThat(quorum.voters()).hasSize(NODES);

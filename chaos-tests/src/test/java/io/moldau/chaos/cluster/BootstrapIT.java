@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.load.DeliveryChecker;
-import io.moldau.chaos.load.Producers;
-import io.moldau.chaos.load.Records;
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.load.IdempotentProducers;
+import io.moldau.chaos.load.ProducedRecordReader;
+import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.BrokerProcess.Launch;
-import io.moldau.chaos.run.Topics;
+import io.moldau.chaos.run.TopicFixtures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -29,9 +29,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Nodes bootstrap a cluster or join an existing one, with no manual step to format, elect or
 /// register.
 class BootstrapIT {
-    private static final int OTHER_CLUSTER = 6;
+    private static final int EXIT_CLUSTER_ID_MISMATCH = 6;
     private static final int PARTITIONS = 3;
-    private static final Duration SETTLES = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final int ROUNDS = Integer.getInteger("moldau.bootstrap.rounds", 1);
 
     private final List<BrokerProcess> brokers = new ArrayList<>();
@@ -46,27 +46,27 @@ class BootstrapIT {
     }
 
     /// Allocates the inter-node ports of a set of nodes and builds their launch configurations.
-    private static final class Plan {
+    private static final class NodeLayout {
         private final String name;
         private final List<Integer> ports;
 
-        Plan(String name, int size) {
+        NodeLayout(String name, int size) {
             this.name = name;
-            this.ports = IntStream.range(0, size).map(_ -> Acceptance.freePort()).boxed().toList();
+            this.ports = IntStream.range(0, size).map(_ -> AcceptanceSupport.freePort()).boxed().toList();
         }
 
         String address(int id) {
             return "127.0.0.1:" + ports.get(id - 1);
         }
 
-        String all() {
+        String allAddresses() {
             return IntStream.rangeClosed(1, ports.size())
                     .mapToObj(this::address)
                     .collect(Collectors.joining(","));
         }
 
         Launch node(int id) {
-            return Acceptance.launch(name + "-" + id)
+            return AcceptanceSupport.launch(name + "-" + id)
                     .withOverrides("cluster.listen=" + address(id), "admin.listen=none");
         }
 
@@ -85,40 +85,40 @@ class BootstrapIT {
     /// wait for a node to serve before it starts the next.
     @ParameterizedTest
     @ValueSource(strings = {"1 2 3", "3 1 2", "123"})
-    void threeNodesFoundAClusterInAnyOrder(String order) {
+    void threeNodesBootstrapInAnyOrder(String order) {
         for (int round = 0; round < ROUNDS; round++) {
-            var plan = new Plan("order-" + order.replace(' ', '-') + "-" + round, 3);
+            var layout = new NodeLayout("order-" + order.replace(' ', '-') + "-" + round, 3);
             var nodes =
                     IntStream.rangeClosed(1, 3)
-                            .mapToObj(id -> add(plan.joining(id, plan.all())))
+                            .mapToObj(id -> add(layout.joining(id, layout.allAddresses())))
                             .toList();
 
             // when
-            long begin = System.nanoTime();
+            long startNanos = System.nanoTime();
             for (char id : order.replace(" ", "").toCharArray()) {
                 nodes.get(id - '1').launch();
                 if (order.contains(" ")) {
-                    awaitLog(nodes.get(id - '1'));
+                    awaitDiscovery(nodes.get(id - '1'));
                 }
             }
             nodes.forEach(BrokerProcess::awaitServing);
-            var took = Duration.ofNanos(System.nanoTime() - begin);
+            var elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
 
             // then
             try (var view = new ClusterView(nodes.getFirst().bootstrap())) {
                 view.awaitNodes(3);
                 assertThat(quorum(view).voters()).hasSize(3);
-                worksAcross(view, nodes);
+                assertReplicates(view, nodes);
             }
-            System.out.printf("start order %s: %s ms%n", order, took.toMillis());
+            System.out.printf("start order %s: %s ms%n", order, elapsed.toMillis());
             stopAll();
         }
     }
 
     /// Waits until the node is discovering its peers or, if it is the last one, serving.
-    private static void awaitLog(BrokerProcess broker) {
+    private static void awaitDiscovery(BrokerProcess broker) {
         await("the node starts peer discovery")
-                .atMost(SETTLES)
+                .atMost(TIMEOUT)
                 .until(() ->
                         broker.logText().contains("waiting for the cluster")
                                 || broker.logText().contains("serving"));
@@ -130,33 +130,33 @@ class BootstrapIT {
 
     /// Asserts that records produced through one node reach three replicas and are readable through
     /// another node.
-    private static void worksAcross(ClusterView view, List<BrokerProcess> nodes) {
-        Topics.create(nodes.get(1).bootstrap(), new NewTopic("orders", PARTITIONS, (short) 3));
-        try (var producers = new Producers(nodes.get(2).bootstrap(), "orders", PARTITIONS)) {
+    private static void assertReplicates(ClusterView view, List<BrokerProcess> nodes) {
+        TopicFixtures.create(nodes.get(1).bootstrap(), new NewTopic("orders", PARTITIONS, (short) 3));
+        try (var producers = new IdempotentProducers(nodes.get(2).bootstrap(), "orders", PARTITIONS)) {
             producers.start(1);
-            await().atMost(SETTLES).until(() -> producers.acknowledgedCount() > 100);
+            await().atMost(TIMEOUT).until(() -> producers.acknowledgedCount() > 100);
             assertThat(producers.failures()).isEmpty();
         }
         view.awaitFullIsr("orders");
-        assertThat(Records.readBack(nodes.getFirst().bootstrap(), "orders", PARTITIONS))
+        assertThat(ProducedRecordReader.readBack(nodes.getFirst().bootstrap(), "orders", PARTITIONS))
                 .isNotEmpty();
     }
 
     @Test
-    void aClusterOfOneGrowsToFiveWhileItServes() {
+    void singleNodeClusterGrowsToFiveUnderLoad() {
         // given
-        var plan = new Plan("growth", 5);
-        var first = add(plan.node(1));
+        var layout = new NodeLayout("growth", 5);
+        var first = add(layout.node(1));
         first.start();
-        Topics.create(first.bootstrap(), "ledger", PARTITIONS);
+        TopicFixtures.create(first.bootstrap(), "ledger", PARTITIONS);
 
         // when
-        var producers = new Producers(first.bootstrap(), "ledger", PARTITIONS);
+        var producers = new IdempotentProducers(first.bootstrap(), "ledger", PARTITIONS);
         try (producers;
                 var view = new ClusterView(first.bootstrap())) {
             producers.start(1);
             for (int id = 2; id <= 5; id++) {
-                add(plan.joining(id, plan.address(1))).start();
+                add(layout.joining(id, layout.address(1))).start();
                 view.awaitNodes(id);
                 if (id == 3) {
                     awaitVoters(view, 3);
@@ -165,37 +165,37 @@ class BootstrapIT {
 
             // then
             awaitVoters(view, 5);
-            worksAcross(view, brokers);
+            assertReplicates(view, brokers);
             assertThat(producers.failures()).isEmpty();
         }
         var history = new ArrayList<>(producers.history());
-        history.addAll(Records.readBack(first.bootstrap(), "ledger", PARTITIONS));
+        history.addAll(ProducedRecordReader.readBack(first.bootstrap(), "ledger", PARTITIONS));
         assertThat(DeliveryChecker.check(history)).isEmpty();
     }
 
     private static void awaitVoters(ClusterView view, int count) {
         await(count + " voters")
-                .atMost(SETTLES)
+                .atMost(TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> quorum(view).voters().size() == count);
     }
 
     @Test
-    void aNodeThatLostItsDiskIsReplacedByItself() throws Exception {
+    void nodeWithAWipedDiskRejoinsAutomatically() throws Exception {
         // given
-        var plan = new Plan("wiped", 3);
-        IntStream.rangeClosed(1, 3).forEach(id -> add(plan.joining(id, plan.all())).launch());
+        var layout = new NodeLayout("wiped", 3);
+        IntStream.rangeClosed(1, 3).forEach(id -> add(layout.joining(id, layout.allAddresses())).launch());
         brokers.forEach(BrokerProcess::awaitServing);
         try (var view = new ClusterView(brokers.getFirst().bootstrap())) {
             view.awaitNodes(3);
-            worksAcross(view, brokers);
-            var before = Records.readBack(brokers.getFirst().bootstrap(), "orders", PARTITIONS);
-            var lost = brokers.get(1);
-            lost.kill();
-            delete(lost);
+            assertReplicates(view, brokers);
+            var before = ProducedRecordReader.readBack(brokers.getFirst().bootstrap(), "orders", PARTITIONS);
+            var wiped = brokers.get(1);
+            wiped.kill();
+            deleteDataDirectory(wiped);
 
             // when
-            lost.start();
+            wiped.start();
 
             // then
             view.awaitNodes(3);
@@ -204,12 +204,12 @@ class BootstrapIT {
             assertThat(quorum(view).voters())
                     .extracting(QuorumInfo.ReplicaState::replicaId)
                     .containsExactlyInAnyOrder(1, 2, 3);
-            assertThat(Records.readBack(lost.bootstrap(), "orders", PARTITIONS))
+            assertThat(ProducedRecordReader.readBack(wiped.bootstrap(), "orders", PARTITIONS))
                     .hasSameSizeAs(before);
         }
     }
 
-    private static void delete(BrokerProcess broker) throws IOException {
+    private static void deleteDataDirectory(BrokerProcess broker) throws IOException {
         try (var files = Files.walk(broker.data())) {
             for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
@@ -218,25 +218,25 @@ class BootstrapIT {
     }
 
     @Test
-    void aStrangerIsRefusedWithBothClusters() {
+    void nodeOfAnotherClusterIsRejectedWithBothClusterIds() {
         // given
-        var home = new Plan("home", 1);
-        var foreign = new Plan("foreign", 1);
-        var member = add(home.node(1));
+        var local = new NodeLayout("home", 1);
+        var foreign = new NodeLayout("foreign", 1);
+        var member = add(local.node(1));
         member.start();
         var launch = foreign.node(1);
-        var stranger = add(launch);
-        stranger.start();
-        var ids = List.of(clusterId(member), clusterId(stranger));
-        stranger.stop();
+        var foreignNode = add(launch);
+        foreignNode.start();
+        var ids = List.of(clusterId(member), clusterId(foreignNode));
+        foreignNode.stop();
 
         // when
-        var again = add(launch.withArguments("--join", home.address(1)));
+        var restarted = add(launch.withArguments("--join", local.address(1)));
 
         // then
-        assertThatThrownBy(again::start)
+        assertThatThrownBy(restarted::start)
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("status " + OTHER_CLUSTER)
+                .hasMessageContaining("status " + EXIT_CLUSTER_ID_MISMATCH)
                 .hasMessageContaining(ids.get(0))
                 .hasMessageContaining(ids.get(1));
     }
@@ -248,45 +248,45 @@ class BootstrapIT {
     }
 
     @Test
-    void aNodeThatNobodyAnswersSaysWhomItWaitsFor() throws Exception {
+    void nodeLogsThePeersThatHaveNotResponded() throws Exception {
         // given
-        var plan = new Plan("waiting", 3);
-        var first = add(plan.joining(1, plan.all()));
+        var layout = new NodeLayout("waiting", 3);
+        var first = add(layout.joining(1, layout.allAddresses()));
 
         // when
         first.launch();
 
         // then
-        await().atMost(SETTLES).until(() -> first.logText().contains(plan.address(3)));
-        assertThat(first.logText()).contains("have not answered").contains(plan.address(2));
+        await().atMost(TIMEOUT).until(() -> first.logText().contains(layout.address(3)));
+        assertThat(first.logText()).contains("have not answered").contains(layout.address(2));
         assertThat(first.isAlive()).isTrue();
         assertThat(first.stop()).isZero();
     }
 
-    private static void awaitReopened(BrokerProcess broker) {
+    private static void awaitRunning(BrokerProcess broker) {
         await("the node is running and has a log file")
-                .atMost(SETTLES)
+                .atMost(TIMEOUT)
                 .until(() -> Files.exists(broker.log()) && broker.isAlive());
     }
 
     /// Kills all nodes with `kill -9`, as in a power failure. They must form the cluster again
     /// regardless of the start order.
     @Test
-    void aClusterComesBackAfterAllItsNodesWereKilled() throws Exception {
+    void clusterRecoversAfterAllNodesAreKilled() throws Exception {
         // given
-        var plan = new Plan("blackout", 3);
-        IntStream.rangeClosed(1, 3).forEach(id -> add(plan.joining(id, plan.all())).launch());
+        var layout = new NodeLayout("blackout", 3);
+        IntStream.rangeClosed(1, 3).forEach(id -> add(layout.joining(id, layout.allAddresses())).launch());
         brokers.forEach(BrokerProcess::awaitServing);
         try (var view = new ClusterView(brokers.getFirst().bootstrap())) {
             view.awaitNodes(3);
-            worksAcross(view, brokers);
+            assertReplicates(view, brokers);
         }
-        var records = Records.readBack(brokers.getFirst().bootstrap(), "orders", PARTITIONS).size();
+        var records = ProducedRecordReader.readBack(brokers.getFirst().bootstrap(), "orders", PARTITIONS).size();
         brokers.forEach(BrokerProcess::kill);
 
         // when
         brokers.get(2).launch();
-        awaitReopened(brokers.get(2));
+        awaitRunning(brokers.get(2));
         brokers.get(0).launch();
         brokers.get(1).launch();
         brokers.forEach(BrokerProcess::awaitServing);
@@ -296,7 +296,7 @@ class BootstrapIT {
             view.awaitNodes(3);
             view.awaitFullIsr("orders");
         }
-        assertThat(Records.readBack(brokers.get(1).bootstrap(), "orders", PARTITIONS))
+        assertThat(ProducedRecordReader.readBack(brokers.get(1).bootstrap(), "orders", PARTITIONS))
                 .hasSize(records);
     }
 }

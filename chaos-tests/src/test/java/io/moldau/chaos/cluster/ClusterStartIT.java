@@ -3,7 +3,7 @@ package io.moldau.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,48 +29,48 @@ import org.junit.jupiter.api.io.TempDir;
 /// CPU.
 class ClusterStartIT {
     private static final int ROUNDS = Integer.getInteger("moldau.start.rounds", 1);
-    private static final long MS_MAX = Long.getLong("moldau.start.ms.max", 6_000);
+    private static final long MAX_MEDIAN_MS = Long.getLong("moldau.start.ms.max", 6_000);
     private static final int NODES = 3;
     private static final String TOPIC = "orders";
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void threeNodesAcknowledgeSoonAfterTheyAreStarted() throws Exception {
-        var tookMs = new ArrayList<Long>();
+        var elapsedMs = new ArrayList<Long>();
         for (int round = 0; round < ROUNDS; round++) {
-            try (var cluster = Acceptance.cluster("start", NODES)) {
-                long begin = System.nanoTime();
+            try (var cluster = AcceptanceSupport.cluster("start", NODES)) {
+                long startNanos = System.nanoTime();
                 cluster.nodes().forEach(BrokerProcess::launch);
-                tookMs.add(untilAcknowledged(cluster.bootstrap(), begin));
+                elapsedMs.add(msUntilFirstAck(cluster.bootstrap(), startNanos));
             }
         }
-        judge("moldau start --join", tookMs);
+        assertMedianWithinLimit("moldau start --join", elapsedMs);
     }
 
     @Test
     void devAcknowledgesSoonAfterItIsStarted() throws Exception {
-        var tookMs = new ArrayList<Long>();
+        var elapsedMs = new ArrayList<Long>();
         for (int round = 0; round < ROUNDS; round++) {
-            try (var dev = new DevProcess(folder.resolve("dev-" + round))) {
-                long begin = System.nanoTime();
+            try (var dev = new DevProcess(directory.resolve("dev-" + round))) {
+                long startNanos = System.nanoTime();
                 dev.start();
-                tookMs.add(untilAcknowledged("127.0.0.1:" + dev.port(), begin));
+                elapsedMs.add(msUntilFirstAck("127.0.0.1:" + dev.port(), startNanos));
             }
         }
-        judge("moldau dev -n 3", tookMs);
+        assertMedianWithinLimit("moldau dev -n 3", elapsedMs);
     }
 
-    private static void judge(String what, List<Long> tookMs) {
-        var sorted = tookMs.stream().sorted().toList();
-        System.out.printf("%s: time to the first acknowledged record in ms: %s%n", what, sorted);
+    private static void assertMedianWithinLimit(String label, List<Long> elapsedMs) {
+        var sorted = elapsedMs.stream().sorted().toList();
+        System.out.printf("%s: time to the first acknowledged record in ms: %s%n", label, sorted);
         assertThat(sorted.get(sorted.size() / 2))
                 .as("median of %s", sorted)
-                .isLessThan(Math.round(MS_MAX * Acceptance.machineBusyness()));
+                .isLessThan(Math.round(MAX_MEDIAN_MS * AcceptanceSupport.loadFactor()));
     }
 
-    private static long untilAcknowledged(String bootstrap, long beginNanos) throws Exception {
-        var impatient =
+    private static long msUntilFirstAck(String bootstrap, long startNanos) throws Exception {
+        var fastRetrySettings =
                 Map.<String, Object>of(
                         "bootstrap.servers",
                         bootstrap,
@@ -80,22 +80,22 @@ class ClusterStartIT {
                         "20",
                         "retry.backoff.ms",
                         "20");
-        try (var admin = Admin.create(impatient);
+        try (var admin = Admin.create(fastRetrySettings);
                 var producer =
                         new KafkaProducer<>(
-                                impatient, new StringSerializer(), new StringSerializer())) {
+                                fastRetrySettings, new StringSerializer(), new StringSerializer())) {
             await("a topic with three replicas")
                     .atMost(Duration.ofMinutes(1))
                     .pollDelay(Duration.ZERO)
                     .pollInterval(Duration.ofMillis(10))
-                    .until(() -> isCreated(admin));
+                    .until(() -> tryCreateTopic(admin));
             producer.send(new ProducerRecord<>(TOPIC, "first")).get();
-            return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos);
+            return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
         }
     }
 
     /// Tries to create the topic, which fails while fewer than three nodes are registered.
-    private static boolean isCreated(Admin admin) throws InterruptedException {
+    private static boolean tryCreateTopic(Admin admin) throws InterruptedException {
         try {
             var topic = new NewTopic(TOPIC, 1, (short) NODES);
             admin.createTopics(List.of(topic)).all().get();

@@ -19,7 +19,7 @@ import org.apache.kafka.common.TopicPartitionInfo;
 
 /// Queries a cluster through the admin client and waits for changes in its state.
 public final class ClusterView implements AutoCloseable {
-    private static final Duration SETTLES = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final String FEATURE = "moldau.version";
 
     private final Admin admin;
@@ -28,9 +28,9 @@ public final class ClusterView implements AutoCloseable {
         this(bootstrap, Map.of());
     }
 
-    /// @param login the client's security settings
-    public ClusterView(String bootstrap, Map<String, Object> login) {
-        var settings = new HashMap<>(login);
+    /// @param clientSecurity the client's security settings
+    public ClusterView(String bootstrap, Map<String, Object> clientSecurity) {
+        var settings = new HashMap<>(clientSecurity);
         settings.put("bootstrap.servers", bootstrap);
         settings.put("reconnect.backoff.max.ms", "200");
         settings.put("request.timeout.ms", "5000");
@@ -48,9 +48,9 @@ public final class ClusterView implements AutoCloseable {
     }
 
     /// Finalizes the highest supported feature level, like `moldau cluster upgrade finalize`.
-    void finishUpgrade() {
-        var known = get(admin.describeFeatures().featureMetadata()).supportedFeatures();
-        var update = new FeatureUpdate(known.get(FEATURE).maxVersion(), UpgradeType.UPGRADE);
+    void finalizeUpgrade() {
+        var supported = get(admin.describeFeatures().featureMetadata()).supportedFeatures();
+        var update = new FeatureUpdate(supported.get(FEATURE).maxVersion(), UpgradeType.UPGRADE);
         get(admin.updateFeatures(Map.of(FEATURE, update), new UpdateFeaturesOptions()).all());
     }
 
@@ -90,7 +90,7 @@ public final class ClusterView implements AutoCloseable {
     /// Waits until every partition has a leader and all its replicas are in the ISR.
     public void awaitFullIsr(String topic) {
         await("full ISR of " + topic)
-                .atMost(SETTLES)
+                .atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(50))
                 .ignoreExceptions()
                 .until(() ->
@@ -103,7 +103,7 @@ public final class ClusterView implements AutoCloseable {
     /// Waits until the ISR of every partition has exactly `size` replicas.
     public void awaitIsr(String topic, int size) {
         await("ISR of " + size + " for " + topic)
-                .atMost(SETTLES)
+                .atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(50))
                 .ignoreExceptions()
                 .until(() -> partitions(topic).stream().allMatch(p -> p.isr().size() == size));
@@ -112,7 +112,7 @@ public final class ClusterView implements AutoCloseable {
     /// Waits until the partition's leader is `nodeId`; -1 means no leader.
     public void awaitLeader(String topic, int partition, int nodeId) {
         await("leader %s of %s-%s".formatted(nodeId, topic, partition))
-                .atMost(SETTLES)
+                .atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(50))
                 .ignoreExceptions()
                 .until(() -> leader(topic, partition) == nodeId);
@@ -121,7 +121,7 @@ public final class ClusterView implements AutoCloseable {
     /// Waits until the cluster has exactly `count` live nodes.
     public void awaitNodes(int count) {
         await(count + " nodes")
-                .atMost(SETTLES)
+                .atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(50))
                 .ignoreExceptions()
                 .until(() -> get(admin.describeCluster().nodes()).size() == count);

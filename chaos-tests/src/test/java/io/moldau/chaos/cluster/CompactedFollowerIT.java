@@ -3,9 +3,9 @@ package io.moldau.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.chaos.clean.CompactedReader;
-import io.moldau.chaos.clean.LastValues;
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.clean.CompactedTopicReader;
+import io.moldau.chaos.clean.KeyCounterProducer;
+import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,42 +24,42 @@ import org.junit.jupiter.api.Test;
 class CompactedFollowerIT {
     private static final String TOPIC = "balances";
     private static final int KEYS = 1_000;
-    private static final int AWAY = 1;
+    private static final int OFFLINE_NODE = 1;
     private static final int RECORDS = 15_000;
 
     @Test
-    void catchesUpOverTheGapsAndLeadsWithEveryLastValue() {
-        try (var cluster = Acceptance.startCluster("compacted", 3, "log.cleaner.backoff.ms=100");
+    void catchesUpAcrossOffsetGapsAndServesEveryLatestValue() {
+        try (var cluster = AcceptanceSupport.startCluster("compacted", 3, "log.cleaner.backoff.ms=100");
                 var view = new ClusterView(cluster.bootstrap())) {
             view.create(
-                    new NewTopic(TOPIC, Map.of(0, List.of(AWAY, 2, 3)))
+                    new NewTopic(TOPIC, Map.of(0, List.of(OFFLINE_NODE, 2, 3)))
                             .configs(
                                     Map.of(
                                             "cleanup.policy", "compact",
                                             "segment.bytes", "1048576",
                                             "min.cleanable.dirty.ratio", "0.01",
                                             "min.insync.replicas", "2")));
-            try (var values = new LastValues(cluster.bootstrap(), TOPIC, KEYS)) {
-                awaitRecords(values, KEYS);
-                cluster.node(AWAY).kill();
+            try (var producer = new KeyCounterProducer(cluster.bootstrap(), TOPIC, KEYS)) {
+                awaitRecords(producer, KEYS);
+                cluster.node(OFFLINE_NODE).kill();
                 view.awaitIsr(TOPIC, 2);
-                awaitRecords(values, RECORDS);
+                awaitRecords(producer, RECORDS);
                 var leader = cluster.node(view.leader(TOPIC, 0));
                 await("compaction")
                         .atMost(Duration.ofMinutes(1))
-                        .until(() -> compactedUpTo(leader) > RECORDS / 2);
+                        .until(() -> cleanerCheckpoint(leader) > RECORDS / 2);
 
-                cluster.node(AWAY).start();
+                cluster.node(OFFLINE_NODE).start();
                 view.awaitFullIsr(TOPIC);
-                values.stop();
-                lead(view);
+                producer.stop();
+                electPreferredLeader(view);
 
-                check(cluster.bootstrap(), values);
+                check(cluster.bootstrap(), producer);
             }
         }
     }
 
-    private static void lead(ClusterView view) {
+    private static void electPreferredLeader(ClusterView view) {
         var partition = new TopicPartition(TOPIC, 0);
         await("election")
                 .atMost(Duration.ofMinutes(1))
@@ -69,27 +69,27 @@ class CompactedFollowerIT {
                             view.admin()
                                     .electLeaders(ElectionType.PREFERRED, Set.of(partition))
                                     .all();
-                    return view.leader(TOPIC, 0) == AWAY;
+                    return view.leader(TOPIC, 0) == OFFLINE_NODE;
                 });
     }
 
-    private static void check(String bootstrap, LastValues values) {
-        assertThat(values.failures()).isEmpty();
-        try (var reader = new CompactedReader(bootstrap, TOPIC)) {
-            var last = reader.readAll().last();
-            assertThat(reader.disorder()).isEmpty();
-            values.requireLast(last);
-            assertThat(reader.count()).isLessThan(values.acknowledgedCount() / 2);
+    private static void check(String bootstrap, KeyCounterProducer producer) {
+        assertThat(producer.failures()).isEmpty();
+        try (var reader = new CompactedTopicReader(bootstrap, TOPIC)) {
+            var latestValues = reader.readAll().latestValues();
+            assertThat(reader.orderViolations()).isEmpty();
+            producer.assertLatestValues(latestValues);
+            assertThat(reader.count()).isLessThan(producer.acknowledgedCount() / 2);
         }
     }
 
-    private static void awaitRecords(LastValues values, long count) {
+    private static void awaitRecords(KeyCounterProducer producer, long count) {
         await(count + " records")
                 .atMost(Duration.ofMinutes(2))
-                .until(() -> values.acknowledgedCount() >= count);
+                .until(() -> producer.acknowledgedCount() >= count);
     }
 
-    private static long compactedUpTo(BrokerProcess broker) {
+    private static long cleanerCheckpoint(BrokerProcess broker) {
         var file = broker.data().resolve("cleaner-offset-checkpoint");
         try {
             return Files.exists(file)

@@ -2,9 +2,9 @@ package io.moldau.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
-import io.moldau.chaos.run.Topics;
+import io.moldau.chaos.run.TopicFixtures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ class ComposeIT {
     private static final Pattern INTERNAL = Pattern.compile("INTERNAL://([^:]+):(\\d+)");
 
     @Test
-    void startsAClusterThatAnswersInsideAndOutside() throws Exception {
+    void startsAClusterWithInternalAndExternalListeners() throws Exception {
         var services = services();
         assertThat(services).hasSize(3);
         var brokers = new ArrayList<BrokerProcess>();
@@ -36,15 +36,15 @@ class ComposeIT {
             services.forEach((name, environment) -> brokers.add(broker(name, environment)));
             brokers.forEach(BrokerProcess::launch);
             brokers.forEach(BrokerProcess::awaitServing);
-            var outside = bootstrap(services, EXTERNAL, "127.0.0.1");
-            var inside = bootstrap(services, INTERNAL, null);
-            try (var view = new ClusterView(outside)) {
+            var external = bootstrap(services, EXTERNAL, "127.0.0.1");
+            var internal = bootstrap(services, INTERNAL, null);
+            try (var view = new ClusterView(external)) {
                 view.awaitNodes(3);
             }
-            Topics.create(outside, new NewTopic("orders", 3, (short) 3));
-            assertThat(addresses(outside)).containsExactlyInAnyOrder(outside.split(","));
-            assertThat(addresses(inside)).containsExactlyInAnyOrder(inside.split(","));
-            assertThat(addresses(inside)).allMatch(address -> !address.startsWith("127.0.0.1:"));
+            TopicFixtures.create(external, new NewTopic("orders", 3, (short) 3));
+            assertThat(advertisedAddresses(external)).containsExactlyInAnyOrder(external.split(","));
+            assertThat(advertisedAddresses(internal)).containsExactlyInAnyOrder(internal.split(","));
+            assertThat(advertisedAddresses(internal)).allMatch(address -> !address.startsWith("127.0.0.1:"));
             // Also verifies that each node shuts down in time.
             brokers.forEach(BrokerProcess::close);
         } finally {
@@ -53,14 +53,14 @@ class ComposeIT {
     }
 
     private static BrokerProcess broker(String name, Map<String, String> environment) {
-        int port = Integer.parseInt(first(EXTERNAL, environment).group(1));
+        int port = Integer.parseInt(matchListener(EXTERNAL, environment).group(1));
         var full = new HashMap<>(environment);
         full.put("KAFKA_LOG_DIRS", "data");
         full.put("MOLDAU_ADMIN_LISTEN", "none");
-        return Acceptance.bare("compose-" + name, port, full);
+        return AcceptanceSupport.bare("compose-" + name, port, full);
     }
 
-    private static MatchResult first(Pattern pattern, Map<String, String> environment) {
+    private static MatchResult matchListener(Pattern pattern, Map<String, String> environment) {
         return pattern.matcher(environment.get("KAFKA_ADVERTISED_LISTENERS"))
                 .results()
                 .findFirst()
@@ -71,7 +71,7 @@ class ComposeIT {
             Map<String, Map<String, String>> services, Pattern listener, String host) {
         var all = new ArrayList<String>();
         for (var environment : services.values()) {
-            var match = first(listener, environment);
+            var match = matchListener(listener, environment);
             all.add(
                     host == null
                             ? match.group(1) + ":" + match.group(2)
@@ -81,7 +81,7 @@ class ComposeIT {
     }
 
     /// Returns the addresses that are advertised to a client of one listener.
-    private static List<String> addresses(String bootstrap) throws Exception {
+    private static List<String> advertisedAddresses(String bootstrap) throws Exception {
         try (var admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
             return admin.describeCluster().nodes().get().stream().map(ComposeIT::address).toList();
         }
@@ -94,7 +94,7 @@ class ComposeIT {
     /// Returns each service's environment, with host names replaced by loopback addresses and fixed
     /// ports by free ones.
     private static Map<String, Map<String, String>> services() throws IOException {
-        var file = Acceptance.checkout().resolve("deploy/container/compose.yaml");
+        var file = AcceptanceSupport.checkout().resolve("deploy/container/compose.yaml");
         var services = new LinkedHashMap<String, Map<String, String>>();
         var ports = new HashMap<String, String>();
         String service = "";
@@ -105,13 +105,13 @@ class ComposeIT {
                 service = name.group(1);
             } else if (variable.matches()) {
                 services.computeIfAbsent(service, _ -> new LinkedHashMap<>())
-                        .put(variable.group(1), local(variable.group(2), ports));
+                        .put(variable.group(1), toLoopback(variable.group(2), ports));
             }
         }
         return services;
     }
 
-    private static String local(String value, Map<String, String> ports) {
+    private static String toLoopback(String value, Map<String, String> ports) {
         var hosts =
                 value.replace("${DOCKER_HOST_IP:-127.0.0.1}", "127.0.0.1")
                         .replaceAll("kafka(\\d)", "127.0.0.1$1");
@@ -119,6 +119,6 @@ class ComposeIT {
                 .matcher(hosts)
                 .replaceAll(match ->
                         ports.computeIfAbsent(
-                                match.group(), _ -> Integer.toString(Acceptance.freePort())));
+                                match.group(), _ -> Integer.toString(AcceptanceSupport.freePort())));
     }
 }

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
-import io.moldau.chaos.run.Acceptance;
-import io.moldau.chaos.run.Authority;
+import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.BrokerProcess.Launch;
+import io.moldau.chaos.run.OpenSslCertificateAuthority;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
@@ -34,18 +34,18 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(400)
 class DeployedNodesIT {
     private static final int NODES = 3;
-    private static final Duration SETTLES = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     private final List<Integer> clusterPorts = freePorts();
     private final List<Integer> adminPorts = freePorts();
     private final List<BrokerProcess> nodes = new ArrayList<>();
     private final List<Process> tools = new ArrayList<>();
-    private final CountDownLatch pushed = new CountDownLatch(1);
+    private final CountDownLatch metricsPushed = new CountDownLatch(1);
     private HttpServer collector;
 
     private static List<Integer> freePorts() {
-        return Stream.generate(Acceptance::freePort).limit(NODES).toList();
+        return Stream.generate(AcceptanceSupport::freePort).limit(NODES).toList();
     }
 
     @AfterEach
@@ -60,7 +60,7 @@ class DeployedNodesIT {
                 "JAVA_HOME",
                 System.getProperty("java.home"),
                 "MOLDAU_JVM_OPTS",
-                "-XX:TieredStopAtLevel=1 -Djdk.net.hosts.file=" + folder.resolve("hosts"));
+                "-XX:TieredStopAtLevel=1 -Djdk.net.hosts.file=" + directory.resolve("hosts"));
     }
 
     private void prepare() throws Exception {
@@ -72,22 +72,22 @@ class DeployedNodesIT {
                     exchange.getRequestBody().readAllBytes();
                     exchange.sendResponseHeaders(200, -1);
                     exchange.close();
-                    pushed.countDown();
+                    metricsPushed.countDown();
                 });
         collector.start();
         Files.writeString(
-                folder.resolve("hosts"),
+                directory.resolve("hosts"),
                 "127.0.0.1 localhost kafka_0 kafka_1 kafka_2 otel_1 other_1\n");
-        var authority = new Authority(folder.resolve("certificates"));
+        var authority = new OpenSslCertificateAuthority(directory.resolve("certificates"));
         var join =
                 IntStream.range(0, NODES)
                         .mapToObj(i -> "kafka_" + i + ":" + clusterPorts.get(i))
                         .collect(Collectors.joining(","));
         for (int i = 0; i < NODES; i++) {
             var host = "kafka_" + i;
-            Files.writeString(folder.resolve("certificates/names"), "subjectAltName=DNS:" + host);
-            var keyStore = Files.writeString(folder.resolve(host + ".pem"), authority.issue());
-            int port = Acceptance.freePort();
+            Files.writeString(directory.resolve("certificates/names"), "subjectAltName=DNS:" + host);
+            var keyStore = Files.writeString(directory.resolve(host + ".pem"), authority.issue());
+            int port = AcceptanceSupport.freePort();
             var listeners =
                     "PLAINTEXT://"
                             + host
@@ -96,12 +96,12 @@ class DeployedNodesIT {
                             + ",SSL://"
                             + host
                             + ":"
-                            + Acceptance.freePort();
+                            + AcceptanceSupport.freePort();
             nodes.add(
                     BrokerProcess.of(
                             Launch.bare(
-                                            Acceptance.executable(),
-                                            folder.resolve(host),
+                                            AcceptanceSupport.executable(),
+                                            directory.resolve(host),
                                             port,
                                             environment())
                                     .withOverrides(
@@ -116,7 +116,7 @@ class DeployedNodesIT {
                                             "ssl.keystore.type=PEM",
                                             "ssl.keystore.location=" + keyStore,
                                             "ssl.truststore.type=PEM",
-                                            "ssl.truststore.location=" + authority.trusted(),
+                                            "ssl.truststore.location=" + authority.caCertificateFile(),
                                             "otel.metric.export.interval=2000",
                                             "otel.exporter.otlp.endpoint=http://otel_1:"
                                                     + collector.getAddress().getPort())));
@@ -124,7 +124,7 @@ class DeployedNodesIT {
     }
 
     @Test
-    void theyFormAClusterAndStopOnlyWhenItIsSafe() throws Exception {
+    void nodesFormAClusterAndStopOnlyWhenSafe() throws Exception {
         prepare();
 
         // A node that is waiting for its peers is live but not ready, and may stop immediately.
@@ -135,11 +135,11 @@ class DeployedNodesIT {
 
         nodes.subList(1, NODES).forEach(BrokerProcess::launch);
         IntStream.range(0, NODES).forEach(i -> awaitStatus(i, "/readyz", 200));
-        assertThat(pushed.await(1, TimeUnit.MINUTES)).isTrue();
+        assertThat(metricsPushed.await(1, TimeUnit.MINUTES)).isTrue();
         var bootstrap = "kafka_0:" + nodes.getFirst().port();
         var tool =
                 start(
-                        Acceptance.executable().toString(),
+                        AcceptanceSupport.executable().toString(),
                         "clients",
                         "--bootstrap-server",
                         bootstrap);
@@ -160,22 +160,22 @@ class DeployedNodesIT {
         var misnamed =
                 BrokerProcess.of(
                         Launch.bare(
-                                        Acceptance.executable(),
-                                        folder.resolve("misnamed"),
+                                        AcceptanceSupport.executable(),
+                                        directory.resolve("misnamed"),
                                         0,
                                         environment())
                                 .withOverrides(
                                         "log.dirs=data",
                                         "listeners=PLAINTEXT://127.0.0.1:0",
                                         "admin.listen=none",
-                                        "cluster.listen=127.0.0.1:" + Acceptance.freePort(),
+                                        "cluster.listen=127.0.0.1:" + AcceptanceSupport.freePort(),
                                         "cluster.join=other_1:" + clusterPorts.getFirst(),
                                         "cluster.tls.certificate=../certificates/node.crt",
                                         "cluster.tls.key=../certificates/node.key",
                                         "cluster.tls.trusted=../certificates/ca.pem"));
         nodes.add(misnamed);
         misnamed.launch();
-        await().atMost(SETTLES)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(misnamed.logText()).contains("names [kafka_0], not other_1"));
     }
@@ -183,7 +183,7 @@ class DeployedNodesIT {
     /// Starts the manifest's preStop command against the node's admin port.
     private Process preStop(int index) throws IOException {
         var manifest =
-                Files.readString(Acceptance.checkout().resolve("deploy/kubernetes/moldau.yaml"));
+                Files.readString(AcceptanceSupport.checkout().resolve("deploy/kubernetes/moldau.yaml"));
         int begin = manifest.indexOf("- |\n", manifest.indexOf("preStop:")) + "- |\n".length();
         var script = manifest.substring(begin, manifest.indexOf("- wait-until-safe"));
         return start(
@@ -199,7 +199,7 @@ class DeployedNodesIT {
 
     private void awaitStatus(int index, String path, int expected) {
         await(path)
-                .atMost(SETTLES)
+                .atMost(TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> status(index, path), status -> status == expected);
     }

@@ -15,18 +15,18 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests `moldau dev`, which runs several nodes from one foreground command.
 class DevIT {
-    private static final int FAILURE = 1;
-    private static final int ADDRESS_IN_USE = 4;
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final int EXIT_FAILURE = 1;
+    private static final int EXIT_ADDRESS_IN_USE = 4;
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private DevProcess dev;
     private Process process;
 
     @BeforeEach
     void findPorts() {
-        dev = new DevProcess(folder);
+        dev = new DevProcess(directory);
     }
 
     @AfterEach
@@ -38,18 +38,18 @@ class DevIT {
         process = dev.start();
     }
 
-    private String text() {
-        return dev.text();
+    private String output() {
+        return dev.readOutput();
     }
 
     private void awaitReady() {
         await("the startup banner")
-                .atMost(PATIENCE)
-                .until(() -> text().contains("Ctrl-C stops all of them") || !process.isAlive());
+                .atMost(TIMEOUT)
+                .until(() -> output().contains("Ctrl-C stops all of them") || !process.isAlive());
     }
 
-    private int awaitEnd() throws InterruptedException {
-        assertThat(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    private int awaitExit() throws InterruptedException {
+        assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         return process.exitValue();
     }
 
@@ -67,17 +67,17 @@ class DevIT {
         process.toHandle().destroy();
 
         // then
-        assertThat(awaitEnd()).isZero();
+        assertThat(awaitExit()).isZero();
         assertThat(nodes)
                 .hasSizeGreaterThanOrEqualTo(DevProcess.NODES)
                 .noneMatch(ProcessHandle::isAlive);
-        assertThat(text())
+        assertThat(output())
                 .contains("node 1 | ", "node 3 | ")
                 .contains("moldau produce greetings -b localhost:" + dev.port());
     }
 
     @Test
-    void theEndOfOneNodeEndsAllAndIsNamed() throws Exception {
+    void exitOfOneNodeIsReportedAndStopsTheOthers() throws Exception {
         // given
         start();
         awaitReady();
@@ -87,17 +87,17 @@ class DevIT {
         oneNode.destroyForcibly();
 
         // then
-        assertThat(awaitEnd()).isEqualTo(FAILURE);
-        assertThat(text()).containsPattern("Node \\d ended with status \\d+");
+        assertThat(awaitExit()).isEqualTo(EXIT_FAILURE);
+        assertThat(output()).containsPattern("Node \\d ended with status \\d+");
     }
 
     @Test
-    void aPortInUseIsNamedBeforeAnythingStarts() throws Exception {
+    void portInUseIsReportedBeforeAnyNodeStarts() throws Exception {
         try (var taken = new ServerSocket(dev.port() + 1, 1, InetAddress.getLoopbackAddress())) {
             start();
 
-            assertThat(awaitEnd()).isEqualTo(ADDRESS_IN_USE);
-            assertThat(text()).contains("Port " + taken.getLocalPort() + " is in use");
+            assertThat(awaitExit()).isEqualTo(EXIT_ADDRESS_IN_USE);
+            assertThat(output()).contains("Port " + taken.getLocalPort() + " is in use");
         }
     }
 }

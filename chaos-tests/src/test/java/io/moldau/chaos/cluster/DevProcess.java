@@ -1,7 +1,7 @@
 package io.moldau.chaos.cluster;
 
 import io.moldau.chaos.proxy.FreePorts;
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.run.AcceptanceSupport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -12,18 +12,18 @@ import java.util.stream.IntStream;
 /// Runs `moldau dev -n 3` as a process on free ports.
 final class DevProcess implements AutoCloseable {
     static final int NODES = 3;
-    private static final int PORT_DISTANCE = 100;
+    private static final int CLUSTER_PORT_OFFSET = 100;
 
-    private final Path folder;
+    private final Path directory;
     private final int port;
     private Process process;
 
-    /// @param folder the directory for the data and the output
-    DevProcess(Path folder) {
-        this.folder = folder;
-        int candidate = Acceptance.freePort();
+    /// @param directory the directory for the data and the output
+    DevProcess(Path directory) {
+        this.directory = directory;
+        int candidate = AcceptanceSupport.freePort();
         while (!areFree(candidate)) {
-            candidate = Acceptance.freePort();
+            candidate = AcceptanceSupport.freePort();
         }
         port = candidate;
     }
@@ -31,24 +31,24 @@ final class DevProcess implements AutoCloseable {
     private static boolean areFree(int first) {
         return IntStream.range(0, NODES)
                 .allMatch(i ->
-                        FreePorts.isFree(first + i) && FreePorts.isFree(first + PORT_DISTANCE + i));
+                        FreePorts.isFree(first + i) && FreePorts.isFree(first + CLUSTER_PORT_OFFSET + i));
     }
 
     Process start() {
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
             var builder =
                     new ProcessBuilder(
-                            Acceptance.executable().toString(),
+                            AcceptanceSupport.executable().toString(),
                             "dev",
                             "-n",
                             Integer.toString(NODES),
                             "--port",
                             Integer.toString(port),
                             "--data",
-                            folder.resolve("data").toString());
+                            directory.resolve("data").toString());
             builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-            builder.redirectErrorStream(true).redirectOutput(output().toFile());
+            builder.redirectErrorStream(true).redirectOutput(outputFile().toFile());
             process = builder.start();
             return process;
         } catch (IOException e) {
@@ -56,14 +56,14 @@ final class DevProcess implements AutoCloseable {
         }
     }
 
-    private Path output() {
-        return folder.resolve("output.txt");
+    private Path outputFile() {
+        return directory.resolve("output.txt");
     }
 
     /// Returns the output so far.
-    String text() {
+    String readOutput() {
         try {
-            return Files.readString(output());
+            return Files.readString(outputFile());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.load.CommittingGroup;
-import io.moldau.chaos.load.Producers;
+import io.moldau.chaos.load.IdempotentProducers;
 import io.moldau.chaos.run.BrokerProcess;
 import java.time.Duration;
 import java.util.Map;
@@ -18,22 +18,22 @@ class FailoverIT {
     private static final int ROUNDS = Integer.getInteger("moldau.failover.rounds", 1);
     private static final int PARTITIONS = 6;
     private static final int PRODUCERS = 3;
-    private static final Duration RECOVERS = Duration.ofMinutes(1);
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(1);
 
     /// A fault, and whether it targets the controller.
-    private enum Blow {
+    private enum NodeFault {
         KILL_LEADER(false),
         KILL_CONTROLLER(true),
         TERMINATE(false),
         HANG(false);
 
-        private final boolean controller;
+        private final boolean targetsController;
 
-        Blow(boolean controller) {
-            this.controller = controller;
+        NodeFault(boolean controller) {
+            this.targetsController = controller;
         }
 
-        private void strike(BrokerProcess node) {
+        private void inject(BrokerProcess node) {
             switch (this) {
                 case KILL_LEADER, KILL_CONTROLLER -> node.kill();
                 case TERMINATE -> assertThat(node.stop()).isZero();
@@ -41,7 +41,7 @@ class FailoverIT {
             }
         }
 
-        private void undo(BrokerProcess node) {
+        private void revert(BrokerProcess node) {
             if (this == HANG) {
                 node.resume();
             } else {
@@ -51,62 +51,62 @@ class FailoverIT {
     }
 
     @Test
-    void keepsEveryAcknowledgedRecordWhoeverFails() {
-        try (var cluster = LedgerCluster.start("failover", PARTITIONS)) {
+    void keepsEveryAcknowledgedRecordUnderEachFault() {
+        try (var cluster = ReplicatedTopicCluster.start("failover", PARTITIONS)) {
             var producers =
-                    new Producers(
+                    new IdempotentProducers(
                             cluster.bootstrap(),
-                            LedgerCluster.TOPIC,
+                            ReplicatedTopicCluster.TOPIC,
                             PARTITIONS,
                             Map.<String, Object>of("request.timeout.ms", 3000));
             try (producers;
                     var group =
                             new CommittingGroup(
-                                    cluster.bootstrap(), "bookkeeper", LedgerCluster.TOPIC)) {
+                                    cluster.bootstrap(), "bookkeeper", ReplicatedTopicCluster.TOPIC)) {
                 producers.start(PRODUCERS);
                 for (int round = 1; round <= ROUNDS; round++) {
-                    for (var blow : Blow.values()) {
-                        injectAndRecover(blow, cluster, producers, group);
+                    for (var fault : NodeFault.values()) {
+                        injectAndRecover(fault, cluster, producers, group);
                     }
                 }
             }
-            cluster.judge(producers);
+            cluster.verifyDelivery(producers);
         }
     }
 
-    private static void injectAndRecover(Blow blow, LedgerCluster cluster, Producers producers, CommittingGroup group) {
+    private static void injectAndRecover(NodeFault fault, ReplicatedTopicCluster cluster, IdempotentProducers producers, CommittingGroup group) {
         awaitProgress(producers, group);
         cluster.awaitFullIsr();
-        var node = cluster.node(victim(blow, cluster.view()));
-        producers.forgetGaps();
-        blow.strike(node);
+        var node = cluster.node(targetNode(fault, cluster.view()));
+        producers.resetGaps();
+        fault.inject(node);
         awaitProgress(producers, group);
         var gap = producers.longestGap();
-        long begin = System.nanoTime();
-        blow.undo(node);
+        long revertNanos = System.nanoTime();
+        fault.revert(node);
         cluster.awaitFullIsr();
         System.out.printf(
                 "%s: longest gap %s ms, full ISR after %s ms%n",
-                blow, gap.toMillis(), Duration.ofNanos(System.nanoTime() - begin).toMillis());
+                fault, gap.toMillis(), Duration.ofNanos(System.nanoTime() - revertNanos).toMillis());
     }
 
-    private static int victim(Blow blow, ClusterView view) {
+    private static int targetNode(NodeFault fault, ClusterView view) {
         int controller = view.controller();
-        if (blow.controller) {
+        if (fault.targetsController) {
             return controller;
         }
-        return view.partitions(LedgerCluster.TOPIC).stream()
+        return view.partitions(ReplicatedTopicCluster.TOPIC).stream()
                 .map(partition -> partition.leader().id())
                 .filter(id -> id != controller)
                 .findFirst()
                 .orElse(controller);
     }
 
-    private static void awaitProgress(Producers producers, CommittingGroup group) {
+    private static void awaitProgress(IdempotentProducers producers, CommittingGroup group) {
         long now = System.nanoTime();
         long commits = group.commitCount();
         await("progress on every partition")
-                .atMost(RECOVERS)
+                .atMost(RECOVERY_TIMEOUT)
                 .pollInterval(Duration.ofMillis(10))
                 .until(() ->
                         producers.allAcknowledgedSince(now) && group.commitCount() > commits + 1);

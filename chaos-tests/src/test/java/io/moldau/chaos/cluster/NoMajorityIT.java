@@ -2,7 +2,7 @@ package io.moldau.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.run.AcceptanceSupport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,16 +21,16 @@ import org.junit.jupiter.api.Test;
 /// With two of three nodes down, the third cannot change metadata but still serves the partitions
 /// that it leads.
 class NoMajorityIT {
-    private static final String HERE = "here";
+    private static final String TOPIC = "here";
     private static final Duration POLL = Duration.ofMillis(200);
 
     @Test
-    void whatExistsIsServedAndANewGroupBeginsOnceTheQuorumIsBack() throws Exception {
-        try (var cluster = Acceptance.startCluster("no-majority", 3);
+    void existingPartitionsAreServedAndANewGroupStartsWhenTheQuorumReturns() throws Exception {
+        try (var cluster = AcceptanceSupport.startCluster("no-majority", 3);
                 var view = new ClusterView(cluster.bootstrap())) {
             // given
             view.awaitNodes(3);
-            view.create(new NewTopic(HERE, Map.of(0, List.of(1))));
+            view.create(new NewTopic(TOPIC, Map.of(0, List.of(1))));
             send(cluster.bootstrap(), "before");
             cluster.node(2).kill();
             cluster.node(3).kill();
@@ -38,15 +38,15 @@ class NoMajorityIT {
             // when
             send(cluster.bootstrap(), "during");
             var read = new ArrayList<String>();
-            try (var alone = consumer(cluster.bootstrap(), Optional.empty());
+            try (var standalone = consumer(cluster.bootstrap(), Optional.empty());
                     var member = consumer(cluster.bootstrap(), Optional.of("new-group"))) {
-                alone.assign(List.of(new TopicPartition(HERE, 0)));
+                standalone.assign(List.of(new TopicPartition(TOPIC, 0)));
                 while (read.size() < 2) {
-                    alone.poll(POLL).forEach(record -> read.add(record.value()));
+                    standalone.poll(POLL).forEach(record -> read.add(record.value()));
                 }
 
                 // then: the errors that the first poll encounters are all retriable
-                member.subscribe(List.of(HERE, "to-be-created"));
+                member.subscribe(List.of(TOPIC, "to-be-created"));
                 assertThat(member.poll(POLL)).isEmpty();
                 cluster.node(2).start();
                 cluster.node(3).start();
@@ -64,7 +64,7 @@ class NoMajorityIT {
                         "bootstrap.servers", bootstrap, "acks", "all", "enable.idempotence", false);
         try (var producer =
                 new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
-            producer.send(new ProducerRecord<>(HERE, value)).get();
+            producer.send(new ProducerRecord<>(TOPIC, value)).get();
         }
     }
 

@@ -3,13 +3,13 @@ package io.moldau.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.chaos.load.Bulk;
+import io.moldau.chaos.load.BulkTopicData;
 import io.moldau.chaos.load.CommittingGroup;
 import io.moldau.chaos.load.DeliveryChecker;
-import io.moldau.chaos.load.Producers;
-import io.moldau.chaos.load.Records;
-import io.moldau.chaos.run.Acceptance;
-import io.moldau.chaos.tools.StockTools;
+import io.moldau.chaos.load.IdempotentProducers;
+import io.moldau.chaos.load.ProducedRecordReader;
+import io.moldau.chaos.run.AcceptanceSupport;
+import io.moldau.chaos.tools.KafkaTools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,13 +47,13 @@ class ReassignmentIT {
     private static final String LARGE = "archive";
     private static final String BUSY = "ledger";
     private static final List<Integer> TARGETS = List.of(4, 5);
-    private static final Duration MOVED_WITHIN = Duration.ofSeconds(60 + 2 * BYTES / THROTTLE);
-    private static final StockTools TOOLS = new StockTools("4.3.1");
+    private static final Duration REASSIGNMENT_TIMEOUT = Duration.ofSeconds(60 + 2 * BYTES / THROTTLE);
+    private static final KafkaTools TOOLS = new KafkaTools("4.3.1");
 
     @Test
-    void movesUnderLoadAsFastAsTheThrottleAllows() throws IOException {
+    void reassignsUnderLoadAtTheThrottledRate() throws IOException {
         try (var cluster =
-                        Acceptance.startCluster(
+                        AcceptanceSupport.startCluster(
                                 "reassign", 5, "group.initial.rebalance.delay.ms=0");
                 var view = new ClusterView(cluster.bootstrap())) {
             // given
@@ -61,20 +61,20 @@ class ReassignmentIT {
             view.create(new NewTopic(LARGE, onThreeNodes()));
             view.create(new NewTopic(BUSY, onThreeNodes()));
             var bootstrap = cluster.bootstrap();
-            var bulk = new Bulk(LARGE, PARTITIONS);
+            var bulk = new BulkTopicData(LARGE, PARTITIONS);
             var written = bulk.write(bootstrap, BYTES);
-            var producers = new Producers(bootstrap, BUSY, PARTITIONS);
-            var plan = Files.writeString(Acceptance.work().resolve("plan.json"), plan());
+            var producers = new IdempotentProducers(bootstrap, BUSY, PARTITIONS);
+            var plan = Files.writeString(AcceptanceSupport.workDirectory().resolve("plan.json"), plan());
 
             // when
             try (producers;
                     var group = new CommittingGroup(bootstrap, "readers", BUSY)) {
                 producers.start(2);
                 awaitProgress(producers, group);
-                var executed = tool(bootstrap, plan, "--execute", "--throttle", "" + THROTTLE);
+                var executed = runReassignTool(bootstrap, plan, "--execute", "--throttle", "" + THROTTLE);
                 assertThat(executed).contains("Successfully started partition reassignments");
-                var rates = ratesUntilMoved(view);
-                var verified = tool(bootstrap, plan, "--verify");
+                var rates = measureRatesUntilReassigned(view);
+                var verified = runReassignTool(bootstrap, plan, "--verify");
                 awaitProgress(producers, group);
 
                 // then
@@ -88,12 +88,12 @@ class ReassignmentIT {
                                 assertThat(rate / THROTTLE)
                                         .isBetween(1 - TOLERANCE, 1 + TOLERANCE));
             }
-            assertThat(view.partitions(LARGE)).allSatisfy(ReassignmentIT::isOnTheTargets);
-            assertThat(view.partitions(BUSY)).allSatisfy(ReassignmentIT::isOnTheTargets);
+            assertThat(view.partitions(LARGE)).allSatisfy(ReassignmentIT::assertOnTargetNodes);
+            assertThat(view.partitions(BUSY)).allSatisfy(ReassignmentIT::assertOnTargetNodes);
             assertThat(throttles(view)).isEmpty();
             assertThat(producers.failures()).isEmpty();
             var history = new ArrayList<>(producers.history());
-            history.addAll(Records.readBack(bootstrap, BUSY, PARTITIONS));
+            history.addAll(ProducedRecordReader.readBack(bootstrap, BUSY, PARTITIONS));
             assertThat(DeliveryChecker.check(history)).isEmpty();
             assertThat(bulk.read(bootstrap)).isEqualTo(written);
         }
@@ -119,7 +119,7 @@ class ReassignmentIT {
                 .formatted(topic, partition, 4 + partition % 2, 5 - partition % 2);
     }
 
-    private static String tool(String bootstrap, Path plan, String... more) {
+    private static String runReassignTool(String bootstrap, Path plan, String... extraArguments) {
         var arguments =
                 new ArrayList<>(
                         List.of(
@@ -127,19 +127,19 @@ class ReassignmentIT {
                                 bootstrap,
                                 "--reassignment-json-file",
                                 plan.toString()));
-        arguments.addAll(List.of(more));
+        arguments.addAll(List.of(extraArguments));
         var result = TOOLS.run("kafka-reassign-partitions", arguments, "");
         return result.output() + result.errors();
     }
 
-    private static void isOnTheTargets(TopicPartitionInfo partition) {
+    private static void assertOnTargetNodes(TopicPartitionInfo partition) {
         assertThat(partition.replicas())
                 .extracting(Node::id)
                 .containsExactlyInAnyOrderElementsOf(TARGETS);
         assertThat(partition.isr()).hasSize(TARGETS.size());
     }
 
-    private static void awaitProgress(Producers producers, CommittingGroup group) {
+    private static void awaitProgress(IdempotentProducers producers, CommittingGroup group) {
         long now = System.nanoTime();
         long commits = group.commitCount();
         await("progress on every partition")
@@ -150,21 +150,21 @@ class ReassignmentIT {
     /// Waits for the reassignments to complete and returns the rate at which each target node
     /// replicated the large topic. The rate is measured from 1/4 to 15/16 of the topic, to exclude
     /// the initial one-second burst and the end.
-    private static Map<Integer, Double> ratesUntilMoved(ClusterView view) {
-        var firsts = new HashMap<Integer, Sample>();
-        var lasts = new HashMap<Integer, Sample>();
+    private static Map<Integer, Double> measureRatesUntilReassigned(ClusterView view) {
+        var firstSamples = new HashMap<Integer, Sample>();
+        var lastSamples = new HashMap<Integer, Sample>();
         await("end of the reassignment")
-                .atMost(MOVED_WITHIN)
+                .atMost(REASSIGNMENT_TIMEOUT)
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(200))
                 .until(() -> {
                     sizes(view)
                             .forEach((node, sample) -> {
                                 if (sample.bytes >= BYTES / 4) {
-                                    firsts.putIfAbsent(node, sample);
+                                    firstSamples.putIfAbsent(node, sample);
                                 }
                                 if (sample.bytes <= BYTES * 15 / 16) {
-                                    lasts.put(node, sample);
+                                    lastSamples.put(node, sample);
                                 }
                             });
                     return ClusterView.get(
@@ -174,7 +174,7 @@ class ReassignmentIT {
         return TARGETS.stream()
                 .collect(
                         Collectors.toMap(
-                                node -> node, node -> firsts.get(node).rate(lasts.get(node))));
+                                node -> node, node -> firstSamples.get(node).rate(lastSamples.get(node))));
     }
 
     private record Sample(long bytes, long nanos) {
@@ -189,10 +189,10 @@ class ReassignmentIT {
         var described = ClusterView.get(view.admin().describeLogDirs(TARGETS).allDescriptions());
         long now = System.nanoTime();
         var sizes = new HashMap<Integer, Sample>();
-        described.forEach((node, folders) -> {
+        described.forEach((node, directories) -> {
             long bytes =
-                    folders.values().stream()
-                            .flatMap(folder -> folder.replicaInfos().entrySet().stream())
+                    directories.values().stream()
+                            .flatMap(directory -> directory.replicaInfos().entrySet().stream())
                             .filter(replica -> replica.getKey().topic().equals(LARGE))
                             .mapToLong(replica -> replica.getValue().size())
                             .sum();

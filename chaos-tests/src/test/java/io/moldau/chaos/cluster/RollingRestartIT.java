@@ -3,8 +3,8 @@ package io.moldau.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.chaos.load.Producers;
-import io.moldau.chaos.load.SteadyGroup;
+import io.moldau.chaos.load.IdempotentProducers;
+import io.moldau.chaos.load.StableGroup;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -20,16 +20,16 @@ import org.junit.jupiter.api.Test;
 class RollingRestartIT {
     private static final int PARTITIONS = 6;
     private static final int MEMBERS = 2;
-    private static final Duration RECOVERS = Duration.ofMinutes(1);
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(1);
 
     @Test
-    void failsNoSendAndMovesNoPartitionOfAGroup() {
-        try (var cluster = LedgerCluster.start("rolling", PARTITIONS)) {
-            var producers = new Producers(cluster.bootstrap(), LedgerCluster.TOPIC, PARTITIONS);
+    void causesNoFailedSendAndNoRebalance() {
+        try (var cluster = ReplicatedTopicCluster.start("rolling", PARTITIONS)) {
+            var producers = new IdempotentProducers(cluster.bootstrap(), ReplicatedTopicCluster.TOPIC, PARTITIONS);
             try (producers;
                     var group =
-                            new SteadyGroup(
-                                    cluster.bootstrap(), "readers", LedgerCluster.TOPIC, MEMBERS)) {
+                            new StableGroup(
+                                    cluster.bootstrap(), "readers", ReplicatedTopicCluster.TOPIC, MEMBERS)) {
                 producers.start(2);
                 awaitStable(group);
                 awaitProgress(producers, group);
@@ -41,26 +41,26 @@ class RollingRestartIT {
                 assertThat(group.assignmentCount()).isEqualTo(assignments);
                 assertThat(group.failures()).isEmpty();
             }
-            cluster.judge(producers);
+            cluster.verifyDelivery(producers);
         }
     }
 
     @Test
-    void aLeaderThatStopsLeavesItsClientsTimeToHearOfItsSuccessor() throws Exception {
-        try (var cluster = LedgerCluster.start("drain", PARTITIONS)) {
+    void stoppingLeaderKeepsConnectionsOpenSoClientsLearnTheNewLeader() throws Exception {
+        try (var cluster = ReplicatedTopicCluster.start("drain", PARTITIONS)) {
             // given
             var node = cluster.node(cluster.view().controller() % cluster.size() + 1);
             try (var client = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
-                client.setSoTimeout((int) RECOVERS.toMillis());
+                client.setSoTimeout((int) RECOVERY_TIMEOUT.toMillis());
                 cluster.awaitFullIsr();
 
                 // when
-                long toldNanos = System.nanoTime();
+                long stopNanos = System.nanoTime();
                 var status = CompletableFuture.supplyAsync(node::stop);
 
                 // then
                 assertThat(client.getInputStream().read()).isEqualTo(-1);
-                assertThat(Duration.ofNanos(System.nanoTime() - toldNanos))
+                assertThat(Duration.ofNanos(System.nanoTime() - stopNanos))
                         .isGreaterThan(Duration.ofMillis(300));
                 assertThat(status.join()).isZero();
             }
@@ -68,11 +68,11 @@ class RollingRestartIT {
     }
 
     private static void restart(
-            LedgerCluster cluster, int id, Producers producers, SteadyGroup group) {
+            ReplicatedTopicCluster cluster, int id, IdempotentProducers producers, StableGroup group) {
         await("node " + id + " is safe to stop")
-                .atMost(RECOVERS)
+                .atMost(RECOVERY_TIMEOUT)
                 .until(() -> status(cluster.adminUri(id).resolve("/safe-to-stop")) == 200);
-        producers.forgetGaps();
+        producers.resetGaps();
         assertThat(cluster.node(id).stop()).isZero();
         awaitProgress(producers, group);
         System.out.printf(
@@ -89,20 +89,20 @@ class RollingRestartIT {
         }
     }
 
-    private static void awaitStable(SteadyGroup group) {
+    private static void awaitStable(StableGroup group) {
         await("all partitions are assigned and all members are in one generation")
-                .atMost(RECOVERS)
+                .atMost(RECOVERY_TIMEOUT)
                 .until(() ->
                         group.ownedPartitions().size() == PARTITIONS
                                 && group.generations().size() == 1
                                 && group.assignmentCount() >= MEMBERS);
     }
 
-    private static void awaitProgress(Producers producers, SteadyGroup group) {
+    private static void awaitProgress(IdempotentProducers producers, StableGroup group) {
         long now = System.nanoTime();
         long commits = group.commitCount();
         await("progress on every partition")
-                .atMost(RECOVERS)
+                .atMost(RECOVERY_TIMEOUT)
                 .until(() ->
                         producers.allAcknowledgedSince(now)
                                 && group.commitCount() > commits + MEMBERS);

@@ -3,7 +3,7 @@ package io.moldau.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.run.AcceptanceSupport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,22 +28,22 @@ import org.junit.jupiter.api.Test;
 class UncleanElectionIT {
     private static final int BEHIND = 3;
     private static final int AHEAD = 2;
-    private static final String SAFE = "safe";
-    private static final String BOLD = "bold";
+    private static final String CLEAN_TOPIC = "safe";
+    private static final String UNCLEAN_TOPIC = "bold";
     private static final Duration POLL = Duration.ofMillis(100);
 
     @Test
-    void aReplicaThatLacksRecordsLeadsOnlyWhereThatIsAllowed() throws Exception {
-        try (var cluster = Acceptance.startCluster("unclean", 3);
+    void outOfSyncReplicaLeadsOnlyIfUncleanElectionIsEnabled() throws Exception {
+        try (var cluster = AcceptanceSupport.startCluster("unclean", 3);
                 var view = new ClusterView(cluster.bootstrap())) {
             // given
             view.awaitNodes(3);
-            view.create(onTwoNodes(SAFE, false));
-            view.create(onTwoNodes(BOLD, true));
+            view.create(onTwoNodes(CLEAN_TOPIC, false));
+            view.create(onTwoNodes(UNCLEAN_TOPIC, true));
             sendToBoth(cluster.bootstrap(), "both-have-it");
             cluster.node(BEHIND).kill();
-            view.awaitIsr(SAFE, 1);
-            view.awaitIsr(BOLD, 1);
+            view.awaitIsr(CLEAN_TOPIC, 1);
+            view.awaitIsr(UNCLEAN_TOPIC, 1);
             sendToBoth(cluster.bootstrap(), "one-has-it");
 
             // when
@@ -51,38 +51,38 @@ class UncleanElectionIT {
             cluster.node(BEHIND).start();
 
             // then
-            view.awaitLeader(BOLD, 0, BEHIND);
-            view.awaitLeader(SAFE, 0, -1);
-            send(cluster.bootstrap(), BOLD, "after");
-            assertThat(read(cluster.bootstrap(), BOLD, 2)).containsExactly("both-have-it", "after");
-            assertThatThrownBy(() -> send(cluster.bootstrap(), SAFE, "nobody-takes-it"))
+            view.awaitLeader(UNCLEAN_TOPIC, 0, BEHIND);
+            view.awaitLeader(CLEAN_TOPIC, 0, -1);
+            send(cluster.bootstrap(), UNCLEAN_TOPIC, "after");
+            assertThat(read(cluster.bootstrap(), UNCLEAN_TOPIC, 2)).containsExactly("both-have-it", "after");
+            assertThatThrownBy(() -> send(cluster.bootstrap(), CLEAN_TOPIC, "nobody-takes-it"))
                     .hasRootCauseInstanceOf(TimeoutException.class);
 
             // and when the complete replica returns, it leads the clean topic without loss and
             // truncates the unclean one
             cluster.node(AHEAD).start();
-            view.awaitFullIsr(SAFE);
-            view.awaitFullIsr(BOLD);
-            assertThat(read(cluster.bootstrap(), SAFE, 2))
+            view.awaitFullIsr(CLEAN_TOPIC);
+            view.awaitFullIsr(UNCLEAN_TOPIC);
+            assertThat(read(cluster.bootstrap(), CLEAN_TOPIC, 2))
                     .containsExactly("both-have-it", "one-has-it");
-            assertThat(read(cluster.bootstrap(), BOLD, 2)).containsExactly("both-have-it", "after");
+            assertThat(read(cluster.bootstrap(), UNCLEAN_TOPIC, 2)).containsExactly("both-have-it", "after");
         }
     }
 
     /// Enabling the setting while a partition has no leader triggers an election.
     @Test
-    void allowingItLaterGivesTheLeaderlessPartitionALeader() throws Exception {
-        try (var cluster = Acceptance.startCluster("unclean-later", 3);
+    void enablingUncleanElectionLaterElectsALeader() throws Exception {
+        try (var cluster = AcceptanceSupport.startCluster("unclean-later", 3);
                 var view = new ClusterView(cluster.bootstrap())) {
             // given
             view.awaitNodes(3);
-            view.create(onTwoNodes(SAFE, false));
+            view.create(onTwoNodes(CLEAN_TOPIC, false));
             cluster.node(BEHIND).kill();
-            view.awaitIsr(SAFE, 1);
-            send(cluster.bootstrap(), SAFE, "one-has-it");
+            view.awaitIsr(CLEAN_TOPIC, 1);
+            send(cluster.bootstrap(), CLEAN_TOPIC, "one-has-it");
             cluster.node(AHEAD).kill();
             cluster.node(BEHIND).start();
-            view.awaitLeader(SAFE, 0, -1);
+            view.awaitLeader(CLEAN_TOPIC, 0, -1);
 
             // when
             var allow =
@@ -92,12 +92,12 @@ class UncleanElectionIT {
                     view.admin()
                             .incrementalAlterConfigs(
                                     Map.of(
-                                            new ConfigResource(ConfigResource.Type.TOPIC, SAFE),
+                                            new ConfigResource(ConfigResource.Type.TOPIC, CLEAN_TOPIC),
                                             List.of(allow)))
                             .all());
 
             // then
-            view.awaitLeader(SAFE, 0, BEHIND);
+            view.awaitLeader(CLEAN_TOPIC, 0, BEHIND);
         }
     }
 
@@ -107,8 +107,8 @@ class UncleanElectionIT {
     }
 
     private static void sendToBoth(String bootstrap, String value) throws Exception {
-        send(bootstrap, SAFE, value);
-        send(bootstrap, BOLD, value);
+        send(bootstrap, CLEAN_TOPIC, value);
+        send(bootstrap, UNCLEAN_TOPIC, value);
     }
 
     private static void send(String bootstrap, String topic, String value)
@@ -132,7 +132,7 @@ class UncleanElectionIT {
     }
 
     private static List<String> read(String bootstrap, String topic, int count) {
-        var found = new ArrayList<String>();
+        var values = new ArrayList<String>();
         try (var consumer =
                 new KafkaConsumer<>(
                         Map.<String, Object>of("bootstrap.servers", bootstrap),
@@ -141,10 +141,10 @@ class UncleanElectionIT {
             var partition = List.of(new TopicPartition(topic, 0));
             consumer.assign(partition);
             consumer.seekToBeginning(partition);
-            while (found.size() < count) {
-                consumer.poll(POLL).forEach(record -> found.add(record.value()));
+            while (values.size() < count) {
+                consumer.poll(POLL).forEach(record -> values.add(record.value()));
             }
-            return found;
+            return values;
         }
     }
 }

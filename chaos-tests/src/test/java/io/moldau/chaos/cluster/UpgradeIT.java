@@ -3,15 +3,15 @@ package io.moldau.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.chaos.load.CommittedOffsetReader;
 import io.moldau.chaos.load.DeliveryChecker;
-import io.moldau.chaos.load.Positions;
-import io.moldau.chaos.load.Producers;
-import io.moldau.chaos.load.SteadyGroup;
-import io.moldau.chaos.load.Transactor;
+import io.moldau.chaos.load.IdempotentProducers;
+import io.moldau.chaos.load.NumberedTransactionProducer;
+import io.moldau.chaos.load.StableGroup;
 import io.moldau.chaos.released.ReleasedVersion;
 import io.moldau.chaos.released.ReleasedVersion.Release;
 import io.moldau.chaos.released.ReleasedVersion.Version;
-import io.moldau.chaos.run.Topics;
+import io.moldau.chaos.run.TopicFixtures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,68 +26,68 @@ class UpgradeIT {
     private static final int PARTITIONS = 6;
     private static final int MEMBERS = 2;
     private static final String TRANSFERS = "transfers";
-    private static final Duration RECOVERS = Duration.ofMinutes(2);
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(2);
 
     @ParameterizedTest(name = "from the {0} release")
     @EnumSource
-    void failsNoSendAndMovesNoPartitionOfAGroup(Release release) throws Exception {
+    void causesNoFailedSendAndNoRebalance(Release release) throws Exception {
         // given
-        var versions = ReleasedVersion.beside("upgrade-" + release, release);
-        versions.runs(Version.RELEASED);
-        try (var cluster = LedgerCluster.start(versions.cluster(3), PARTITIONS)) {
-            Topics.create(
+        var versions = ReleasedVersion.install("upgrade-" + release, release);
+        versions.select(Version.RELEASED);
+        try (var cluster = ReplicatedTopicCluster.start(versions.cluster(3), PARTITIONS)) {
+            TopicFixtures.create(
                     cluster.bootstrap(),
                     new NewTopic(TRANSFERS, 2, (short) 3)
                             .configs(Map.of("min.insync.replicas", "2")));
-            var producers = new Producers(cluster.bootstrap(), LedgerCluster.TOPIC, PARTITIONS);
-            var transactor = new Transactor(cluster.bootstrap(), TRANSFERS, 2);
+            var producers = new IdempotentProducers(cluster.bootstrap(), ReplicatedTopicCluster.TOPIC, PARTITIONS);
+            var transactionalProducer = new NumberedTransactionProducer(cluster.bootstrap(), TRANSFERS, 2);
             try (producers;
-                    transactor;
+                    transactionalProducer;
                     var group =
-                            new SteadyGroup(
-                                    cluster.bootstrap(), "readers", LedgerCluster.TOPIC, MEMBERS)) {
+                            new StableGroup(
+                                    cluster.bootstrap(), "readers", ReplicatedTopicCluster.TOPIC, MEMBERS)) {
                 producers.start(2);
                 if (release != Release.FIRST) {
-                    transactor.start();
+                    transactionalProducer.start();
                 }
-                await().atMost(RECOVERS)
+                await().atMost(RECOVERY_TIMEOUT)
                         .until(() ->
                                 group.ownedPartitions().size() == PARTITIONS
                                         && group.generations().size() == 1
                                         && group.assignmentCount() >= MEMBERS);
                 int assignments = group.assignmentCount();
-                var kept = new KeptCommits(cluster.view().admin(), LedgerCluster.TOPIC, PARTITIONS);
-                kept.commitSome();
+                var emptyGroups = new EmptyGroupOffsets(cluster.view().admin(), ReplicatedTopicCluster.TOPIC, PARTITIONS);
+                emptyGroups.commitNextRound();
 
                 // when
-                for (var version : List.of(Version.TODAYS, Version.RELEASED, Version.TODAYS)) {
-                    versions.runs(version);
+                for (var version : List.of(Version.CURRENT, Version.RELEASED, Version.CURRENT)) {
+                    versions.select(version);
                     for (int id = 1; id <= cluster.size(); id++) {
                         restart(id, cluster);
-                        awaitProgress(producers, transactor, group);
-                        compare(kept, group, cluster);
+                        awaitProgress(producers, transactionalProducer, group);
+                        verifyOffsets(emptyGroups, group, cluster);
                     }
                 }
-                cluster.view().finishUpgrade();
-                if (!transactor.isStarted()) {
-                    transactor.start();
+                cluster.view().finalizeUpgrade();
+                if (!transactionalProducer.isStarted()) {
+                    transactionalProducer.start();
                 }
-                awaitProgress(producers, transactor, group);
+                awaitProgress(producers, transactionalProducer, group);
                 restart(1, cluster); // Finalization changed the storage and wire formats.
-                awaitProgress(producers, transactor, group);
-                compare(kept, group, cluster);
+                awaitProgress(producers, transactionalProducer, group);
+                verifyOffsets(emptyGroups, group, cluster);
 
                 // then
                 assertThat(group.assignmentCount()).isEqualTo(assignments);
                 assertThat(group.failures()).isEmpty();
             }
-            cluster.judge(producers);
-            assertThat(transactor.failures()).isEmpty();
-            assertThat(transactor.found()).isEqualTo(transactor.expected());
+            cluster.verifyDelivery(producers);
+            assertThat(transactionalProducer.failures()).isEmpty();
+            assertThat(transactionalProducer.readCommitted()).isEqualTo(transactionalProducer.expected());
         }
     }
 
-    private static void restart(int id, LedgerCluster cluster) {
+    private static void restart(int id, ReplicatedTopicCluster cluster) {
         assertThat(cluster.node(id).stop()).isZero();
         cluster.node(id).start();
         cluster.awaitFullIsr();
@@ -95,28 +95,28 @@ class UpgradeIT {
 
     /// Verifies that the offsets committed before this step, by either version, are still present,
     /// then commits new ones.
-    private static void compare(KeptCommits kept, SteadyGroup group, LedgerCluster cluster)
+    private static void verifyOffsets(EmptyGroupOffsets emptyGroups, StableGroup group, ReplicatedTopicCluster cluster)
             throws Exception {
-        var history = new ArrayList<>(group.promises());
+        var history = new ArrayList<>(group.acknowledgedCommits());
         history.addAll(
-                Positions.of(
-                        cluster.view().admin(), group.name(), LedgerCluster.TOPIC, PARTITIONS));
+                CommittedOffsetReader.fetch(
+                        cluster.view().admin(), group.name(), ReplicatedTopicCluster.TOPIC, PARTITIONS));
         assertThat(DeliveryChecker.check(history)).isEmpty();
-        assertThat(kept.found()).isEqualTo(kept.committed());
-        kept.commitSome();
+        assertThat(emptyGroups.fetch()).isEqualTo(emptyGroups.committed());
+        emptyGroups.commitNextRound();
     }
 
     private static void awaitProgress(
-            Producers producers, Transactor transactor, SteadyGroup group) {
+            IdempotentProducers producers, NumberedTransactionProducer transactionalProducer, StableGroup group) {
         long now = System.nanoTime();
         long commits = group.commitCount();
-        int transactions = transactor.committedCount();
+        int transactions = transactionalProducer.committedCount();
         await("progress on every partition")
-                .atMost(RECOVERS)
+                .atMost(RECOVERY_TIMEOUT)
                 .until(() ->
                         producers.allAcknowledgedSince(now)
-                                && (!transactor.isStarted()
-                                        || transactor.committedCount() > transactions + 1)
+                                && (!transactionalProducer.isStarted()
+                                        || transactionalProducer.committedCount() > transactions + 1)
                                 && group.commitCount() > commits + MEMBERS);
     }
 }

@@ -3,15 +3,15 @@ package io.moldau.chaos.crash;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.chaos.load.CommittedOffsetReader;
 import io.moldau.chaos.load.CommittingGroup;
 import io.moldau.chaos.load.DeliveryChecker;
-import io.moldau.chaos.load.Event;
-import io.moldau.chaos.load.Positions;
-import io.moldau.chaos.load.Producers;
-import io.moldau.chaos.load.Records;
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.load.DeliveryEvent;
+import io.moldau.chaos.load.IdempotentProducers;
+import io.moldau.chaos.load.ProducedRecordReader;
+import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
-import io.moldau.chaos.run.Topics;
+import io.moldau.chaos.run.TopicFixtures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,34 +40,34 @@ class KillUnderLoadIT {
     private static final int PRODUCERS = 4;
     private static final int GROUPS = 3;
     private static final String TOPIC = "ledger";
-    private static final Duration RECOVERS = Duration.ofMinutes(1);
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(1);
 
-    private final List<Long> restartsMs = new ArrayList<>();
-    private final List<Long> firstAcksMs = new ArrayList<>();
+    private final List<Long> restartTimesMs = new ArrayList<>();
+    private final List<Long> firstAckTimesMs = new ArrayList<>();
 
     @Test
     void keepsEveryAcknowledgedRecordAndCommit() throws IOException {
-        var launch = Acceptance.launch("kill");
+        var launch = AcceptanceSupport.launch("kill");
         killUnderLoad(launch);
-        assertThat(partitionsIn(launch.home().resolve("data"))).isEqualTo(PARTITIONS);
+        assertThat(partitionCount(launch.home().resolve("data"))).isEqualTo(PARTITIONS);
     }
 
     /// The partitions are spread over two data directories, each with its own checkpoint files.
     @Test
-    void keepsThemInSeveralDataDirectories() throws IOException {
-        var launch = Acceptance.launch("kill-two-directories");
+    void keepsRecordsAndCommitsWithTwoDataDirectories() throws IOException {
+        var launch = AcceptanceSupport.launch("kill-two-directories");
         var first = launch.home().resolve("data");
         var second = launch.home().resolve("more");
 
         killUnderLoad(launch.withArguments("--data", first + "," + second));
 
-        assertThat(partitionsIn(first)).isBetween(1L, PARTITIONS - 1L);
-        assertThat(partitionsIn(first) + partitionsIn(second)).isEqualTo(PARTITIONS);
+        assertThat(partitionCount(first)).isBetween(1L, PARTITIONS - 1L);
+        assertThat(partitionCount(first) + partitionCount(second)).isEqualTo(PARTITIONS);
         assertThat(second.resolve("recovery-point-offset-checkpoint")).exists();
         assertThat(second.resolve(".kafka_cleanshutdown")).exists();
     }
 
-    private static long partitionsIn(Path directory) throws IOException {
+    private static long partitionCount(Path directory) throws IOException {
         try (var entries = Files.list(directory)) {
             return entries.filter(entry -> entry.getFileName().toString().startsWith(TOPIC + "-"))
                     .count();
@@ -77,10 +77,10 @@ class KillUnderLoadIT {
     private void killUnderLoad(BrokerProcess.Launch launch) {
         System.out.printf("kill -9 under load: %s rounds, -Dmoldau.kill.seed=%s%n", ROUNDS, SEED);
         var random = new Random(SEED);
-        var fast = launch.withOverrides("group.initial.rebalance.delay.ms=0");
-        try (var broker = BrokerProcess.start(fast)) {
-            Topics.create(broker.bootstrap(), TOPIC, PARTITIONS);
-            var producers = new Producers(broker.bootstrap(), TOPIC, PARTITIONS);
+        var withoutRebalanceDelay = launch.withOverrides("group.initial.rebalance.delay.ms=0");
+        try (var broker = BrokerProcess.start(withoutRebalanceDelay)) {
+            TopicFixtures.create(broker.bootstrap(), TOPIC, PARTITIONS);
+            var producers = new IdempotentProducers(broker.bootstrap(), TOPIC, PARTITIONS);
             var groups =
                     IntStream.range(0, GROUPS)
                             .mapToObj(i ->
@@ -105,33 +105,33 @@ class KillUnderLoadIT {
     }
 
     private void killAndCheck(
-            BrokerProcess broker, Producers producers, List<CommittingGroup> groups) {
+            BrokerProcess broker, IdempotentProducers producers, List<CommittingGroup> groups) {
         broker.kill();
-        var history = new ArrayList<Event>();
-        groups.forEach(group -> history.addAll(group.promises()));
+        var history = new ArrayList<DeliveryEvent>();
+        groups.forEach(group -> history.addAll(group.acknowledgedCommits()));
         long acknowledged = producers.acknowledgedCount();
-        long begin = System.nanoTime();
-        restartsMs.add(broker.start().toMillis());
+        long startNanos = System.nanoTime();
+        restartTimesMs.add(broker.start().toMillis());
         await("an acknowledgement")
-                .atMost(RECOVERS)
+                .atMost(RECOVERY_TIMEOUT)
                 .until(() -> producers.acknowledgedCount() > acknowledged);
-        firstAcksMs.add(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin));
+        firstAckTimesMs.add(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
         try (var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
             for (var group : groups) {
-                history.addAll(Positions.of(admin, group.name(), TOPIC, PARTITIONS));
+                history.addAll(CommittedOffsetReader.fetch(admin, group.name(), TOPIC, PARTITIONS));
             }
         }
         assertThat(DeliveryChecker.check(history))
-                .as("commits after round %s", restartsMs.size())
+                .as("commits after round %s", restartTimesMs.size())
                 .isEmpty();
         assertThat(producers.failures()).isEmpty();
     }
 
-    private static void awaitProgress(Producers producers, List<CommittingGroup> groups) {
+    private static void awaitProgress(IdempotentProducers producers, List<CommittingGroup> groups) {
         long acknowledged = producers.acknowledgedCount();
         var commits = groups.stream().map(CommittingGroup::commitCount).toList();
         await("progress")
-                .atMost(RECOVERS)
+                .atMost(RECOVERY_TIMEOUT)
                 .until(() ->
                         producers.acknowledgedCount() > acknowledged
                                 && IntStream.range(0, groups.size())
@@ -145,24 +145,24 @@ class KillUnderLoadIT {
         await().pollInterval(Duration.ofMillis(1)).until(() -> System.nanoTime() >= end);
     }
 
-    private void checkRecords(BrokerProcess broker, Producers producers) {
+    private void checkRecords(BrokerProcess broker, IdempotentProducers producers) {
         var history = new ArrayList<>(producers.history());
-        history.addAll(Records.readBack(broker.bootstrap(), TOPIC, PARTITIONS));
+        history.addAll(ProducedRecordReader.readBack(broker.bootstrap(), TOPIC, PARTITIONS));
         assertThat(DeliveryChecker.check(history)).isEmpty();
-        var sorted = restartsMs.stream().sorted().toList();
+        var sorted = restartTimesMs.stream().sorted().toList();
         assertThat(sorted.get(sorted.size() / 2))
                 .as("median of the restart times in ms %s", sorted)
-                .isLessThan(Math.round(RESTART_MS_MAX * Acceptance.machineBusyness()));
+                .isLessThan(Math.round(RESTART_MS_MAX * AcceptanceSupport.loadFactor()));
     }
 
-    private void report(Producers producers, List<CommittingGroup> groups) {
+    private void report(IdempotentProducers producers, List<CommittingGroup> groups) {
         System.out.printf(
                 "killed %s times: %s records acknowledged, %s commits; restart ms %s; first ack ms"
                         + " %s%n",
-                restartsMs.size(),
+                restartTimesMs.size(),
                 producers.acknowledgedCount(),
                 groups.stream().mapToLong(CommittingGroup::commitCount).sum(),
-                restartsMs,
-                firstAcksMs);
+                restartTimesMs,
+                firstAckTimesMs);
     }
 }

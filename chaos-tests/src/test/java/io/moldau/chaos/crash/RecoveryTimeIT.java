@@ -3,10 +3,10 @@ package io.moldau.chaos.crash;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.chaos.load.Bulk;
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.load.BulkTopicData;
+import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
-import io.moldau.chaos.run.Topics;
+import io.moldau.chaos.run.TopicFixtures;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -33,21 +33,21 @@ class RecoveryTimeIT {
     private static final long BYTES = Long.getLong("moldau.recovery.mb", 64) << 20;
     private static final int PARTITIONS = Integer.getInteger("moldau.recovery.partitions", 4);
     private static final int SEGMENT_MB = Integer.getInteger("moldau.recovery.segment.mb", 8);
-    private static final long MS_MAX = Long.getLong("moldau.recovery.ms.max", 10_000);
+    private static final long RECOVERY_MS_MAX = Long.getLong("moldau.recovery.ms.max", 10_000);
     private static final long READ_ALL_BYTES_MAX = 1L << 30;
     private static final String TOPIC = "much";
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final int KILLS = 3;
 
     @Test
-    void servesMuchDataSoonAfterAKill() {
+    void servesALargeLogSoonAfterAKill() {
         var segmentBytes = "log.segment.bytes=" + ((long) SEGMENT_MB << 20);
-        try (var broker = Acceptance.startBroker("recovery", segmentBytes)) {
-            Topics.create(broker.bootstrap(), TOPIC, PARTITIONS);
-            var bulk = new Bulk(TOPIC, PARTITIONS);
-            long begin = System.nanoTime();
+        try (var broker = AcceptanceSupport.startBroker("recovery", segmentBytes)) {
+            TopicFixtures.create(broker.bootstrap(), TOPIC, PARTITIONS);
+            var bulk = new BulkTopicData(TOPIC, PARTITIONS);
+            long startNanos = System.nanoTime();
             var written = bulk.write(broker.bootstrap(), BYTES);
-            say("%s MB written".formatted(BYTES >> 20), begin);
+            printElapsed("%s MB written".formatted(BYTES >> 20), startNanos);
 
             long servedMs = 0;
             for (int kill = 1; kill <= KILLS; kill++) {
@@ -57,7 +57,7 @@ class RecoveryTimeIT {
 
             assertThat(servedMs)
                     .as("ms until all partitions are served")
-                    .isLessThanOrEqualTo((long) (MS_MAX * Acceptance.machineBusyness()));
+                    .isLessThanOrEqualTo((long) (RECOVERY_MS_MAX * AcceptanceSupport.loadFactor()));
             if (BYTES <= READ_ALL_BYTES_MAX) {
                 assertThat(bulk.read(broker.bootstrap())).isEqualTo(written);
             }
@@ -66,36 +66,36 @@ class RecoveryTimeIT {
 
     /// Starts the broker and returns the milliseconds until each partition has a leader and the
     /// expected end offset.
-    private static long timedStart(BrokerProcess broker, Bulk.Content written, int kill) {
-        long begin = System.nanoTime();
-        long answersMs = broker.start().toMillis();
+    private static long timedStart(BrokerProcess broker, BulkTopicData.Content written, int kill) {
+        long startNanos = System.nanoTime();
+        long firstResponseMs = broker.start().toMillis();
         await("all partitions have their end offsets")
                 .atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(20))
                 .ignoreExceptions()
-                .until(() -> ends(broker).equals(written.records()));
-        long servedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
+                .until(() -> endOffsets(broker).equals(written.recordCounts()));
+        long servedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
         System.out.printf(
                 "kill %s: first response after %s ms, all partitions served after %s ms, %s%n",
-                kill, answersMs, servedMs, broker.figures());
+                kill, firstResponseMs, servedMs, broker.stats());
         return servedMs;
     }
 
-    private static List<Long> ends(BrokerProcess broker)
+    private static List<Long> endOffsets(BrokerProcess broker)
             throws ExecutionException, InterruptedException {
         var queries =
                 IntStream.range(0, PARTITIONS)
                         .mapToObj(i -> new TopicPartition(TOPIC, i))
                         .collect(Collectors.toMap(Function.identity(), _ -> OffsetSpec.latest()));
         try (var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
-            var ends = admin.listOffsets(queries).all().get();
+            var results = admin.listOffsets(queries).all().get();
             return IntStream.range(0, PARTITIONS)
-                    .mapToObj(i -> ends.get(new TopicPartition(TOPIC, i)).offset())
+                    .mapToObj(i -> results.get(new TopicPartition(TOPIC, i)).offset())
                     .toList();
         }
     }
 
-    private static void say(String what, long beginNanos) {
-        System.out.printf("%s in %s s%n", what, (System.nanoTime() - beginNanos) / 1_000_000_000);
+    private static void printElapsed(String step, long startNanos) {
+        System.out.printf("%s in %s s%n", step, (System.nanoTime() - startNanos) / 1_000_000_000);
     }
 }

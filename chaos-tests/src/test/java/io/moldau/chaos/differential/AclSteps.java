@@ -22,10 +22,10 @@ import org.apache.kafka.common.resource.ResourceType;
 final class AclSteps {
     private static final String ANY = "*";
 
-    private final Draw draw;
+    private final StepGenerator generator;
 
     /// The ACLs generated so far; filters are derived from them.
-    private final List<Acl> drawn = new ArrayList<>();
+    private final List<Acl> generated = new ArrayList<>();
 
     private record Acl(
             ResourceType type,
@@ -35,60 +35,60 @@ final class AclSteps {
             String host,
             AclOperation operation,
             AclPermissionType permission) {
-        String resourceName(Memory memory) {
+        String resourceName(SequenceState state) {
             if (type == ResourceType.CLUSTER || name.equals(ANY)) {
                 return name;
             }
-            return (type == ResourceType.USER ? "User:" : "") + memory.onWire(name);
+            return (type == ResourceType.USER ? "User:" : "") + state.onWire(name);
         }
 
-        String principal(Memory memory) {
-            return "User:" + (user.equals(ANY) ? ANY : memory.onWire(user));
+        String principal(SequenceState state) {
+            return "User:" + (user.equals(ANY) ? ANY : state.onWire(user));
         }
 
-        AclCreation creation(Memory memory) {
+        AclCreation creation(SequenceState state) {
             return new AclCreation()
                     .setResourceType(type.code())
-                    .setResourceName(resourceName(memory))
+                    .setResourceName(resourceName(state))
                     .setResourcePatternType(pattern.code())
-                    .setPrincipal(principal(memory))
+                    .setPrincipal(principal(state))
                     .setHost(host)
                     .setOperation(operation.code())
                     .setPermissionType(permission.code());
         }
     }
 
-    AclSteps(Draw draw) {
-        this.draw = draw;
+    AclSteps(StepGenerator generator) {
+        this.generator = generator;
     }
 
     /// Gives `ann` most permissions and `bob` the group, the transactional ids and one topic.
-    Step createInitial() {
+    RequestStep createInitial() {
         var acls = new ArrayList<Acl>();
         for (var type :
                 List.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.TRANSACTIONAL_ID)) {
             acls.add(allowAll(type, "", PatternType.PREFIXED, "ann"));
             if (type == ResourceType.TOPIC) {
-                acls.add(allowAll(type, draw.any("a", "b"), PatternType.LITERAL, "bob"));
-            } else if (draw.chance(0.8)) {
+                acls.add(allowAll(type, generator.any("a", "b"), PatternType.LITERAL, "bob"));
+            } else if (generator.chance(0.8)) {
                 acls.add(allowAll(type, ANY, PatternType.LITERAL, "bob"));
             }
         }
         return create(acls);
     }
 
-    Step createSeveral() {
-        return create(IntStream.range(0, 2 + draw.below(4)).mapToObj(_ -> acl()).toList());
+    RequestStep createSeveral() {
+        return create(IntStream.range(0, 2 + generator.below(4)).mapToObj(_ -> acl()).toList());
     }
 
     private static Acl allowAll(ResourceType type, String name, PatternType pattern, String user) {
         return new Acl(type, name, pattern, user, ANY, AclOperation.ALL, AclPermissionType.ALLOW);
     }
 
-    Step create() {
-        if (draw.chance(0.1)) {
+    RequestStep create() {
+        if (generator.chance(0.1)) {
             var invalid =
-                    draw.any(
+                    generator.any(
                             new Acl(
                                     ResourceType.CLUSTER,
                                     "other",
@@ -112,27 +112,27 @@ final class AclSteps {
                             ? List.of(acl(), invalid)
                             : List.of(invalid));
         }
-        return create(draw.chance(0.7) ? List.of(acl()) : List.of(acl(), acl()));
+        return create(generator.chance(0.7) ? List.of(acl()) : List.of(acl(), acl()));
     }
 
-    private Step create(List<Acl> acls) {
-        drawn.addAll(acls);
+    private RequestStep create(List<Acl> acls) {
+        generated.addAll(acls);
         return request(acls);
     }
 
-    private Step request(List<Acl> acls) {
-        return draw.exactStep(
+    private RequestStep request(List<Acl> acls) {
+        return generator.exactStep(
                 "admin",
                 ApiKeys.CREATE_ACLS,
-                (memory, _) ->
+                (state, _) ->
                         new CreateAclsRequestData()
                                 .setCreations(
-                                        acls.stream().map(acl -> acl.creation(memory)).toList()));
+                                        acls.stream().map(acl -> acl.creation(state)).toList()));
     }
 
     private Acl acl() {
         var type =
-                draw.any(
+                generator.any(
                         ResourceType.TOPIC,
                         ResourceType.TOPIC,
                         ResourceType.TOPIC,
@@ -142,21 +142,21 @@ final class AclSteps {
                         ResourceType.USER);
         var name =
                 switch (type) {
-                    case TOPIC -> draw.any("a", "b", "c", "", ANY);
-                    case GROUP -> draw.any("g", "h", "", ANY);
-                    case TRANSACTIONAL_ID -> draw.any("x", "y", "", ANY);
-                    case USER -> draw.any(UserSteps.USERS);
+                    case TOPIC -> generator.any("a", "b", "c", "", ANY);
+                    case GROUP -> generator.any("g", "h", "", ANY);
+                    case TRANSACTIONAL_ID -> generator.any("x", "y", "", ANY);
+                    case USER -> generator.any(UserSteps.USERS);
                     default -> "kafka-cluster";
                 };
         var operation =
                 switch (type) {
                     case USER ->
-                            draw.any(
+                            generator.any(
                                     AclOperation.CREATE_TOKENS,
                                     AclOperation.DESCRIBE_TOKENS,
                                     AclOperation.ALL);
                     case CLUSTER ->
-                            draw.any(
+                            generator.any(
                                     AclOperation.CREATE,
                                     AclOperation.ALTER,
                                     AclOperation.DESCRIBE,
@@ -164,7 +164,7 @@ final class AclSteps {
                                     AclOperation.DESCRIBE_CONFIGS,
                                     AclOperation.IDEMPOTENT_WRITE);
                     default ->
-                            draw.any(
+                            generator.any(
                                     AclOperation.READ,
                                     AclOperation.READ,
                                     AclOperation.WRITE,
@@ -184,15 +184,15 @@ final class AclSteps {
                         && !(type == ResourceType.TOPIC
                                 && (operation == AclOperation.WRITE
                                         || operation == AclOperation.ALL));
-        var user = mayNameAllUsers && draw.chance(0.15) ? ANY : draw.any(UserSteps.USERS);
+        var user = mayNameAllUsers && generator.chance(0.15) ? ANY : generator.any(UserSteps.USERS);
         return new Acl(
                 type,
                 name,
                 name.isEmpty() ? PatternType.PREFIXED : PatternType.LITERAL,
                 user,
-                draw.any(ANY, ANY, ANY, "127.0.0.1", "127.0.0.2"),
+                generator.any(ANY, ANY, ANY, "127.0.0.1", "127.0.0.2"),
                 operation,
-                draw.chance(
+                generator.chance(
                                 user.equals("ann")
                                                 && type != ResourceType.CLUSTER
                                                 && type != ResourceType.USER
@@ -203,40 +203,40 @@ final class AclSteps {
     }
 
     /// Returns a filter that matches an ACL generated earlier, and possibly others.
-    private Function<Memory, DeleteAclsFilter> filter() {
-        var acl = draw.any(drawn);
+    private Function<SequenceState, DeleteAclsFilter> filter() {
+        var acl = generator.any(generated);
         boolean byPrincipal = !acl.user().equals(ANY);
-        boolean anyResource = byPrincipal && draw.chance(0.2);
-        var pattern = draw.any(acl.pattern(), PatternType.ANY, PatternType.MATCH);
-        boolean anyEntry = draw.chance(0.4);
-        return memory ->
+        boolean anyResource = byPrincipal && generator.chance(0.2);
+        var pattern = generator.any(acl.pattern(), PatternType.ANY, PatternType.MATCH);
+        boolean anyEntry = generator.chance(0.4);
+        return state ->
                 new DeleteAclsFilter()
                         .setResourceTypeFilter((anyResource ? ResourceType.ANY : acl.type()).code())
-                        .setResourceNameFilter(anyResource ? null : acl.resourceName(memory))
+                        .setResourceNameFilter(anyResource ? null : acl.resourceName(state))
                         .setPatternTypeFilter(pattern.code())
-                        .setPrincipalFilter(acl.principal(memory))
+                        .setPrincipalFilter(acl.principal(state))
                         .setHostFilter(anyEntry ? null : acl.host())
                         .setOperation((anyEntry ? AclOperation.ANY : acl.operation()).code())
                         .setPermissionType(
                                 (anyEntry ? AclPermissionType.ANY : acl.permission()).code());
     }
 
-    Step delete() {
+    RequestStep delete() {
         var filter = filter();
-        return draw.exactStep(
+        return generator.exactStep(
                 "admin",
                 ApiKeys.DELETE_ACLS,
-                (memory, _) ->
-                        new DeleteAclsRequestData().setFilters(List.of(filter.apply(memory))));
+                (state, _) ->
+                        new DeleteAclsRequestData().setFilters(List.of(filter.apply(state))));
     }
 
-    Step describe() {
-        var drawnFilter = filter();
-        return draw.exactStep(
+    RequestStep describe() {
+        var generatedFilter = filter();
+        return generator.exactStep(
                 "admin",
                 ApiKeys.DESCRIBE_ACLS,
-                (memory, _) -> {
-                    var filter = drawnFilter.apply(memory);
+                (state, _) -> {
+                    var filter = generatedFilter.apply(state);
                     return new DescribeAclsRequestData()
                             .setResourceTypeFilter(filter.resourceTypeFilter())
                             .setResourceNameFilter(filter.resourceNameFilter())
@@ -249,7 +249,7 @@ final class AclSteps {
     }
 
     /// Deletes the ACLs of a sequence's users.
-    static DeleteAclsRequestData deleteAll(Memory memory) {
+    static DeleteAclsRequestData deleteAll(SequenceState state) {
         return new DeleteAclsRequestData()
                 .setFilters(
                         UserSteps.USERS.stream()
@@ -258,7 +258,7 @@ final class AclSteps {
                                                 .setResourceTypeFilter(ResourceType.ANY.code())
                                                 .setResourceNameFilter(null)
                                                 .setPatternTypeFilter(PatternType.ANY.code())
-                                                .setPrincipalFilter("User:" + memory.onWire(user))
+                                                .setPrincipalFilter("User:" + state.onWire(user))
                                                 .setHostFilter(null)
                                                 .setOperation(AclOperation.ANY.code())
                                                 .setPermissionType(AclPermissionType.ANY.code()))

@@ -53,54 +53,54 @@ final class AdminSteps {
                     Map.entry("segment.bytes", "many"),
                     Map.entry("no.such.setting", "1"));
 
-    private final Draw draw;
-    private boolean hasDrawnPaddedList;
+    private final StepGenerator generator;
+    private boolean hasGeneratedPaddedList;
 
-    AdminSteps(Draw draw) {
-        this.draw = draw;
+    AdminSteps(StepGenerator generator) {
+        this.generator = generator;
     }
 
-    Step describeConfigs() {
-        byte type = draw.any(TOPIC, TOPIC, BROKER, (byte) 8, (byte) 32, (byte) 16, (byte) 0);
-        var resource = type == TOPIC ? draw.topic() : draw.any("1", "", "7", "x");
-        var keys = draw.any(null, List.of("retention.ms", "no.such.setting"), List.<String>of());
-        boolean synonyms = draw.chance(0.5);
-        boolean documentation = draw.chance(0.1);
-        return draw.step(
+    RequestStep describeConfigs() {
+        byte type = generator.any(TOPIC, TOPIC, BROKER, (byte) 8, (byte) 32, (byte) 16, (byte) 0);
+        var resource = type == TOPIC ? generator.topic() : generator.any("1", "", "7", "x");
+        var keys = generator.any(null, List.of("retention.ms", "no.such.setting"), List.<String>of());
+        boolean synonyms = generator.chance(0.5);
+        boolean documentation = generator.chance(0.1);
+        return generator.step(
                 "admin",
                 ApiKeys.DESCRIBE_CONFIGS,
-                (memory, version) -> {
-                    var one =
+                (state, version) -> {
+                    var configResource =
                             new DescribeConfigsRequestData.DescribeConfigsResource()
                                     .setResourceType(type)
                                     .setResourceName(
-                                            type == TOPIC ? memory.onWire(resource) : resource)
+                                            type == TOPIC ? state.onWire(resource) : resource)
                                     .setConfigurationKeys(keys);
                     return new DescribeConfigsRequestData()
-                            .setResources(List.of(one))
+                            .setResources(List.of(configResource))
                             .setIncludeSynonyms(synonyms)
                             .setIncludeDocumentation(version >= 3 && documentation);
                 });
     }
 
     private Map.Entry<String, String> setting() {
-        var setting = draw.any(SETTINGS);
-        hasDrawnPaddedList |= setting.getValue().contains(" ,");
+        var setting = generator.any(SETTINGS);
+        hasGeneratedPaddedList |= setting.getValue().contains(" ,");
         return setting;
     }
 
-    Step alterConfigs() {
-        var topic = draw.topic();
+    RequestStep alterConfigs() {
+        var topic = generator.topic();
         var setting = setting();
-        boolean validateOnly = draw.chance(0.2);
-        return draw.step(
+        boolean validateOnly = generator.chance(0.2);
+        return generator.step(
                 "admin",
                 ApiKeys.ALTER_CONFIGS,
-                (memory, _) -> {
+                (state, _) -> {
                     var resource =
                             new AlterConfigsRequestData.AlterConfigsResource()
                                     .setResourceType(TOPIC)
-                                    .setResourceName(memory.onWire(topic));
+                                    .setResourceName(state.onWire(topic));
                     resource.configs()
                             .add(
                                     new AlterConfigsRequestData.AlterableConfig()
@@ -114,23 +114,23 @@ final class AdminSteps {
                 });
     }
 
-    Step incrementalAlterConfigs() {
-        var topic = draw.topic();
+    RequestStep incrementalAlterConfigs() {
+        var topic = generator.topic();
         var setting = setting();
-        byte operation = (byte) (draw.chance(0.6) ? 0 : draw.below(5));
+        byte operation = (byte) (generator.chance(0.6) ? 0 : generator.below(5));
         // Kafka's SUBTRACT removes a list element only if neither the stored value nor the request
         // has whitespace around it. Avoid that case: the topics would have different cleanup
         // policies, and all later responses would differ.
         var value = operation == 0 ? setting.getValue() : setting.getValue().replace(" ", "");
-        boolean validateOnly = draw.chance(0.2) || (operation == SUBTRACT && hasDrawnPaddedList);
-        return draw.step(
+        boolean validateOnly = generator.chance(0.2) || (operation == SUBTRACT && hasGeneratedPaddedList);
+        return generator.step(
                 "admin",
                 ApiKeys.INCREMENTAL_ALTER_CONFIGS,
-                (memory, _) -> {
+                (state, _) -> {
                     var resource =
                             new IncrementalAlterConfigsRequestData.AlterConfigsResource()
                                     .setResourceType(TOPIC)
-                                    .setResourceName(memory.onWire(topic));
+                                    .setResourceName(state.onWire(topic));
                     resource.configs()
                             .add(
                                     new IncrementalAlterConfigsRequestData.AlterableConfig()
@@ -146,9 +146,9 @@ final class AdminSteps {
                 });
     }
 
-    Step listConfigResources() {
-        var types = draw.any(List.<Byte>of(), List.of(TOPIC), List.of(BROKER), List.of((byte) 99));
-        return draw.step(
+    RequestStep listConfigResources() {
+        var types = generator.any(List.<Byte>of(), List.of(TOPIC), List.of(BROKER), List.of((byte) 99));
+        return generator.step(
                 "admin",
                 ApiKeys.LIST_CONFIG_RESOURCES,
                 (_, version) ->
@@ -156,9 +156,9 @@ final class AdminSteps {
                                 .setResourceTypes(version >= 1 ? types : List.of()));
     }
 
-    Step describeCluster() {
-        boolean operations = draw.chance(0.5);
-        return draw.step(
+    RequestStep describeCluster() {
+        boolean operations = generator.chance(0.5);
+        return generator.step(
                 "admin",
                 ApiKeys.DESCRIBE_CLUSTER,
                 (_, _) ->
@@ -166,64 +166,64 @@ final class AdminSteps {
                                 .setIncludeClusterAuthorizedOperations(operations));
     }
 
-    Step describeLogDirs() {
-        var topic = draw.topic();
-        var partitions = draw.partitions(topic);
-        boolean all = draw.chance(0.2);
-        return draw.step(
+    RequestStep describeLogDirs() {
+        var topic = generator.topic();
+        var partitions = generator.partitions(topic);
+        boolean all = generator.chance(0.2);
+        return generator.step(
                 "admin",
                 ApiKeys.DESCRIBE_LOG_DIRS,
-                (memory, _) -> {
+                (state, _) -> {
                     var topics = new DescribeLogDirsRequestData.DescribableLogDirTopicCollection();
                     topics.add(
                             new DescribeLogDirsRequestData.DescribableLogDirTopic()
-                                    .setTopic(memory.onWire(topic))
+                                    .setTopic(state.onWire(topic))
                                     .setPartitions(partitions));
                     return new DescribeLogDirsRequestData().setTopics(all ? null : topics);
                 });
     }
 
-    Step describeProducers() {
-        var topic = draw.topic();
-        return describeProducers(topic, draw.partitions(topic));
+    RequestStep describeProducers() {
+        var topic = generator.topic();
+        return describeProducers(topic, generator.partitions(topic));
     }
 
-    Step describeProducers(String topic, List<Integer> partitions) {
-        return draw.partitionStep(
+    RequestStep describeProducers(String topic, List<Integer> partitions) {
+        return generator.partitionStep(
                 "admin",
                 topic,
                 partitions,
                 ApiKeys.DESCRIBE_PRODUCERS,
-                (memory, _) -> {
+                (state, _) -> {
                     var topics = new DescribeProducersRequestData.TopicRequestCollection();
                     topics.add(
                             new DescribeProducersRequestData.TopicRequest()
-                                    .setName(memory.onWire(topic))
+                                    .setName(state.onWire(topic))
                                     .setPartitionIndexes(partitions));
                     return new DescribeProducersRequestData().setTopics(topics);
                 });
     }
 
-    Step describeTopicPartitions() {
-        var topics = draw.any(List.of("a"), List.of("b", "a"), List.of("none"), List.of("d", "b"));
-        int limit = draw.any(2000, 1, 2, 0);
-        return draw.step(
+    RequestStep describeTopicPartitions() {
+        var topics = generator.any(List.of("a"), List.of("b", "a"), List.of("none"), List.of("d", "b"));
+        int limit = generator.any(2000, 1, 2, 0);
+        return generator.step(
                 "admin",
                 ApiKeys.DESCRIBE_TOPIC_PARTITIONS,
-                (memory, _) ->
+                (state, _) ->
                         new DescribeTopicPartitionsRequestData()
                                 .setTopics(
                                         topics.stream()
                                                 .map(name ->
                                                         new DescribeTopicPartitionsRequestData
                                                                         .TopicRequest()
-                                                                .setName(memory.onWire(name)))
+                                                                .setName(state.onWire(name)))
                                                 .toList())
                                 .setResponsePartitionLimit(limit));
     }
 
-    Step describeQuorum() {
-        return draw.step(
+    RequestStep describeQuorum() {
+        return generator.step(
                 "admin",
                 ApiKeys.DESCRIBE_QUORUM,
                 (_, _) ->
@@ -238,18 +238,18 @@ final class AdminSteps {
                                                                                 .PartitionData())))));
     }
 
-    Step electLeaders() {
-        var topic = draw.topic();
-        var partitions = draw.partitions(topic);
-        byte type = (byte) draw.below(2);
-        return draw.step(
+    RequestStep electLeaders() {
+        var topic = generator.topic();
+        var partitions = generator.partitions(topic);
+        byte type = (byte) generator.below(2);
+        return generator.step(
                 "admin",
                 ApiKeys.ELECT_LEADERS,
-                (memory, version) -> {
+                (state, version) -> {
                     var topics = new ElectLeadersRequestData.TopicPartitionsCollection();
                     topics.add(
                             new ElectLeadersRequestData.TopicPartitions()
-                                    .setTopic(memory.onWire(topic))
+                                    .setTopic(state.onWire(topic))
                                     .setPartitions(partitions));
                     return new ElectLeadersRequestData()
                             .setElectionType(version >= 1 ? type : 0)
@@ -258,20 +258,20 @@ final class AdminSteps {
                 });
     }
 
-    Step reassign() {
-        var topic = draw.topic();
-        int partition = draw.partition(topic);
-        var replicas = draw.any(List.of(1), null, List.of(1, 1), List.of(9), List.<Integer>of());
-        return draw.step(
+    RequestStep reassign() {
+        var topic = generator.topic();
+        int partition = generator.partition(topic);
+        var replicas = generator.any(List.of(1), null, List.of(1, 1), List.of(9), List.<Integer>of());
+        return generator.step(
                 "admin",
                 ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
-                (memory, _) ->
+                (state, _) ->
                         new AlterPartitionReassignmentsRequestData()
                                 .setTimeoutMs(TIMEOUT_MS)
                                 .setTopics(
                                         List.of(
                                                 new ReassignableTopic()
-                                                        .setName(memory.onWire(topic))
+                                                        .setName(state.onWire(topic))
                                                         .setPartitions(
                                                                 List.of(
                                                                         new ReassignablePartition()
@@ -281,14 +281,14 @@ final class AdminSteps {
                                                                                         replicas))))));
     }
 
-    Step listReassignments() {
-        var topic = draw.topic();
-        var partitions = draw.partitions(topic);
-        boolean all = draw.chance(0.3);
-        return draw.step(
+    RequestStep listReassignments() {
+        var topic = generator.topic();
+        var partitions = generator.partitions(topic);
+        boolean all = generator.chance(0.3);
+        return generator.step(
                 "admin",
                 ApiKeys.LIST_PARTITION_REASSIGNMENTS,
-                (memory, _) ->
+                (state, _) ->
                         new ListPartitionReassignmentsRequestData()
                                 .setTopics(
                                         all
@@ -296,22 +296,22 @@ final class AdminSteps {
                                                 : List.of(
                                                         new ListPartitionReassignmentsRequestData
                                                                         .ListPartitionReassignmentsTopics()
-                                                                .setName(memory.onWire(topic))
+                                                                .setName(state.onWire(topic))
                                                                 .setPartitionIndexes(partitions))));
     }
 
     /// Names only nodes that do not exist, so the cluster does not change.
-    Step unregisterBroker() {
-        int node = draw.any(99, -1);
-        return draw.exactStep(
+    RequestStep unregisterBroker() {
+        int node = generator.any(99, -1);
+        return generator.exactStep(
                 "admin",
                 ApiKeys.UNREGISTER_BROKER,
                 (_, _) -> new UnregisterBrokerRequestData().setBrokerId(node));
     }
 
-    Step addVoter() {
-        var clusterId = draw.any("another", "");
-        return draw.exactStep(
+    RequestStep addVoter() {
+        var clusterId = generator.any("another", "");
+        return generator.exactStep(
                 "admin",
                 ApiKeys.ADD_RAFT_VOTER,
                 (_, _) ->
@@ -322,9 +322,9 @@ final class AdminSteps {
                                 .setVoterDirectoryId(new Uuid(9, 9)));
     }
 
-    Step removeVoter() {
-        var clusterId = draw.any("another", null);
-        return draw.exactStep(
+    RequestStep removeVoter() {
+        var clusterId = generator.any("another", null);
+        return generator.exactStep(
                 "admin",
                 ApiKeys.REMOVE_RAFT_VOTER,
                 (_, _) ->
@@ -334,9 +334,9 @@ final class AdminSteps {
                                 .setVoterDirectoryId(new Uuid(9, 9)));
     }
 
-    Step apiVersions() {
-        var software = draw.any("judge", "", "a b", "-");
-        return draw.step(
+    RequestStep apiVersions() {
+        var software = generator.any("judge", "", "a b", "-");
+        return generator.step(
                 "admin",
                 ApiKeys.API_VERSIONS,
                 (_, _) ->
@@ -345,27 +345,27 @@ final class AdminSteps {
                                 .setClientSoftwareVersion("1.0"));
     }
 
-    Step saslHandshake() {
-        return draw.step(
+    RequestStep saslHandshake() {
+        return generator.step(
                 "sasl",
                 ApiKeys.SASL_HANDSHAKE,
                 (_, _) -> new SaslHandshakeRequestData().setMechanism("PLAIN"));
     }
 
-    Step initProducerId() {
-        var client = draw.any("p", "q");
-        boolean again = draw.chance(0.3);
-        return draw.step(
+    RequestStep initProducerId() {
+        var client = generator.any("p", "q");
+        boolean sendsEpoch = generator.chance(0.3);
+        return generator.step(
                 client,
                 ApiKeys.INIT_PRODUCER_ID,
-                (memory, version) -> {
+                (state, version) -> {
                     var request =
                             new InitProducerIdRequestData()
                                     .setTransactionalId(null)
                                     .setTransactionTimeoutMs(TransactionTracker.LONG_TIMEOUT_MS);
-                    return version >= 3 && again
-                            ? request.setProducerId(memory.producer(client).id())
-                                    .setProducerEpoch(memory.producer(client).epoch())
+                    return version >= 3 && sendsEpoch
+                            ? request.setProducerId(state.producer(client).id())
+                                    .setProducerEpoch(state.producer(client).epoch())
                             : request;
                 });
     }

@@ -10,16 +10,16 @@ import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 /// The connections of one sequence's clients to one cluster. Each is opened, and authenticated if
 /// it has a user, when it is first used.
 final class ClientConnections implements AutoCloseable {
-    private final Cluster cluster;
-    private final Memory memory;
-    private final Map<Key, Connection> open = new HashMap<>();
+    private final ComparedCluster cluster;
+    private final SequenceState state;
+    private final Map<Key, RawClientConnection> open = new HashMap<>();
 
     /// @param node the index of the node
     record Key(String client, String user, int node) {}
 
-    ClientConnections(Cluster cluster, Memory memory) {
+    ClientConnections(ComparedCluster cluster, SequenceState state) {
         this.cluster = cluster;
-        this.memory = memory;
+        this.state = state;
     }
 
     /// @return the authentication error, or [Errors#NONE] if the connection can be used
@@ -27,12 +27,12 @@ final class ClientConnections implements AutoCloseable {
         if (open.containsKey(key)) {
             return Errors.NONE;
         }
-        boolean isSasl = !key.user().equals(Step.SUPER_USER);
+        boolean isSasl = !key.user().equals(RequestStep.SUPER_USER);
         var connection =
-                new Connection(
+                new RawClientConnection(
                         (isSasl ? cluster.saslPorts() : cluster.ports()).get(key.node()),
                         key.client());
-        var error = isSasl ? login(key.user()).authenticate(connection) : Errors.NONE;
+        var error = isSasl ? scramClient(key.user()).authenticate(connection) : Errors.NONE;
         if (error == Errors.NONE) {
             open.put(key, connection);
         } else {
@@ -41,18 +41,18 @@ final class ClientConnections implements AutoCloseable {
         return error;
     }
 
-    private ScramLogin login(String user) {
-        if (user.equals(Step.TOKEN)) {
-            var token = memory.token(0);
+    private ScramTestClient scramClient(String user) {
+        if (user.equals(RequestStep.TOKEN)) {
+            var token = state.token(0);
             var password = Base64.getEncoder().encodeToString(token.hmac().array());
-            return new ScramLogin(ScramMechanism.SCRAM_SHA_256, token.id(), password, true);
+            return new ScramTestClient(ScramMechanism.SCRAM_SHA_256, token.id(), password, true);
         }
-        return new ScramLogin(
-                UserSteps.mechanismOf(user), memory.onWire(user), UserSteps.PASSWORD, false);
+        return new ScramTestClient(
+                UserSteps.mechanismOf(user), state.onWire(user), UserSteps.PASSWORD, false);
     }
 
     /// The connection must be open already, unless it is a super user's.
-    Connection get(Key key) {
+    RawClientConnection get(Key key) {
         connect(key);
         return open.get(key);
     }
@@ -67,12 +67,12 @@ final class ClientConnections implements AutoCloseable {
     /// Closes the authenticated connections, so that the next requests use the current credentials.
     void disconnectUsers() {
         List.copyOf(open.keySet()).stream()
-                .filter(key -> !key.user().equals(Step.SUPER_USER))
+                .filter(key -> !key.user().equals(RequestStep.SUPER_USER))
                 .forEach(this::disconnect);
     }
 
     @Override
     public void close() {
-        open.values().forEach(Connection::close);
+        open.values().forEach(RawClientConnection::close);
     }
 }

@@ -17,7 +17,7 @@ final class ConsumerGroupSteps {
     private static final int LEAVE = -1;
     private static final int LEAVE_TEMPORARILY = -2;
 
-    private final Draw draw;
+    private final StepGenerator generator;
     private final GroupSteps groups;
 
     /// The number of member ids generated so far.
@@ -30,26 +30,26 @@ final class ConsumerGroupSteps {
         OMITTED
     }
 
-    ConsumerGroupSteps(Draw draw, GroupSteps groups) {
-        this.draw = draw;
+    ConsumerGroupSteps(StepGenerator generator, GroupSteps groups) {
+        this.generator = generator;
         this.groups = groups;
     }
 
     private String group() {
-        return draw.chance(0.95) ? "g" : "h";
+        return generator.chance(0.95) ? "g" : "h";
     }
 
     private String client() {
-        return draw.any("k", "k", "k", "l", "l", "j");
+        return generator.any("k", "k", "k", "l", "l", "j");
     }
 
     private List<String> topics() {
-        if (draw.chance(0.02)) {
+        if (generator.chance(0.02)) {
             return List.of();
         }
-        return draw.chance(0.5)
+        return generator.chance(0.5)
                 ? List.of("b")
-                : draw.any(
+                : generator.any(
                         List.of("a"),
                         List.of("c"),
                         List.of("a", "b"),
@@ -58,35 +58,35 @@ final class ConsumerGroupSteps {
     }
 
     /// A member with its current epoch or, less often, an earlier or later one.
-    Committer committer() {
-        return Committer.consumer(client(), draw.any(0, 0, 0, -1, -1, -2, -2, -3, 1));
+    OffsetCommitter committer() {
+        return OffsetCommitter.consumer(client(), generator.any(0, 0, 0, -1, -1, -2, -2, -3, 1));
     }
 
     /// A new process joins, or a member joins again with its id.
-    Step join() {
+    RequestStep join() {
         var group = group();
         var client = client();
-        return draw.groupStep(
+        return generator.groupStep(
                 client, group, ApiKeys.CONSUMER_GROUP_HEARTBEAT, joinRequest(group, client));
     }
 
-    private Step.Request joinRequest(String group, String client) {
+    private RequestStep.Request joinRequest(String group, String client) {
         var newId = client + ++memberIds;
-        boolean keepsId = draw.chance(0.7);
-        boolean rejoinsIfStatic = draw.chance(0.2);
-        boolean omitsId = draw.chance(0.2);
-        var instance = draw.chance(0.3) ? draw.any("i", "j") : null;
+        boolean keepsId = generator.chance(0.7);
+        boolean rejoinsIfStatic = generator.chance(0.2);
+        boolean omitsId = generator.chance(0.2);
+        var instance = generator.chance(0.3) ? generator.any("i", "j") : null;
         var topics = topics();
-        var assignor = draw.chance(0.95) ? null : draw.any("uniform", "none");
-        var rack = draw.chance(0.9) ? null : "rack";
-        return (memory, version) -> {
-            var member = memory.consumers().get(group, client);
+        var assignor = generator.chance(0.95) ? null : generator.any("uniform", "none");
+        var rack = generator.chance(0.9) ? null : "rack";
+        return (state, version) -> {
+            var member = state.consumers().get(group, client);
             boolean rejoins =
                     keepsId
                             && member.hasJoined()
                             && (member.instanceId() == null || rejoinsIfStatic);
             var id = version == 0 && omitsId ? "" : newId;
-            return emptyJoin(memory, group)
+            return emptyJoin(state, group)
                     .setMemberId(rejoins ? member.id() : id)
                     .setInstanceId(
                             rejoins || member.epoch() == LEAVE_TEMPORARILY
@@ -94,47 +94,47 @@ final class ConsumerGroupSteps {
                                     : instance)
                     .setRackId(rack)
                     .setServerAssignor(assignor)
-                    .setSubscribedTopicNames(topics.stream().map(memory::onWire).toList());
+                    .setSubscribedTopicNames(topics.stream().map(state::onWire).toList());
         };
     }
 
-    private static ConsumerGroupHeartbeatRequestData emptyJoin(Memory memory, String group) {
+    private static ConsumerGroupHeartbeatRequestData emptyJoin(SequenceState state, String group) {
         return new ConsumerGroupHeartbeatRequestData()
-                .setGroupId(memory.onWire(group))
+                .setGroupId(state.onWire(group))
                 .setRebalanceTimeoutMs(REBALANCE_TIMEOUT_MS)
                 .setTopicPartitions(List.of());
     }
 
     /// Sends a heartbeat, or joins if the client is not a member.
-    Step heartbeat() {
+    RequestStep heartbeat() {
         var group = group();
         var client = client();
         var join = joinRequest(group, client);
-        var owned = draw.any(Owned.ASSIGNED, Owned.ASSIGNED, Owned.UNCHANGED, Owned.OMITTED);
-        var topics = draw.chance(0.25) ? topics() : null;
-        int epochOffset = draw.chance(0.9) ? 0 : draw.any(-1, -1, -2, 1);
-        return draw.groupStep(
+        var owned = generator.any(Owned.ASSIGNED, Owned.ASSIGNED, Owned.UNCHANGED, Owned.OMITTED);
+        var topics = generator.chance(0.25) ? topics() : null;
+        int epochOffset = generator.chance(0.9) ? 0 : generator.any(-1, -1, -2, 1);
+        return generator.groupStep(
                 client,
                 group,
                 ApiKeys.CONSUMER_GROUP_HEARTBEAT,
-                (memory, version) -> {
-                    if (!memory.consumers().get(group, client).hasJoined()) {
-                        return join.of(memory, version);
+                (state, version) -> {
+                    if (!state.consumers().get(group, client).hasJoined()) {
+                        return join.of(state, version);
                     }
-                    var request = heartbeat(memory, group, client, owned);
+                    var request = heartbeat(state, group, client, owned);
                     return request.setMemberEpoch(Math.max(1, request.memberEpoch() + epochOffset))
                             .setSubscribedTopicNames(
                                     topics == null
                                             ? null
-                                            : topics.stream().map(memory::onWire).toList());
+                                            : topics.stream().map(state::onWire).toList());
                 });
     }
 
     private static ConsumerGroupHeartbeatRequestData heartbeat(
-            Memory memory, String group, String client, Owned owned) {
-        var member = memory.consumers().get(group, client);
+            SequenceState state, String group, String client, Owned owned) {
+        var member = state.consumers().get(group, client);
         return new ConsumerGroupHeartbeatRequestData()
-                .setGroupId(memory.onWire(group))
+                .setGroupId(state.onWire(group))
                 .setMemberId(member.id())
                 .setMemberEpoch(member.epoch())
                 .setInstanceId(member.instanceId())
@@ -146,17 +146,17 @@ final class ConsumerGroupSteps {
                         });
     }
 
-    Step leave() {
-        return leave(group(), client(), draw.chance(0.7));
+    RequestStep leave() {
+        return leave(group(), client(), generator.chance(0.7));
     }
 
-    private Step leave(String group, String client, boolean mayReturn) {
-        return draw.groupStep(
+    private RequestStep leave(String group, String client, boolean mayReturn) {
+        return generator.groupStep(
                 client,
                 group,
                 ApiKeys.CONSUMER_GROUP_HEARTBEAT,
-                (memory, _) -> {
-                    var request = heartbeat(memory, group, client, Owned.OMITTED);
+                (state, _) -> {
+                    var request = heartbeat(state, group, client, Owned.OMITTED);
                     return request.setMemberEpoch(
                             mayReturn && request.instanceId() != null ? LEAVE_TEMPORARILY : LEAVE);
                 });
@@ -164,75 +164,75 @@ final class ConsumerGroupSteps {
 
     /// One or two members subscribe with a regular expression, reconcile their assignments and
     /// leave.
-    List<Step> regexSubscription() {
-        var regex = draw.any("[a-d]", "[a-d]", "(a|c)", "b", "none", "(");
-        var clients = draw.any(List.of("k"), List.of("k"), List.of("k", "l"));
-        var steps = new ArrayList<Step>();
+    List<RequestStep> regexSubscription() {
+        var regex = generator.any("[a-d]", "[a-d]", "(a|c)", "b", "none", "(");
+        var clients = generator.any(List.of("k"), List.of("k"), List.of("k", "l"));
+        var steps = new ArrayList<RequestStep>();
         for (var client : clients) {
             var id = client + ++memberIds;
             steps.add(
-                    draw.groupStep(
+                    generator.groupStep(
                                     client,
                                     REGEX_GROUP,
                                     ApiKeys.CONSUMER_GROUP_HEARTBEAT,
-                                    (memory, _) ->
-                                            emptyJoin(memory, REGEX_GROUP)
+                                    (state, _) ->
+                                            emptyJoin(state, REGEX_GROUP)
                                                     .setMemberId(id)
-                                                    .setSubscribedTopicRegex(memory.onWire(regex)))
+                                                    .setSubscribedTopicRegex(state.onWire(regex)))
                             .withVersion(1));
         }
         for (var client : clients) {
             steps.add(
-                    draw.groupStep(
+                    generator.groupStep(
                                     client,
                                     REGEX_GROUP,
                                     ApiKeys.CONSUMER_GROUP_HEARTBEAT,
-                                    (memory, _) ->
-                                            heartbeat(memory, REGEX_GROUP, client, Owned.ASSIGNED))
+                                    (state, _) ->
+                                            heartbeat(state, REGEX_GROUP, client, Owned.ASSIGNED))
                             .withVersion(1));
         }
         steps.add(describe(List.of(REGEX_GROUP)));
         clients.forEach(client -> steps.add(leave(REGEX_GROUP, client, false)));
-        return steps.stream().map(Step::exact).toList();
+        return steps.stream().map(RequestStep::exact).toList();
     }
 
-    Step describe() {
-        return describe(draw.any(List.of("g"), List.of("g"), List.of("g", "h"), List.of("none")));
+    RequestStep describe() {
+        return describe(generator.any(List.of("g"), List.of("g"), List.of("g", "h"), List.of("none")));
     }
 
-    private Step describe(List<String> ids) {
-        boolean includesOperations = draw.chance(0.3);
-        return draw.groupStep(
+    private RequestStep describe(List<String> ids) {
+        boolean includesOperations = generator.chance(0.3);
+        return generator.groupStep(
                 "admin",
                 ids.getFirst(),
                 ApiKeys.CONSUMER_GROUP_DESCRIBE,
-                (memory, _) ->
+                (state, _) ->
                         new ConsumerGroupDescribeRequestData()
-                                .setGroupIds(ids.stream().map(memory::onWire).toList())
+                                .setGroupIds(ids.stream().map(state::onWire).toList())
                                 .setIncludeAuthorizedOperations(includesOperations));
     }
 
     /// An admin removes a member by its member id or its instance id.
-    Step remove() {
+    RequestStep remove() {
         var group = group();
         var client = client();
-        var instance = draw.chance(0.5) ? draw.any("i", "j") : null;
-        return draw.inVersions(
+        var instance = generator.chance(0.5) ? generator.any("i", "j") : null;
+        return generator.inVersions(
                 3,
                 Short.MAX_VALUE,
-                draw.groupStep(
+                generator.groupStep(
                         "admin",
                         group,
                         ApiKeys.LEAVE_GROUP,
-                        (memory, _) ->
+                        (state, _) ->
                                 new LeaveGroupRequestData()
-                                        .setGroupId(memory.onWire(group))
+                                        .setGroupId(state.onWire(group))
                                         .setMembers(
                                                 List.of(
                                                         new LeaveGroupRequestData.MemberIdentity()
                                                                 .setMemberId(
                                                                         instance == null
-                                                                                ? memory.consumers()
+                                                                                ? state.consumers()
                                                                                         .get(
                                                                                                 group,
                                                                                                 client)
@@ -241,22 +241,22 @@ final class ConsumerGroupSteps {
                                                                 .setGroupInstanceId(instance)))));
     }
 
-    Step commit() {
-        var topic = draw.any("a", "b", "b", "c");
-        var step = groups.commit("k", group(), topic, draw.partitions(topic), committer());
-        return draw.chance(0.8) ? draw.inVersions(9, Short.MAX_VALUE, step) : step;
+    RequestStep commit() {
+        var topic = generator.any("a", "b", "b", "c");
+        var step = groups.commit("k", group(), topic, generator.partitions(topic), committer());
+        return generator.chance(0.8) ? generator.inVersions(9, Short.MAX_VALUE, step) : step;
     }
 
-    Step fetchOffsets() {
-        var topic = draw.any("a", "b", "b", "c");
-        return draw.inVersions(
+    RequestStep fetchOffsets() {
+        var topic = generator.any("a", "b", "b", "c");
+        return generator.inVersions(
                 9,
                 Short.MAX_VALUE,
-                groups.fetchOffsets(group(), topic, draw.partitions(topic), committer()));
+                groups.fetchOffsets(group(), topic, generator.partitions(topic), committer()));
     }
 
-    Step deleteOffsets() {
-        var topic = draw.any("a", "b", "c");
-        return groups.deleteOffsets(group(), topic, draw.partitions(topic));
+    RequestStep deleteOffsets() {
+        var topic = generator.any("a", "b", "c");
+        return groups.deleteOffsets(group(), topic, generator.partitions(topic));
     }
 }

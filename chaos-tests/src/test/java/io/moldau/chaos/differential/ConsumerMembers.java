@@ -11,7 +11,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// The state of a sequence's KIP-848 consumers on one cluster, as the clients would keep it.
 final class ConsumerMembers {
-    private final Names names;
+    private final SequenceNames names;
     private final Map<String, Map<String, Member>> groups = new HashMap<>();
 
     /// @param previousEpoch the epoch that the member reported when it received its current one
@@ -34,7 +34,7 @@ final class ConsumerMembers {
         }
     }
 
-    ConsumerMembers(Names names) {
+    ConsumerMembers(SequenceNames names) {
         this.names = names;
     }
 
@@ -48,7 +48,7 @@ final class ConsumerMembers {
 
     /// Names the request's epoch if it is one that the member had before its current one.
     Optional<String> nameOfOldEpoch(String client, ConsumerGroupHeartbeatRequestData request) {
-        var member = get(names.plain(request.groupId()), client);
+        var member = get(names.withoutPrefix(request.groupId()), client);
         int epoch = request.memberEpoch();
         if (epoch <= 0 || (epoch != member.previousEpoch() && epoch != member.supersededEpoch())) {
             return Optional.empty();
@@ -61,16 +61,16 @@ final class ConsumerMembers {
         return groups.containsKey(group);
     }
 
-    void learn(
+    void onResponse(
             String client,
             ConsumerGroupHeartbeatRequestData request,
             ConsumerGroupHeartbeatResponseData response) {
-        var group = names.plain(request.groupId());
+        var group = names.withoutPrefix(request.groupId());
         var before = get(group, client);
         var error = Errors.forCode(response.errorCode());
         if (error == Errors.NONE) {
             if (request.memberId().isEmpty()) {
-                names.learn(response.memberId(), "(id of " + client + ")");
+                names.register(response.memberId(), "(id of " + client + ")");
             }
             groups.computeIfAbsent(group, _ -> new HashMap<>())
                     .put(client, after(before, request, response));

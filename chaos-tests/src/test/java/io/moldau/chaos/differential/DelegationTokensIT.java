@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.app.BrokerNode;
 import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.Sources;
-import io.moldau.chaos.run.Acceptance;
-import io.moldau.chaos.run.LatinDigits;
+import io.moldau.broker.config.SettingSources;
+import io.moldau.chaos.run.AcceptanceSupport;
+import io.moldau.chaos.run.RootLocaleExtension;
 import io.moldau.env.Clock;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Checks that creating, renewing, describing and expiring delegation tokens, and authenticating
 /// with them, give the same results as on Apache Kafka.
-@ExtendWith(LatinDigits.class)
+@ExtendWith(RootLocaleExtension.class)
 class DelegationTokensIT {
     private static final String SCRAM =
             "org.apache.kafka.common.security.scram.ScramLoginModule required;";
@@ -30,7 +30,7 @@ class DelegationTokensIT {
                     "sasl.enabled.mechanisms",
                     "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512",
                     "listener.name.sasl_plaintext.plain.sasl.jaas.config",
-                    TokenAnswers.USERS,
+                    DelegationTokenScenario.USERS,
                     "listener.name.sasl_plaintext.scram-sha-256.sasl.jaas.config",
                     SCRAM,
                     "listener.name.sasl_plaintext.scram-sha-512.sasl.jaas.config",
@@ -43,36 +43,36 @@ class DelegationTokensIT {
                     "User:ANONYMOUS;User:root");
 
     @Test
-    void everybodyIsAnsweredAsByKafka(@TempDir Path folder) {
+    void resultsMatchKafkaForEveryPrincipal(@TempDir Path directory) {
         Assumptions.assumeTrue(
-                Files.isDirectory(Acceptance.client(KafkaNodes.JARS)),
+                Files.isDirectory(AcceptanceSupport.client(KafkaNodes.JARS)),
                 "Maven could not download Apache Kafka, which the comparison requires");
-        var home = Acceptance.emptied(Acceptance.work().resolve("tokens-kafka"));
-        int asking = Acceptance.freePort();
-        try (var kafka = KafkaNodes.launch(home, 1, lines(), List.of(asking));
-                var moldau = moldau(folder)) {
-            int open = kafka.awaitServing().getFirst();
+        var home = AcceptanceSupport.cleanDirectory(AcceptanceSupport.workDirectory().resolve("tokens-kafka"));
+        int saslPort = AcceptanceSupport.freePort();
+        try (var kafka = KafkaNodes.launch(home, 1, settingLines(), List.of(saslPort));
+                var moldau = startMoldau(directory)) {
+            int plaintextPort = kafka.awaitServing().getFirst();
 
             assertThat(
-                            TokenAnswers.of(
+                            DelegationTokenScenario.run(
                                     moldau.listeners().get(0).port(),
                                     moldau.listeners().get(1).port()))
-                    .isEqualTo(TokenAnswers.of(open, asking));
+                    .isEqualTo(DelegationTokenScenario.run(plaintextPort, saslPort));
         }
     }
 
-    private static List<String> lines() {
+    private static List<String> settingLines() {
         return SETTINGS.entrySet().stream()
                 .map(setting -> setting.getKey() + "=" + setting.getValue())
                 .toList();
     }
 
-    private static BrokerNode moldau(Path folder) {
+    private static BrokerNode startMoldau(Path directory) {
         var settings = new HashMap<>(SETTINGS);
         settings.put("listeners", "PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://127.0.0.1:0");
-        settings.put("log.dir", folder.toString());
+        settings.put("log.dir", directory.toString());
         settings.put("cluster.listen", "127.0.0.1:0");
         settings.put("admin.listen", "none");
-        return BrokerNode.start(BrokerConfig.load(Sources.of(settings)), Clock.system());
+        return BrokerNode.start(BrokerConfig.load(SettingSources.of(settings)), Clock.system());
     }
 }

@@ -2,7 +2,7 @@ package io.moldau.chaos.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.run.AcceptanceSupport;
 import java.io.IOException;
 import java.nio.file.Files;
 import org.junit.jupiter.api.Test;
@@ -10,9 +10,9 @@ import org.junit.jupiter.api.Test;
 class DifferencesPageTest {
     /// With `-Dmoldau.docs.write=true` the page is regenerated.
     @Test
-    void thePageForPeopleSaysWhatTheComparisonAllows() throws IOException {
+    void pageMatchesTheIntendedDifferences() throws IOException {
         // given
-        var page = Acceptance.checkout().resolve("docs/differences.md");
+        var page = AcceptanceSupport.checkout().resolve("docs/differences.md");
         if (Boolean.getBoolean("moldau.docs.write")) {
             Files.writeString(page, IntendedDifferences.page());
         }

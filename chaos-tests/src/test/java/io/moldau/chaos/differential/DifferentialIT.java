@@ -2,7 +2,7 @@ package io.moldau.chaos.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.run.AcceptanceSupport;
 import java.nio.file.Files;
 import java.util.Arrays;
 import java.util.List;
@@ -38,7 +38,7 @@ class DifferentialIT {
                     "listener.name.sasl_plaintext.scram-sha-512.sasl.jaas.config=" + SCRAM,
                     "connection.failed.authentication.delay.ms=0",
                     "delegation.token.secret.key=differential",
-                    "transaction.state.log.num.partitions=" + Cluster.COORDINATORS,
+                    "transaction.state.log.num.partitions=" + ComparedCluster.COORDINATORS,
                     "transaction.state.log.replication.factor=1",
                     "transaction.state.log.min.isr=1",
                     "transaction.abort.timed.out.transaction.cleanup.interval.ms=100",
@@ -47,7 +47,7 @@ class DifferentialIT {
                     "group.consumer.assignment.interval.ms=0",
                     "group.consumer.assignor.offload.enable=false",
                     "group.initial.rebalance.delay.ms=0",
-                    "offsets.topic.num.partitions=" + Cluster.COORDINATORS,
+                    "offsets.topic.num.partitions=" + ComparedCluster.COORDINATORS,
                     "offsets.topic.replication.factor=1",
                     "default.replication.factor=1",
                     "broker.session.timeout.ms=120000",
@@ -56,7 +56,7 @@ class DifferentialIT {
 
     @ParameterizedTest
     @MethodSource("sizes")
-    void answersAreThoseOfKafka(int nodeCount) {
+    void responsesMatchKafka(int nodeCount) {
         compare(nodeCount, OPERATIONS);
     }
 
@@ -67,17 +67,17 @@ class DifferentialIT {
 
     private static void compare(int nodeCount, int operations) {
         Assumptions.assumeTrue(
-                Files.isDirectory(Acceptance.client(KafkaNodes.JARS)),
+                Files.isDirectory(AcceptanceSupport.client(KafkaNodes.JARS)),
                 "Maven could not download Apache Kafka, which the comparison requires");
         var name = "differential-" + nodeCount;
-        var home = Acceptance.emptied(Acceptance.work().resolve(name + "-kafka"));
-        var saslPorts = Listeners.free(nodeCount).sasl();
+        var home = AcceptanceSupport.cleanDirectory(AcceptanceSupport.workDirectory().resolve(name + "-kafka"));
+        var saslPorts = ClusterListenerPorts.free(nodeCount).sasl();
         try (var moldau = MoldauNodes.launch(name, nodeCount, SETTINGS);
                 var kafka = KafkaNodes.launch(home, nodeCount, SETTINGS, saslPorts)) {
             var run =
                     new DifferentialRun(
-                            new Listeners(kafka.awaitServing(), saslPorts), moldau.awaitServing());
-            var report = run.of(SEED, operations);
+                            new ClusterListenerPorts(kafka.awaitServing(), saslPorts), moldau.awaitServing());
+            var report = run.execute(SEED, operations);
             System.out.println(report);
             assertThat(report.findings()).isEmpty();
         }

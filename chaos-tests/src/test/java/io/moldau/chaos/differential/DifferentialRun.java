@@ -1,8 +1,8 @@
 package io.moldau.chaos.differential;
 
-import io.moldau.chaos.differential.Comparison.Finding;
-import io.moldau.chaos.differential.Draw.Versions;
-import io.moldau.chaos.run.Together;
+import io.moldau.chaos.differential.SequenceComparison.Finding;
+import io.moldau.chaos.differential.StepGenerator.Versions;
+import io.moldau.chaos.run.ParallelTasks;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -20,50 +20,50 @@ final class DifferentialRun {
     private static final int WORKERS = 3;
 
     private static final int FINDINGS_MAX = 30;
-    private static final int PROGRESS_OPERATIONS = 20 * Sequence.LENGTH;
+    private static final int PROGRESS_OPERATIONS = 20 * RequestSequence.LENGTH;
 
     /// The number of replays in which a difference must recur to count as reproducible.
-    private static final int TRIES = 3;
+    private static final int REPLAYS = 3;
 
     /// The age of the record timestamps: old enough never to be in the future, and recent enough
     /// not to be deleted by retention.
-    private static final long AGE_MS = TimeUnit.DAYS.toMillis(1);
+    private static final long RECORD_AGE_MS = TimeUnit.DAYS.toMillis(1);
 
-    private final Listeners kafka;
-    private final Listeners moldau;
+    private final ClusterListenerPorts kafka;
+    private final ClusterListenerPorts moldau;
     private final AtomicLong nextSeed = new AtomicLong();
 
     /// The source of resource name prefixes. It starts at the current time, so that each sequence
     /// has its own prefix even on clusters that an earlier run has used.
-    private final AtomicLong nextNumber = new AtomicLong(System.currentTimeMillis());
+    private final AtomicLong nextSequenceId = new AtomicLong(System.currentTimeMillis());
 
     /// The number of compared responses.
     private final AtomicLong operations = new AtomicLong();
 
     private final Map<String, Integer> endedEarly = new ConcurrentHashMap<>();
 
-    private final Findings findings = new Findings(System.out::println);
+    private final DifferenceFindings findings = new DifferenceFindings(System.out::println);
 
     private Map<ApiKeys, Versions> versions = Map.of();
-    private String notServed = "";
+    private String unsupportedApis = "";
 
     /// Both clusters must have the same number of nodes.
-    DifferentialRun(Listeners kafka, Listeners moldau) {
+    DifferentialRun(ClusterListenerPorts kafka, ClusterListenerPorts moldau) {
         this.kafka = kafka;
         this.moldau = moldau;
     }
 
-    /// @param notServed the APIs that Kafka advertises and Moldau does not
+    /// @param unsupportedApis the APIs that Kafka advertises and Moldau does not
     /// @param endedEarly the number of sequences that were not compared to their end, by reason
-    /// @param fleeting the number of differences that did not reproduce, by kind
+    /// @param notReproduced the number of differences that did not reproduce, by kind
     /// @param findings the reproducible differences, each with its shrunk sequence
     record Report(
             int nodeCount,
             long operations,
             long seconds,
-            String notServed,
+            String unsupportedApis,
             Map<String, Integer> endedEarly,
-            Map<String, Integer> fleeting,
+            Map<String, Integer> notReproduced,
             List<String> findings) {
         @Override
         public String toString() {
@@ -73,92 +73,92 @@ final class DifferentialRun {
                             operations,
                             seconds,
                             findings.size(),
-                            notServed,
+                            unsupportedApis,
                             endedEarly,
-                            fleeting);
+                            notReproduced);
         }
     }
 
-    Report of(long firstSeed, long wanted) {
-        long began = System.nanoTime();
+    Report execute(long firstSeed, long targetOperations) {
+        long startNs = System.nanoTime();
         nextSeed.set(firstSeed);
-        learnVersions();
-        Together.each(IntStream.range(0, WORKERS).boxed().toList(), _ -> work(wanted));
+        discoverVersions();
+        ParallelTasks.forEach(IntStream.range(0, WORKERS).boxed().toList(), _ -> work(targetOperations));
         return new Report(
                 kafka.nodeCount(),
                 operations.get(),
-                TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began),
-                notServed,
+                TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNs),
+                unsupportedApis,
                 new TreeMap<>(endedEarly),
-                findings.fleeting(),
+                findings.notReproduced(),
                 findings.all());
     }
 
-    private void learnVersions() {
-        try (var reference = new Cluster("Kafka", kafka);
-                var tested = new Cluster("Moldau", moldau)) {
-            var theirs = reference.versions();
-            var ours = tested.versions();
+    private void discoverVersions() {
+        try (var reference = new ComparedCluster("Kafka", kafka);
+                var tested = new ComparedCluster("Moldau", moldau)) {
+            var kafkaVersions = reference.versions();
+            var moldauVersions = tested.versions();
             versions = new EnumMap<>(ApiKeys.class);
-            ours.forEach((key, range) -> {
-                if (theirs.containsKey(key)) {
-                    versions.put(key, range.commonWith(theirs.get(key)));
+            moldauVersions.forEach((key, range) -> {
+                if (kafkaVersions.containsKey(key)) {
+                    versions.put(key, range.intersect(kafkaVersions.get(key)));
                 }
             });
-            notServed =
-                    theirs.keySet().stream()
-                            .filter(key -> !ours.containsKey(key))
+            unsupportedApis =
+                    kafkaVersions.keySet().stream()
+                            .filter(key -> !moldauVersions.containsKey(key))
                             .map(key -> key.name)
                             .collect(Collectors.joining(", "));
         }
     }
 
-    private void work(long wanted) {
-        try (var reference = new Cluster("Kafka", kafka);
-                var tested = new Cluster("Moldau", moldau);
-                var comparison = new Comparison(reference, tested)) {
-            while (operations.get() < wanted && findings.count() < FINDINGS_MAX) {
+    private void work(long targetOperations) {
+        try (var reference = new ComparedCluster("Kafka", kafka);
+                var tested = new ComparedCluster("Moldau", moldau);
+                var comparison = new SequenceComparison(reference, tested)) {
+            while (operations.get() < targetOperations && findings.count() < FINDINGS_MAX) {
                 long seed = nextSeed.getAndIncrement();
-                var steps = Sequence.of(seed, versions, kafka.nodeCount());
+                var steps = RequestSequence.of(seed, versions, kafka.nodeCount());
                 var result = run(comparison, steps);
                 long done = operations.addAndGet(result.compared());
-                if (!result.end().isEmpty()) {
-                    endedEarly.merge(result.end(), 1, Integer::sum);
+                if (!result.endReason().isEmpty()) {
+                    endedEarly.merge(result.endReason(), 1, Integer::sum);
                 }
                 if (done % PROGRESS_OPERATIONS < result.compared()) {
                     System.out.println(done + " operations, " + findings.count() + " differences");
                 }
-                result.finding().ifPresent(found -> keep(comparison, seed, steps, found));
+                result.finding().ifPresent(finding -> investigate(comparison, seed, steps, finding));
             }
         }
     }
 
-    private Comparison.Result run(Comparison comparison, List<Step> steps) {
-        var times = new Times(System.currentTimeMillis() - AGE_MS);
-        return comparison.run(steps, nextNumber.getAndIncrement(), times);
+    private SequenceComparison.Result run(SequenceComparison comparison, List<RequestStep> steps) {
+        var times = new SequenceTimestamps(System.currentTimeMillis() - RECORD_AGE_MS);
+        return comparison.run(steps, nextSequenceId.getAndIncrement(), times);
     }
 
-    private void keep(Comparison comparison, long seed, List<Step> steps, Finding found) {
-        var kind = found.differences().getFirst().kind();
-        var needed = steps.subList(0, found.index() + 1);
+    private void investigate(SequenceComparison comparison, long seed, List<RequestStep> steps, Finding finding) {
+        var kind = finding.differences().getFirst().kind();
+        var prefix = steps.subList(0, finding.index() + 1);
         findings.add(
                 kind,
-                found.told(kind, seed, kafka.nodeCount()),
-                () -> comesAgain(comparison, needed, kind),
+                finding.format(kind, seed, kafka.nodeCount()),
+                () -> reproduces(comparison, prefix, kind),
                 () -> {
-                    var few = Shrinker.shortest(needed, some -> shows(comparison, some, kind));
-                    return run(comparison, few)
+                    var shrunk = SequenceShrinker.shrink(prefix, candidate -> showsDifference(comparison, candidate, kind));
+                    return run(comparison, shrunk)
                             .finding()
-                            .orElse(found)
-                            .told(kind, seed, kafka.nodeCount());
+                            .orElse(finding)
+                            .format(kind, seed, kafka.nodeCount());
                 });
     }
 
-    private boolean comesAgain(Comparison comparison, List<Step> steps, String kind) {
-        return IntStream.range(0, TRIES).allMatch(_ -> shows(comparison, steps, kind));
+    private boolean reproduces(SequenceComparison comparison, List<RequestStep> steps, String kind) {
+        return IntStream.range(0, REPLAYS).allMatch(_ -> showsDifference(comparison, steps, kind));
     }
 
-    private boolean shows(Comparison comparison, List<Step> steps, String kind) {
-        return run(comparison, steps).finding().filter(again -> again.shows(kind)).isPresent();
+    private boolean showsDifference(SequenceComparison comparison, List<RequestStep> steps, String kind) {
+        return run(comparison, steps).finding().filter(replayed -> replayed.hasKind(kind)).isPresent();
     }
 }

@@ -1,6 +1,6 @@
 package io.moldau.chaos.differential;
 
-import io.moldau.chaos.differential.Memory.Member;
+import io.moldau.chaos.differential.SequenceState.Member;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;
@@ -29,78 +29,78 @@ import org.apache.kafka.common.utils.Utils;
 final class GroupSteps {
     private static final int SESSION_MS = 300_000;
 
-    private final Draw draw;
+    private final StepGenerator generator;
 
-    GroupSteps(Draw draw) {
-        this.draw = draw;
+    GroupSteps(StepGenerator generator) {
+        this.generator = generator;
     }
 
     private String group() {
-        return draw.any("g", "g", "g", "h", "none");
+        return generator.any("g", "g", "g", "h", "none");
     }
 
     private String client() {
-        return draw.any("m", "m", "n", "o");
+        return generator.any("m", "m", "n", "o");
     }
 
     /// Returns the value to add to the member's generation, usually 0.
-    private int off() {
-        return draw.chance(0.9) ? 0 : draw.any(-1, 1);
+    private int generationOffset() {
+        return generator.chance(0.9) ? 0 : generator.any(-1, 1);
     }
 
-    Step findCoordinator() {
-        byte type = draw.any((byte) 0, (byte) 0, (byte) 0, (byte) 9);
-        var keys = draw.any(List.of("g"), List.of("g", "h"), List.<String>of());
-        return draw.step(
+    RequestStep findCoordinator() {
+        byte type = generator.any((byte) 0, (byte) 0, (byte) 0, (byte) 9);
+        var keys = generator.any(List.of("g"), List.of("g", "h"), List.<String>of());
+        return generator.step(
                 "c",
                 ApiKeys.FIND_COORDINATOR,
-                (memory, version) -> {
+                (state, version) -> {
                     var request = new FindCoordinatorRequestData();
                     if (version >= 1) {
                         request.setKeyType(type);
                     }
                     return version >= 4
-                            ? request.setCoordinatorKeys(keys.stream().map(memory::onWire).toList())
-                            : request.setKey(memory.onWire("g"));
+                            ? request.setCoordinatorKeys(keys.stream().map(state::onWire).toList())
+                            : request.setKey(state.onWire("g"));
                 });
     }
 
-    Step join() {
+    RequestStep join() {
         var group = group();
-        var instance = draw.chance(0.15) ? draw.any("i", "j") : null;
-        var type = draw.chance(0.95) ? "consumer" : draw.any("connect", "");
-        var protocols = draw.any(List.of("range"), List.of("range", "sticky"), List.of("other"));
-        boolean isNonsense = draw.chance(0.1);
-        return join(group, client(), instance, type, protocols, isNonsense);
+        var instance = generator.chance(0.15) ? generator.any("i", "j") : null;
+        var type = generator.chance(0.95) ? "consumer" : generator.any("connect", "");
+        var protocols = generator.any(List.of("range"), List.of("range", "sticky"), List.of("other"));
+        boolean hasMalformedMetadata = generator.chance(0.1);
+        return join(group, client(), instance, type, protocols, hasMalformedMetadata);
     }
 
-    private Step join(
+    private RequestStep join(
             String group,
             String client,
             String instance,
             String type,
             List<String> protocols,
-            boolean isNonsense) {
-        return draw.groupStep(
+            boolean hasMalformedMetadata) {
+        return generator.groupStep(
                 client,
                 group,
                 ApiKeys.JOIN_GROUP,
-                (memory, version) -> {
+                (state, version) -> {
                     var list = new JoinGroupRequestProtocolCollection();
                     var subscription =
-                            isNonsense
+                            hasMalformedMetadata
                                     ? new byte[] {1, 2, 3}
                                     : Utils.toArray(
                                             ConsumerProtocol.serializeSubscription(
-                                                    new Subscription(List.of(memory.onWire("b")))));
+                                                    new Subscription(List.of(state.onWire("b")))));
                     protocols.forEach(name ->
                             list.add(
                                     new JoinGroupRequestProtocol()
                                             .setName(name)
                                             .setMetadata(subscription)));
                     return new JoinGroupRequestData()
-                            .setGroupId(memory.onWire(group))
-                            .setMemberId(memory.member(group, client).id())
+                            .setGroupId(state.onWire(group))
+                            .setMemberId(state.member(group, client).id())
                             .setSessionTimeoutMs(SESSION_MS)
                             .setRebalanceTimeoutMs(SESSION_MS)
                             .setProtocolType(type)
@@ -109,30 +109,30 @@ final class GroupSteps {
                 });
     }
 
-    Step sync() {
+    RequestStep sync() {
         var group = group();
         var client = client();
-        return sync(group, client, off(), draw.chance(0.1));
+        return sync(group, client, generationOffset(), generator.chance(0.1));
     }
 
     /// A classic member joins and receives its assignment.
-    List<Step> joinAndSync(String group) {
+    List<RequestStep> joinAndSync(String group) {
         var client = client();
         return List.of(
                 join(group, client, null, "consumer", List.of("range"), false).exact(),
                 join(group, client, null, "consumer", List.of("range"), false).exact(),
-                sync(group, client, 0, draw.chance(0.2)).exact());
+                sync(group, client, 0, generator.chance(0.2)).exact());
     }
 
-    private Step sync(String group, String client, int off, boolean hasUserData) {
-        return draw.groupStep(
+    private RequestStep sync(String group, String client, int generationOffset, boolean hasUserData) {
+        return generator.groupStep(
                 client,
                 group,
                 ApiKeys.SYNC_GROUP,
-                (memory, version) -> {
-                    var member = memory.member(group, client);
-                    return sync(memory, group, member, hasUserData)
-                            .setGenerationId(member.generation() + off)
+                (state, version) -> {
+                    var member = state.member(group, client);
+                    return sync(state, group, member, hasUserData)
+                            .setGenerationId(member.generation() + generationOffset)
                             .setProtocolType(version >= 5 ? "consumer" : null)
                             .setProtocolName(version >= 5 ? "range" : null);
                 });
@@ -141,20 +141,20 @@ final class GroupSteps {
     /// The request of a member that has joined. The leader assigns one partition of topic `b` to
     /// each member, in the order of the members' names.
     static SyncGroupRequestData sync(
-            Memory memory, String group, Member member, boolean hasUserData) {
+            SequenceState state, String group, Member member, boolean hasUserData) {
         var request =
                 new SyncGroupRequestData()
-                        .setGroupId(memory.onWire(group))
+                        .setGroupId(state.onWire(group))
                         .setGenerationId(member.generation())
                         .setMemberId(member.id());
         for (var id :
-                member.others().stream()
-                        .sorted(Comparator.comparing(memory::nameOfMember))
+                member.memberIds().stream()
+                        .sorted(Comparator.comparing(state::nameOfMember))
                         .toList()) {
             int index = request.assignments().size();
             var partitions =
-                    index < Draw.TOPICS.get("b")
-                            ? List.of(new TopicPartition(memory.onWire("b"), index))
+                    index < StepGenerator.TOPICS.get("b")
+                            ? List.of(new TopicPartition(state.onWire("b"), index))
                             : List.<TopicPartition>of();
             var assignment =
                     new Assignment(
@@ -171,35 +171,35 @@ final class GroupSteps {
         return request;
     }
 
-    Step heartbeat() {
+    RequestStep heartbeat() {
         var group = group();
         var client = client();
-        int off = off();
-        return draw.groupStep(
+        int generationOffset = generationOffset();
+        return generator.groupStep(
                 client,
                 group,
                 ApiKeys.HEARTBEAT,
-                (memory, _) ->
+                (state, _) ->
                         new HeartbeatRequestData()
-                                .setGroupId(memory.onWire(group))
-                                .setGenerationId(memory.member(group, client).generation() + off)
-                                .setMemberId(memory.member(group, client).id()));
+                                .setGroupId(state.onWire(group))
+                                .setGenerationId(state.member(group, client).generation() + generationOffset)
+                                .setMemberId(state.member(group, client).id()));
     }
 
-    Step leave() {
+    RequestStep leave() {
         var group = group();
         var client = client();
-        var instance = draw.chance(0.2) ? draw.any("i", "j") : null;
-        return draw.groupStep(
+        var instance = generator.chance(0.2) ? generator.any("i", "j") : null;
+        return generator.groupStep(
                 client,
                 group,
                 ApiKeys.LEAVE_GROUP,
-                (memory, version) -> {
+                (state, version) -> {
                     // Omit a pending member's id: Kafka starts a rebalance if a member leaves that
                     // never completed its join.
-                    var member = memory.member(group, client);
+                    var member = state.member(group, client);
                     var id = member.generation() < 0 ? "" : member.id();
-                    var request = new LeaveGroupRequestData().setGroupId(memory.onWire(group));
+                    var request = new LeaveGroupRequestData().setGroupId(state.onWire(group));
                     return version < 3
                             ? request.setMemberId(id)
                             : request.setMembers(
@@ -210,21 +210,21 @@ final class GroupSteps {
                 });
     }
 
-    Step describe() {
-        var groups = draw.any(List.of("g"), List.of("g", "h"), List.of("none"), List.<String>of());
-        return draw.step(
+    RequestStep describe() {
+        var groups = generator.any(List.of("g"), List.of("g", "h"), List.of("none"), List.<String>of());
+        return generator.step(
                 "admin",
                 ApiKeys.DESCRIBE_GROUPS,
-                (memory, version) ->
+                (state, version) ->
                         new DescribeGroupsRequestData()
-                                .setGroups(groups.stream().map(memory::onWire).toList())
+                                .setGroups(groups.stream().map(state::onWire).toList())
                                 .setIncludeAuthorizedOperations(version >= 3));
     }
 
-    Step list() {
-        var states = draw.any(List.<String>of(), List.of("Empty"), List.of("Stable", "nonsense"));
-        var types = draw.any(List.<String>of(), List.of("classic"), List.of("consumer"));
-        return draw.step(
+    RequestStep list() {
+        var states = generator.any(List.<String>of(), List.of("Empty"), List.of("Stable", "nonsense"));
+        var types = generator.any(List.<String>of(), List.of("classic"), List.of("consumer"));
+        return generator.step(
                 "admin",
                 ApiKeys.LIST_GROUPS,
                 (_, version) ->
@@ -233,51 +233,51 @@ final class GroupSteps {
                                 .setTypesFilter(version >= 5 ? types : List.of()));
     }
 
-    Step delete() {
-        return delete(draw.any(List.of("g"), List.of("g", "h"), List.of("none")));
+    RequestStep delete() {
+        return delete(generator.any(List.of("g"), List.of("g", "h"), List.of("none")));
     }
 
-    Step delete(List<String> groups) {
-        return draw.step(
+    RequestStep delete(List<String> groups) {
+        return generator.step(
                 "admin",
                 ApiKeys.DELETE_GROUPS,
-                (memory, _) ->
+                (state, _) ->
                         new DeleteGroupsRequestData()
-                                .setGroupsNames(groups.stream().map(memory::onWire).toList()));
+                                .setGroupsNames(groups.stream().map(state::onWire).toList()));
     }
 
-    Step commit() {
+    RequestStep commit() {
         var group = group();
         var client = client();
-        boolean isMember = draw.chance(0.5);
-        int off = off();
-        var topic = draw.topic();
+        boolean isMember = generator.chance(0.5);
+        int generationOffset = generationOffset();
+        var topic = generator.topic();
         return commit(
                 client,
                 group,
                 topic,
-                draw.partitions(topic),
-                isMember ? Committer.classic(client, off) : Committer.NONE);
+                generator.partitions(topic),
+                isMember ? OffsetCommitter.classic(client, generationOffset) : OffsetCommitter.NONE);
     }
 
-    Step commit(
+    RequestStep commit(
             String client,
             String group,
             String topic,
             List<Integer> partitions,
-            Committer committer) {
-        long offset = draw.any(0, 1, 5, 5, 100, -1);
-        var metadata = draw.any("", "", "said", null);
-        return draw.groupStep(
+            OffsetCommitter committer) {
+        long offset = generator.any(0, 1, 5, 5, 100, -1);
+        var metadata = generator.any("", "", "said", null);
+        return generator.groupStep(
                 client,
                 group,
                 ApiKeys.OFFSET_COMMIT,
-                (memory, version) -> {
+                (state, version) -> {
                     var data = new OffsetCommitRequestData.OffsetCommitRequestTopic();
                     if (version >= 10) {
-                        data.setTopicId(memory.topicId(topic));
+                        data.setTopicId(state.topicId(topic));
                     } else {
-                        data.setName(memory.onWire(topic));
+                        data.setName(state.onWire(topic));
                     }
                     for (int partition : partitions) {
                         data.partitions()
@@ -287,9 +287,9 @@ final class GroupSteps {
                                                 .setCommittedOffset(offset)
                                                 .setCommittedMetadata(metadata));
                     }
-                    var member = committer.in(memory, group);
+                    var member = committer.identity(state, group);
                     return new OffsetCommitRequestData()
-                            .setGroupId(memory.onWire(group))
+                            .setGroupId(state.onWire(group))
                             .setTopics(List.of(data))
                             .setMemberId(member.id())
                             .setGenerationIdOrMemberEpoch(member.epoch())
@@ -299,60 +299,60 @@ final class GroupSteps {
 
     /// Commits more metadata than `offset.metadata.max.bytes` allows. It uses a separate group,
     /// because Kafka loses a group whose first commit fails this way.
-    Step commitTooMuch() {
-        return draw.groupStep(
+    RequestStep commitOversizedMetadata() {
+        return generator.groupStep(
                 "m",
                 "much",
                 ApiKeys.OFFSET_COMMIT,
-                (memory, version) -> {
+                (state, version) -> {
                     var topic =
                             new OffsetCommitRequestData.OffsetCommitRequestTopic()
-                                    .setName(version < 10 ? memory.onWire("a") : "")
-                                    .setTopicId(memory.topicId("a"));
+                                    .setName(version < 10 ? state.onWire("a") : "")
+                                    .setTopicId(state.topicId("a"));
                     topic.partitions()
                             .add(
                                     new OffsetCommitRequestData.OffsetCommitRequestPartition()
                                             .setCommittedMetadata("x".repeat(5_000)));
                     return new OffsetCommitRequestData()
-                            .setGroupId(memory.onWire("much"))
+                            .setGroupId(state.onWire("much"))
                             .setTopics(List.of(topic));
                 });
     }
 
-    Step fetchOffsets() {
+    RequestStep fetchOffsets() {
         var group = group();
-        var topic = draw.topic();
-        return fetchOffsets(group, topic, draw.partitions(topic), Committer.NONE);
+        var topic = generator.topic();
+        return fetchOffsets(group, topic, generator.partitions(topic), OffsetCommitter.NONE);
     }
 
-    Step fetchOffsets(String group, String topic, List<Integer> partitions, Committer committer) {
-        boolean all = draw.chance(0.3);
-        boolean requireStable = draw.chance(0.4);
-        return draw.groupStep(
+    RequestStep fetchOffsets(String group, String topic, List<Integer> partitions, OffsetCommitter committer) {
+        boolean all = generator.chance(0.3);
+        boolean requireStable = generator.chance(0.4);
+        return generator.groupStep(
                 "m",
                 group,
                 ApiKeys.OFFSET_FETCH,
-                (memory, version) -> {
+                (state, version) -> {
                     boolean isAll = all && version >= 2;
                     if (version < 8) {
                         var data =
                                 new OffsetFetchRequestData.OffsetFetchRequestTopic()
-                                        .setName(memory.onWire(topic))
+                                        .setName(state.onWire(topic))
                                         .setPartitionIndexes(partitions);
                         return new OffsetFetchRequestData()
                                 .setRequireStable(version >= 7 && requireStable)
-                                .setGroupId(memory.onWire(group))
+                                .setGroupId(state.onWire(group))
                                 .setTopics(isAll ? null : List.of(data));
                     }
                     var data =
                             new OffsetFetchRequestData.OffsetFetchRequestTopics()
                                     .setPartitionIndexes(partitions);
                     if (version >= 10) {
-                        data.setTopicId(memory.topicId(topic));
+                        data.setTopicId(state.topicId(topic));
                     } else {
-                        data.setName(memory.onWire(topic));
+                        data.setName(state.onWire(topic));
                     }
-                    var member = committer.in(memory, group);
+                    var member = committer.identity(state, group);
                     return new OffsetFetchRequestData()
                             .setRequireStable(requireStable)
                             .setGroups(
@@ -363,26 +363,26 @@ final class GroupSteps {
                                                                     ? null
                                                                     : member.id())
                                                     .setMemberEpoch(member.epoch())
-                                                    .setGroupId(memory.onWire(group))
+                                                    .setGroupId(state.onWire(group))
                                                     .setTopics(isAll ? null : List.of(data))));
                 });
     }
 
-    Step deleteOffsets() {
+    RequestStep deleteOffsets() {
         var group = group();
-        var topic = draw.topic();
-        return deleteOffsets(group, topic, draw.partitions(topic));
+        var topic = generator.topic();
+        return deleteOffsets(group, topic, generator.partitions(topic));
     }
 
-    Step deleteOffsets(String group, String topic, List<Integer> partitions) {
-        return draw.groupStep(
+    RequestStep deleteOffsets(String group, String topic, List<Integer> partitions) {
+        return generator.groupStep(
                 "admin",
                 group,
                 ApiKeys.OFFSET_DELETE,
-                (memory, _) -> {
+                (state, _) -> {
                     var data =
                             new OffsetDeleteRequestData.OffsetDeleteRequestTopic()
-                                    .setName(memory.onWire(topic));
+                                    .setName(state.onWire(topic));
                     for (int partition : partitions) {
                         data.partitions()
                                 .add(
@@ -392,7 +392,7 @@ final class GroupSteps {
                     var topics = new OffsetDeleteRequestData.OffsetDeleteRequestTopicCollection();
                     topics.add(data);
                     return new OffsetDeleteRequestData()
-                            .setGroupId(memory.onWire(group))
+                            .setGroupId(state.onWire(group))
                             .setTopics(topics);
                 });
     }

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 ///
 /// A difference that has no entry here is a bug.
 final class IntendedDifferences {
-    private static final String HEAD =
+    private static final String PAGE_HEADER =
             """
             # Differences from Apache Kafka
 
@@ -47,19 +47,19 @@ final class IntendedDifferences {
     /// One documented difference, and the rules that match it.
     ///
     /// @param reason the text for `docs/differences.md`
-    private record Group(String reason, List<Rule> rules) {
-        Group rule(String api, String field, String expected, String actual) {
+    private record Entry(String reason, List<Rule> rules) {
+        Entry rule(String api, String field, String expected, String actual) {
             return rule(api, "", field, expected, actual);
         }
 
         /// Adds a rule. All arguments are regular expressions.
         ///
-        /// @param asked must be found in the text `vVERSION REQUEST => KAFKA'S RESPONSE`
-        Group rule(String api, String asked, String field, String expected, String actual) {
+        /// @param context must be found in the text `vVERSION REQUEST => KAFKA'S RESPONSE`
+        Entry rule(String api, String context, String field, String expected, String actual) {
             rules.add(
                     new Rule(
                             pattern(api),
-                            pattern(asked),
+                            pattern(context),
                             pattern(field),
                             pattern(expected),
                             pattern(actual),
@@ -67,16 +67,16 @@ final class IntendedDifferences {
             return this;
         }
 
-        /// Documents a difference that [Comparison] detects from the clusters' states, not from a
+        /// Documents a difference that [SequenceComparison] detects from the clusters' states, not from a
         /// field.
-        Group endsSequence(String api) {
+        Entry endsSequence(String api) {
             return rule(api, "(?!)", "", "");
         }
 
         /// Marks the last rule's difference as one after which the clusters' states diverge. The
         /// rest of the sequence is not compared.
-        Group parting() {
-            rules.add(rules.removeLast().asParting());
+        Entry thenDiverges() {
+            rules.add(rules.removeLast().withDivergence());
             return this;
         }
 
@@ -87,31 +87,31 @@ final class IntendedDifferences {
 
     private record Rule(
             Pattern api,
-            Pattern asked,
+            Pattern context,
             Pattern field,
             Pattern expected,
             Pattern actual,
-            boolean isParting) {
-        Rule asParting() {
-            return new Rule(api, asked, field, expected, actual, true);
+            boolean causesDivergence) {
+        Rule withDivergence() {
+            return new Rule(api, context, field, expected, actual, true);
         }
 
-        boolean covers(Difference difference) {
+        boolean covers(ResponseDifference difference) {
             return api.matcher(difference.key().name).matches()
                     && field.matcher(difference.field()).matches()
                     && expected.matcher(difference.expected()).matches()
                     && actual.matcher(difference.actual()).matches()
-                    && asked.matcher(
+                    && context.matcher(
                                     "v%s %s => %s"
                                             .formatted(
                                                     difference.version(),
-                                                    difference.asked(),
+                                                    difference.request(),
                                                     difference.expectedResponse()))
                             .find();
         }
     }
 
-    private static final List<Group> ALL =
+    private static final List<Entry> ALL =
             List.of(
                     because("Moldau returns an error message where Kafka returns none.")
                             .rule(ANY, ".*error_message", "null|", SENTENCE),
@@ -123,7 +123,7 @@ final class IntendedDifferences {
                                     "UNKNOWN_SERVER_ERROR",
                                     "(?!UNKNOWN_SERVER_ERROR|NONE).*")
                             .rule(ANY, ERROR, "UNKNOWN_SERVER_ERROR", "NONE")
-                            .parting()
+                            .thenDiverges()
                             .rule(
                                     "DescribeTopicPartitions",
                                     "topics\\[\\]\\.name=",
@@ -176,7 +176,7 @@ final class IntendedDifferences {
                                     ERROR,
                                     "MEMBER_ID_REQUIRED",
                                     "INCONSISTENT_GROUP_PROTOCOL")
-                            .parting()
+                            .thenDiverges()
                             .rule(
                                     "EndTxn",
                                     "=> .*producer_epoch",
@@ -282,13 +282,13 @@ final class IntendedDifferences {
                             .rule("OffsetDelete", "topics\\[.*", SOMETHING, NOTHING),
                     because("After the leader of a classic group has left, Moldau and Kafka may choose different members as the new leader.")
                             .rule("JoinGroup", "leader", MEMBER, MEMBER)
-                            .parting()
+                            .thenDiverges()
                             .rule(
                                     "JoinGroup",
                                     "members\\[.*",
                                     NOTHING + "|" + SOMETHING,
                                     NOTHING + "|" + SOMETHING)
-                            .parting(),
+                            .thenDiverges(),
                     because(
                                     "A member of a classic group is described with the client id of its latest JoinGroup request. Kafka keeps the client id of the first.")
                             .rule("DescribeGroups", ".*members.*client_id", ".+", ".+"),
@@ -346,7 +346,7 @@ final class IntendedDifferences {
                             .rule(
                                     ANY,
                                     "",
-                                    Pattern.quote(Exchange.CLOSED),
+                                    Pattern.quote(RecordedExchange.CLOSED),
                                     "\\(authentication failed: SASL_AUTHENTICATION_FAILED\\)"),
                     because(
                                     "A SASL handshake on an authenticated connection starts a re-authentication even if sessions do not expire.")
@@ -364,7 +364,7 @@ final class IntendedDifferences {
                                     ERROR,
                                     "DUPLICATE_RESOURCE",
                                     "NONE")
-                            .parting()
+                            .thenDiverges()
                             .rule(
                                     "AlterUserScramCredentials",
                                     "DUPLICATE_RESOURCE",
@@ -414,7 +414,7 @@ final class IntendedDifferences {
                                     ERROR,
                                     "NONE",
                                     "INVALID_TXN_STATE|TRANSACTION_ABORTABLE")
-                            .parting(),
+                            .thenDiverges(),
                     because(
                                     "A `read_uncommitted` fetch returns the high watermark as the last stable offset, which avoids loading the producer state.")
                             .rule(
@@ -438,7 +438,7 @@ final class IntendedDifferences {
                                     ERROR,
                                     "UNKNOWN_MEMBER_ID",
                                     "NONE")
-                            .parting(),
+                            .thenDiverges(),
                     because(
                                     "A classic member of a consumer group must rejoin only if its partitions change, and its heartbeat computes a pending target assignment. In Kafka it rejoins for every group epoch.")
                             .rule(
@@ -449,9 +449,9 @@ final class IntendedDifferences {
                                     "Stable")
                             .rule("ListGroups", ".*group_state", "Reconciling", "Stable")
                             .rule("Heartbeat|SyncGroup", ERROR, "REBALANCE_IN_PROGRESS", "NONE")
-                            .parting()
+                            .thenDiverges()
                             .rule("Heartbeat", "\\(target assignment\\)", ANY, ANY)
-                            .parting(),
+                            .thenDiverges(),
                     because(
                                     "Converting a classic group always starts a new epoch. In Kafka it does not if the joining member subscribes to nothing.")
                             .rule(
@@ -460,7 +460,7 @@ final class IntendedDifferences {
                                     "member_epoch|\\(target assignment\\)",
                                     ANY,
                                     ANY)
-                            .parting(),
+                            .thenDiverges(),
                     because(
                                     "A member that subscribes to nothing has no target assignment. Kafka's uniform assignor may give it partitions.")
                             .endsSequence("ConsumerGroupHeartbeat"),
@@ -472,14 +472,14 @@ final class IntendedDifferences {
                                     ERROR,
                                     "FENCED_MEMBER_EPOCH",
                                     "NONE")
-                            .parting()
+                            .thenDiverges()
                             .rule(
                                     "ConsumerGroupHeartbeat",
                                     "\\(epoch\\)=superseded",
                                     ERROR,
                                     "NONE",
                                     "FENCED_MEMBER_EPOCH")
-                            .parting()
+                            .thenDiverges()
                             .rule(
                                     "ConsumerGroupHeartbeat",
                                     "\\(epoch\\)=previous",
@@ -508,7 +508,7 @@ final class IntendedDifferences {
                                     ERROR,
                                     "INVALID_REQUEST",
                                     "NONE")
-                            .parting(),
+                            .thenDiverges(),
                     because(
                                     "Request versions that do not define TRANSACTION_ABORTABLE get INVALID_TXN_STATE. Kafka sometimes returns TRANSACTION_ABORTABLE in these versions too.")
                             .rule(
@@ -534,7 +534,7 @@ final class IntendedDifferences {
                                     ERROR,
                                     "NONE",
                                     "INVALID_PRODUCER_ID_MAPPING")
-                            .parting()
+                            .thenDiverges()
                             .rule(
                                     "Produce|TxnOffsetCommit",
                                     "transactional_id=(odd)?,",
@@ -563,14 +563,14 @@ final class IntendedDifferences {
                                     "generation_id",
                                     "\\d+",
                                     "\\d+")
-                            .parting()
+                            .thenDiverges()
                             .rule(
                                     "ConsumerGroupHeartbeat",
                                     "\\(consumer group\\)=Former",
                                     "member_epoch",
                                     "\\d+",
                                     "\\d+")
-                            .parting(),
+                            .thenDiverges(),
                     because(
                                     "A rejected JoinGroup leaves an empty consumer group unchanged. Kafka deletes the group.")
                             .endsSequence("JoinGroup"),
@@ -590,7 +590,7 @@ final class IntendedDifferences {
                                     ERROR,
                                     "UNRELEASED_INSTANCE_ID",
                                     "NONE")
-                            .parting(),
+                            .thenDiverges(),
                     because("A member that waits for a new target assignment, or for another member to revoke partitions, gets a heartbeat interval of 500 ms. Kafka returns the configured interval.")
                             .rule("ConsumerGroupHeartbeat", "heartbeat_interval_ms", "5000", "500"),
                     because(
@@ -667,21 +667,21 @@ final class IntendedDifferences {
 
     private IntendedDifferences() {}
 
-    private static Group because(String reason) {
-        return new Group(reason, new ArrayList<>());
+    private static Entry because(String reason) {
+        return new Entry(reason, new ArrayList<>());
     }
 
     /// Returns the content of `docs/differences.md`.
     static String page() {
-        var text = new StringBuilder(HEAD);
-        for (var group : ALL) {
+        var text = new StringBuilder(PAGE_HEADER);
+        for (var entry : ALL) {
             var apis =
-                    group.rules().stream()
+                    entry.rules().stream()
                             .flatMap(rule -> Stream.of(rule.api().pattern().split("\\|", -1)))
                             .distinct()
                             .toList();
-            var told = apis.contains(ANY) ? "all" : String.join(", ", apis);
-            text.append("| %s | %s |%n".formatted(group.reason(), told));
+            var apiList = apis.contains(ANY) ? "all" : String.join(", ", apis);
+            text.append("| %s | %s |%n".formatted(entry.reason(), apiList));
         }
         return text.toString();
     }
@@ -689,29 +689,29 @@ final class IntendedDifferences {
     /// Returns the differences of one response that no rule covers. If one cluster rejects, for a
     /// listed reason, what the other accepts, the sibling fields of that error code are ignored
     /// too.
-    static List<Difference> unexplained(List<Difference> differences) {
-        var otherOutcomes =
+    static List<ResponseDifference> unexplained(List<ResponseDifference> differences) {
+        var divergentPrefixes =
                 differences.stream()
-                        .filter(each -> each.field().endsWith("error_code") && isParting(each))
+                        .filter(each -> each.field().endsWith("error_code") && causesDivergence(each))
                         .map(each -> each.field().substring(0, each.field().lastIndexOf('.') + 1))
                         .toList();
         return differences.stream()
                 .filter(each ->
-                        !explain(each)
-                                && otherOutcomes.stream().noneMatch(each.field()::startsWith))
+                        !isExplained(each)
+                                && divergentPrefixes.stream().noneMatch(each.field()::startsWith))
                 .toList();
     }
 
-    private static boolean explain(Difference difference) {
+    private static boolean isExplained(ResponseDifference difference) {
         return rules().anyMatch(rule -> rule.covers(difference));
     }
 
     /// Returns true if the two clusters are in different states after this difference.
-    static boolean isParting(Difference difference) {
-        return rules().anyMatch(rule -> rule.isParting() && rule.covers(difference));
+    static boolean causesDivergence(ResponseDifference difference) {
+        return rules().anyMatch(rule -> rule.causesDivergence() && rule.covers(difference));
     }
 
     private static Stream<Rule> rules() {
-        return ALL.stream().flatMap(group -> group.rules().stream());
+        return ALL.stream().flatMap(entry -> entry.rules().stream());
     }
 }

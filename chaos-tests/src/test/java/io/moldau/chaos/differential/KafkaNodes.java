@@ -1,7 +1,7 @@
 package io.moldau.chaos.differential;
 
-import io.moldau.chaos.run.Acceptance;
-import io.moldau.chaos.run.Probe;
+import io.moldau.chaos.run.AcceptanceSupport;
+import io.moldau.chaos.run.ApiVersionsProbe;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -35,7 +35,7 @@ final class KafkaNodes implements AutoCloseable {
     }
 
     private static List<Integer> freePorts(int count) {
-        return IntStream.range(0, count).map(_ -> Acceptance.freePort()).boxed().toList();
+        return IntStream.range(0, count).map(_ -> AcceptanceSupport.freePort()).boxed().toList();
     }
 
     /// Starts the nodes without waiting for them.
@@ -66,8 +66,8 @@ final class KafkaNodes implements AutoCloseable {
     }
 
     private void launch(int index, String voters, List<String> settings, String moreListeners) {
-        var folder = home.resolve("node-" + (index + 1));
-        var data = folder.resolve("data");
+        var directory = home.resolve("node-" + (index + 1));
+        var data = directory.resolve("data");
         var lines = new ArrayList<>(settings);
         lines.addAll(
                 List.of(
@@ -93,24 +93,24 @@ final class KafkaNodes implements AutoCloseable {
                         "controller.quorum.append.linger.ms=0",
                         "log.cleaner.dedupe.buffer.size=2097152"));
         try {
-            Files.createDirectories(folder);
-            var properties = Files.write(folder.resolve("server.properties"), lines);
-            var line = new ArrayList<>(Acceptance.java("320m"));
-            line.addAll(
+            Files.createDirectories(directory);
+            var properties = Files.write(directory.resolve("server.properties"), lines);
+            var command = new ArrayList<>(AcceptanceSupport.java("320m"));
+            command.addAll(
                     List.of(
                             "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
                             "-cp",
-                            Acceptance.classPath(KafkaServer.class, Acceptance.client(JARS)),
-                            KafkaServer.class.getName(),
+                            AcceptanceSupport.classPath(KafkaLauncher.class, AcceptanceSupport.client(JARS)),
+                            KafkaLauncher.class.getName(),
                             properties.toString(),
                             data.toString(),
                             "--initial-controllers",
                             voters));
             processes.add(
-                    new ProcessBuilder(line)
-                            .directory(folder.toFile())
+                    new ProcessBuilder(command)
+                            .directory(directory.toFile())
                             .redirectErrorStream(true)
-                            .redirectOutput(folder.resolve("server.log").toFile())
+                            .redirectOutput(directory.resolve("server.log").toFile())
                             .start());
         } catch (IOException e) {
             throw new UncheckedIOException("cannot start Kafka", e);
@@ -121,11 +121,11 @@ final class KafkaNodes implements AutoCloseable {
     ///
     /// @throws IllegalStateException if a node exits or does not respond in time
     List<Integer> awaitServing() {
-        long began = System.nanoTime();
+        long startNs = System.nanoTime();
         for (int i = 0; i < ports.size(); i++) {
-            var probe = new Probe("127.0.0.1", ports.get(i));
-            while (!probe.answers()) {
-                if (!processes.get(i).isAlive() || System.nanoTime() - began > START_TIMEOUT_NS) {
+            var probe = new ApiVersionsProbe("127.0.0.1", ports.get(i));
+            while (!probe.responds()) {
+                if (!processes.get(i).isAlive() || System.nanoTime() - startNs > START_TIMEOUT_NS) {
                     throw new IllegalStateException(
                             "Kafka failed to start: see node-%s/server.log in %s"
                                     .formatted(i + 1, home));

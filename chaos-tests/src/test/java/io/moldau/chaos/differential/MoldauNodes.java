@@ -1,8 +1,8 @@
 package io.moldau.chaos.differential;
 
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
-import io.moldau.chaos.run.Together;
+import io.moldau.chaos.run.ParallelTasks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -10,10 +10,10 @@ import java.util.stream.IntStream;
 
 /// A Moldau cluster in which each node has a plaintext and a SASL listener.
 final class MoldauNodes implements AutoCloseable {
-    private final Listeners listeners;
+    private final ClusterListenerPorts listeners;
     private final List<BrokerProcess> nodes = new ArrayList<>();
 
-    private MoldauNodes(Listeners listeners) {
+    private MoldauNodes(ClusterListenerPorts listeners) {
         this.listeners = listeners;
     }
 
@@ -21,16 +21,16 @@ final class MoldauNodes implements AutoCloseable {
     ///
     /// @param settings the settings of every node, as `key=value`
     static MoldauNodes launch(String name, int count, List<String> settings) {
-        var cluster = new MoldauNodes(Listeners.free(count));
+        var cluster = new MoldauNodes(ClusterListenerPorts.free(count));
         var peers =
                 IntStream.range(0, count)
-                        .mapToObj(_ -> "127.0.0.1:" + Acceptance.freePort())
+                        .mapToObj(_ -> "127.0.0.1:" + AcceptanceSupport.freePort())
                         .toList();
         for (int i = 0; i < count; i++) {
-            var home = Acceptance.launch(name + "/node-" + (i + 1)).home();
+            var home = AcceptanceSupport.launch(name + "/node-" + (i + 1)).home();
             int port = cluster.listeners.plaintext().get(i);
             var launch =
-                    BrokerProcess.Launch.bare(Acceptance.executable(), home, port, Map.of())
+                    BrokerProcess.Launch.bare(AcceptanceSupport.executable(), home, port, Map.of())
                             .withArguments("--data", home.resolve("data").toString())
                             .withArguments("--join", String.join(",", peers))
                             .withOverrides(
@@ -46,13 +46,13 @@ final class MoldauNodes implements AutoCloseable {
         return cluster;
     }
 
-    Listeners awaitServing() {
+    ClusterListenerPorts awaitServing() {
         nodes.forEach(BrokerProcess::awaitServing);
         return listeners;
     }
 
     @Override
     public void close() {
-        Together.each(IntStream.range(0, nodes.size()).boxed().toList(), i -> nodes.get(i).close());
+        ParallelTasks.forEach(IntStream.range(0, nodes.size()).boxed().toList(), i -> nodes.get(i).close());
     }
 }

@@ -16,16 +16,16 @@ record PermissionCase(
         ApiKeys key,
         short version,
         Function<Function<String, Uuid>, ApiMessage> request,
-        List<List<Grant>> grants) {
+        List<List<AclGrant>> grants) {
 
     /// Returns the cases of every request that needs a permission.
     static List<PermissionCase> all() {
-        return Stream.concat(ClientCases.all().stream(), OperatorCases.all().stream()).toList();
+        return Stream.concat(ClientPermissionCases.all().stream(), AdminPermissionCases.all().stream()).toList();
     }
 
     /// Returns a case that is tried with no permission, with each needed permission missing in
     /// turn, and with all of them.
-    static PermissionCase needs(int version, ApiMessage request, Grant... needed) {
+    static PermissionCase needs(int version, ApiMessage request, AclGrant... needed) {
         return needs(version, ApiKeys.forId(request.apiKey()), _ -> request, needed);
     }
 
@@ -34,8 +34,8 @@ record PermissionCase(
             int version,
             ApiKeys key,
             Function<Function<String, Uuid>, ApiMessage> request,
-            Grant... needed) {
-        var grants = new ArrayList<List<Grant>>();
+            AclGrant... needed) {
+        var grants = new ArrayList<List<AclGrant>>();
         grants.add(List.of());
         if (needed.length > 1) {
             for (var missing : needed) {
@@ -50,11 +50,11 @@ record PermissionCase(
 
     /// Returns one element for the resource `open` and one for `shut`.
     static <T> List<T> forBoth(Function<String, T> element) {
-        return PermissionedCluster.NAMES.stream().map(element).toList();
+        return AuthorizerTestCluster.NAMES.stream().map(element).toList();
     }
 
     /// Adds an attempt with these ACLs.
-    PermissionCase or(Grant... other) {
+    PermissionCase or(AclGrant... other) {
         var more = new ArrayList<>(grants);
         more.add(List.of(other));
         return new PermissionCase(key, version, request, more);
@@ -66,7 +66,7 @@ record PermissionCase(
         return new PermissionCase(key, version, request, grants.subList(0, grants.size() - 1));
     }
 
-    String told(List<Grant> granted) {
+    String format(List<AclGrant> granted) {
         return "%s v%s with %s"
                 .formatted(key.name, version, granted.isEmpty() ? "nothing" : granted);
     }

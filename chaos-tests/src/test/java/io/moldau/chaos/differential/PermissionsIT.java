@@ -2,7 +2,7 @@ package io.moldau.chaos.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.run.AcceptanceSupport;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,45 +20,45 @@ import org.junit.jupiter.api.condition.OS;
 @EnabledOnOs(value = OS.LINUX, disabledReason = "other systems do not configure 127.0.0.2 by default")
 class PermissionsIT {
     /// The APIs that need no permission, because clients use them to authenticate.
-    private static final Set<ApiKeys> OPEN =
+    private static final Set<ApiKeys> UNAUTHENTICATED_APIS =
             Set.of(ApiKeys.API_VERSIONS, ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE);
 
     /// Kafka also returns an error for each user, without the user's name. Clients ignore those
     /// entries.
-    private static final String NAMELESS =
+    private static final String IGNORED_DIFFERENCE =
             "DescribeUserScramCredentials v0 with nothing: results[]";
 
     @Test
-    void whoeverLacksAPermissionIsAnsweredAsByKafka() {
+    void missingPermissionsGiveTheSameResponsesAsKafka() {
         Assumptions.assumeTrue(
-                Files.isDirectory(Acceptance.client(KafkaNodes.JARS)),
+                Files.isDirectory(AcceptanceSupport.client(KafkaNodes.JARS)),
                 "Maven could not download Apache Kafka, which the comparison requires");
-        var home = Acceptance.emptied(Acceptance.work().resolve("permissions-kafka"));
-        var settings = PermissionedCluster.SETTINGS;
+        var home = AcceptanceSupport.cleanDirectory(AcceptanceSupport.workDirectory().resolve("permissions-kafka"));
+        var settings = AuthorizerTestCluster.SETTINGS;
         try (var kafkaNode = KafkaNodes.launch(home, 1, settings);
                 var moldauNode =
-                        Acceptance.startBroker("permissions", settings.toArray(String[]::new));
-                var kafka = new PermissionedCluster(kafkaNode.awaitServing().getFirst());
-                var moldau = new PermissionedCluster(moldauNode.port())) {
+                        AcceptanceSupport.startBroker("permissions", settings.toArray(String[]::new));
+                var kafka = new AuthorizerTestCluster(kafkaNode.awaitServing().getFirst());
+                var moldau = new AuthorizerTestCluster(moldauNode.port())) {
             kafka.prepare();
             moldau.prepare();
 
-            var served = moldau.served();
-            var asked = PermissionCase.all().stream().filter(each -> served.contains(each.key()));
-            assertThat(asked.map(PermissionCase::key))
-                    .containsAll(served.stream().filter(key -> !OPEN.contains(key)).toList());
+            var supported = moldau.supportedApis();
+            var cases = PermissionCase.all().stream().filter(each -> supported.contains(each.key()));
+            assertThat(cases.map(PermissionCase::key))
+                    .containsAll(supported.stream().filter(key -> !UNAUTHENTICATED_APIS.contains(key)).toList());
 
             var differences = new ArrayList<String>();
             for (var each : PermissionCase.all()) {
-                if (!served.contains(each.key())) {
+                if (!supported.contains(each.key())) {
                     continue;
                 }
                 for (var grants : each.grants()) {
                     differences.addAll(
                             differences(
-                                    each.told(grants),
-                                    kafka.answer(each, grants),
-                                    moldau.answer(each, grants)));
+                                    each.format(grants),
+                                    kafka.responseTo(each, grants),
+                                    moldau.responseTo(each, grants)));
                 }
             }
             assertThat(String.join("\n", differences)).isEmpty();
@@ -66,7 +66,7 @@ class PermissionsIT {
     }
 
     private static List<String> differences(
-            String asked, Map<String, String> expected, Map<String, String> actual) {
+            String attempt, Map<String, String> expected, Map<String, String> actual) {
         var paths = new TreeSet<>(expected.keySet());
         paths.addAll(actual.keySet());
         return paths.stream()
@@ -76,11 +76,11 @@ class PermissionsIT {
                 .map(path ->
                         "%s: %s is %s, but Kafka returns %s"
                                 .formatted(
-                                        asked,
+                                        attempt,
                                         path,
                                         actual.getOrDefault(path, "nothing"),
                                         expected.getOrDefault(path, "nothing")))
-                .filter(difference -> !difference.startsWith(NAMELESS))
+                .filter(difference -> !difference.startsWith(IGNORED_DIFFERENCE))
                 .toList();
     }
 }

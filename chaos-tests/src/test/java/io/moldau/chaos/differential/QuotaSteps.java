@@ -34,32 +34,32 @@ final class QuotaSteps {
                     Map.entry("connection_creation_rate", 10.0),
                     Map.entry("no_such_quota", 1.0));
 
-    private final Draw draw;
+    private final StepGenerator generator;
 
-    QuotaSteps(Draw draw) {
-        this.draw = draw;
+    QuotaSteps(StepGenerator generator) {
+        this.generator = generator;
     }
 
     /// `ann` produces or fetches once under a quota of one byte per second, unless a more specific
     /// quota overrides it.
-    List<Step> exceed(RecordSteps records) {
-        boolean produces = draw.chance(0.5);
+    List<RequestStep> exceed(RecordSteps records) {
+        boolean produces = generator.chance(0.5);
         var key = produces ? "producer_byte_rate" : "consumer_byte_rate";
         var client = produces ? "p" : "c";
-        var steps = new ArrayList<Step>();
+        var steps = new ArrayList<RequestStep>();
         steps.add(records.produce("q", "a", List.of(0), false, null).exact().withVersion(9));
-        if (draw.chance(0.5)) {
+        if (generator.chance(0.5)) {
             steps.add(
                     alter(
                             "ann",
-                            draw.any(null, "client-id"),
-                            draw.any(null, client),
+                            generator.any(null, "client-id"),
+                            generator.any(null, client),
                             List.of(Map.entry(key, UNREACHABLE)),
                             false,
                             false));
         }
-        var secondType = draw.any(null, "client-id");
-        var secondName = draw.any(null, client, "t");
+        var secondType = generator.any(null, "client-id");
+        var secondName = generator.any(null, client, "t");
         var quota = List.of(Map.entry(key, 1.0));
         steps.add(alter("ann", secondType, secondName, quota, false, false));
         var request =
@@ -71,39 +71,39 @@ final class QuotaSteps {
         return steps;
     }
 
-    Step alter() {
-        var user = draw.any(UserSteps.USERS);
+    RequestStep alter() {
+        var user = generator.any(UserSteps.USERS);
         var secondType =
-                draw.chance(0.6)
+                generator.chance(0.6)
                         ? null
-                        : draw.chance(0.8) ? "client-id" : draw.any("ip", "user", "other");
-        var secondName = draw.any(null, "p", "c", "t");
+                        : generator.chance(0.8) ? "client-id" : generator.any("ip", "user", "other");
+        var secondName = generator.any(null, "p", "c", "t");
         var quotas =
-                IntStream.range(0, draw.any(1, 1, 2))
-                        .mapToObj(_ -> draw.any(draw.chance(0.85) ? QUOTAS : INVALID_QUOTAS))
+                IntStream.range(0, generator.any(1, 1, 2))
+                        .mapToObj(_ -> generator.any(generator.chance(0.85) ? QUOTAS : INVALID_QUOTAS))
                         .toList();
-        return alter(user, secondType, secondName, quotas, draw.chance(0.2), draw.chance(0.1));
+        return alter(user, secondType, secondName, quotas, generator.chance(0.2), generator.chance(0.1));
     }
 
     /// @param secondType the entity's type in addition to the user; null for none
     /// @param secondName null for the default entity
-    private Step alter(
+    private RequestStep alter(
             String user,
             String secondType,
             String secondName,
             List<Map.Entry<String, Double>> quotas,
             boolean removes,
             boolean validateOnly) {
-        return draw.exactStep(
+        return generator.exactStep(
                 "admin",
                 ApiKeys.ALTER_CLIENT_QUOTAS,
-                (memory, _) -> {
+                (state, _) -> {
                     var entry = new AlterClientQuotasRequestData.EntryData();
                     entry.entity()
                             .add(
                                     new EntityData()
                                             .setEntityType("user")
-                                            .setEntityName(memory.onWire(user)));
+                                            .setEntityName(state.onWire(user)));
                     if (secondType != null) {
                         entry.entity()
                                 .add(
@@ -111,7 +111,7 @@ final class QuotaSteps {
                                                 .setEntityType(secondType)
                                                 .setEntityName(
                                                         secondType.equals("user")
-                                                                ? memory.onWire("cid")
+                                                                ? state.onWire("cid")
                                                                 : secondName));
                     }
                     quotas.forEach(quota ->
@@ -127,23 +127,23 @@ final class QuotaSteps {
                 });
     }
 
-    Step describe() {
-        var user = draw.any(UserSteps.USERS);
+    RequestStep describe() {
+        var user = generator.any(UserSteps.USERS);
         var secondType =
-                draw.chance(0.5) ? null : draw.any("client-id", "client-id", "ip", "user", "other");
-        byte matchType = draw.any((byte) 0, (byte) 1, (byte) 2, (byte) 2, (byte) 9);
-        var match = (matchType == 0) == draw.chance(0.9) ? "p" : null;
-        boolean isStrict = draw.chance(0.3);
-        return draw.exactStep(
+                generator.chance(0.5) ? null : generator.any("client-id", "client-id", "ip", "user", "other");
+        byte matchType = generator.any((byte) 0, (byte) 1, (byte) 2, (byte) 2, (byte) 9);
+        var match = (matchType == 0) == generator.chance(0.9) ? "p" : null;
+        boolean isStrict = generator.chance(0.3);
+        return generator.exactStep(
                 "admin",
                 ApiKeys.DESCRIBE_CLIENT_QUOTAS,
-                (memory, _) -> {
+                (state, _) -> {
                     var request = new DescribeClientQuotasRequestData().setStrict(isStrict);
                     request.components()
                             .add(
                                     new ComponentData()
                                             .setEntityType("user")
-                                            .setMatch(memory.onWire(user)));
+                                            .setMatch(state.onWire(user)));
                     if (secondType != null) {
                         request.components()
                                 .add(

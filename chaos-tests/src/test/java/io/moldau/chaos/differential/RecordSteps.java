@@ -24,10 +24,10 @@ final class RecordSteps {
                     Compression.lz4().build(),
                     Compression.zstd().build());
 
-    private final Draw draw;
+    private final StepGenerator generator;
 
-    RecordSteps(Draw draw) {
-        this.draw = draw;
+    RecordSteps(StepGenerator generator) {
+        this.generator = generator;
     }
 
     /// The parameters of a record batch. Its producer id and sequence number are known only when it
@@ -36,12 +36,12 @@ final class RecordSteps {
     /// @param gap is added to the next expected sequence number
     record Batch(int codec, int count, int bytes, long afterOriginMs, boolean idempotent, int gap) {
         MemoryRecords records(
-                Memory memory, String client, String partition, boolean isTransactional) {
-            var producer = idempotent ? memory.producer(client) : Memory.Producer.NONE;
+                SequenceState state, String client, String partition, boolean isTransactional) {
+            var producer = idempotent ? state.producer(client) : SequenceState.Producer.NONE;
             // Sequence numbers wrap around to 0, so the one before 0 is the largest.
             int sequence =
                     idempotent
-                            ? (producer.next().getOrDefault(partition, 0) + gap) & Integer.MAX_VALUE
+                            ? (producer.nextSequences().getOrDefault(partition, 0) + gap) & Integer.MAX_VALUE
                             : -1;
             try (var builder =
                     MemoryRecords.builder(
@@ -58,7 +58,7 @@ final class RecordSteps {
                             RecordBatch.NO_PARTITION_LEADER_EPOCH)) {
                 for (int i = 0; i < count; i++) {
                     builder.append(
-                            memory.times().originMs() + afterOriginMs + i,
+                            state.times().originMs() + afterOriginMs + i,
                             ("k" + i).getBytes(StandardCharsets.UTF_8),
                             new byte[bytes]);
                 }
@@ -69,40 +69,40 @@ final class RecordSteps {
 
     private Batch batch(boolean isTransactional) {
         return new Batch(
-                draw.below(CODECS.size()),
-                1 + draw.below(4),
-                draw.any(0, 10, 10, 100, 1000),
-                draw.below(1_000),
-                isTransactional || draw.chance(0.4),
-                draw.chance(isTransactional ? 0.95 : 0.8) ? 0 : draw.any(-1, -2, 1, 5));
+                generator.below(CODECS.size()),
+                1 + generator.below(4),
+                generator.any(0, 10, 10, 100, 1000),
+                generator.below(1_000),
+                isTransactional || generator.chance(0.4),
+                generator.chance(isTransactional ? 0.95 : 0.8) ? 0 : generator.any(-1, -2, 1, 5));
     }
 
-    Step produce() {
-        var client = draw.any("p", "q");
-        var topic = draw.topic();
-        return produce(client, topic, draw.partitions(topic), false, null);
+    RequestStep produce() {
+        var client = generator.any("p", "q");
+        var topic = generator.topic();
+        return produce(client, topic, generator.partitions(topic), false, null);
     }
 
     /// @param transactionalId the request's transactional id; null for none
-    Step produce(
+    RequestStep produce(
             String client,
             String topic,
             List<Integer> partitions,
             boolean isTransactional,
             String transactionalId) {
         var batch = batch(isTransactional);
-        short acks = draw.any((short) 1, (short) -1, (short) -1);
-        return draw.partitionStep(
+        short acks = generator.any((short) 1, (short) -1, (short) -1);
+        return generator.partitionStep(
                 client,
                 topic,
                 partitions,
                 ApiKeys.PRODUCE,
-                (memory, version) -> {
+                (state, version) -> {
                     var data = new ProduceRequestData.TopicProduceData();
                     if (version >= 13) {
-                        data.setTopicId(memory.topicId(topic));
+                        data.setTopicId(state.topicId(topic));
                     } else {
-                        data.setName(memory.onWire(topic));
+                        data.setName(state.onWire(topic));
                     }
                     for (int partition : partitions) {
                         var name = topic + "-" + partition;
@@ -112,7 +112,7 @@ final class RecordSteps {
                                                 .setIndex(partition)
                                                 .setRecords(
                                                         batch.records(
-                                                                memory,
+                                                                state,
                                                                 client,
                                                                 name,
                                                                 isTransactional)));
@@ -121,30 +121,30 @@ final class RecordSteps {
                     topics.add(data);
                     return new ProduceRequestData()
                             .setTransactionalId(
-                                    transactionalId == null ? null : memory.onWire(transactionalId))
+                                    transactionalId == null ? null : state.onWire(transactionalId))
                             .setAcks(acks)
                             .setTimeoutMs(10_000)
                             .setTopicData(topics);
                 });
     }
 
-    Step fetch() {
-        var topic = draw.topic();
-        var partitions = draw.partitions(topic);
-        long offset = draw.below(8);
-        int limit = draw.any(0, 1, 100, 1_000, 1 << 20);
-        int partitionLimit = draw.any(0, 1, 100, 1_000, 1 << 20);
-        byte isolation = (byte) draw.below(2);
-        int epoch = draw.any(-1, -1, 0, 1);
+    RequestStep fetch() {
+        var topic = generator.topic();
+        var partitions = generator.partitions(topic);
+        long offset = generator.below(8);
+        int limit = generator.any(0, 1, 100, 1_000, 1 << 20);
+        int partitionLimit = generator.any(0, 1, 100, 1_000, 1 << 20);
+        byte isolation = (byte) generator.below(2);
+        int epoch = generator.any(-1, -1, 0, 1);
         return fetch(topic, partitions, offset, limit, partitionLimit, isolation, epoch);
     }
 
     /// Reads the committed records of partitions from offset 0.
-    Step fetchCommitted(String topic, List<Integer> partitions) {
+    RequestStep fetchCommitted(String topic, List<Integer> partitions) {
         return fetch(topic, partitions, 0, 1 << 20, 1 << 20, (byte) 1, -1);
     }
 
-    private Step fetch(
+    private RequestStep fetch(
             String topic,
             List<Integer> partitions,
             long offset,
@@ -152,17 +152,17 @@ final class RecordSteps {
             int partitionLimit,
             byte isolation,
             int epoch) {
-        return draw.partitionStep(
+        return generator.partitionStep(
                 "c",
                 topic,
                 partitions,
                 ApiKeys.FETCH,
-                (memory, version) -> {
+                (state, version) -> {
                     var data = new FetchRequestData.FetchTopic();
                     if (version >= 13) {
-                        data.setTopicId(memory.topicId(topic));
+                        data.setTopicId(state.topicId(topic));
                     } else {
-                        data.setTopic(memory.onWire(topic));
+                        data.setTopic(state.onWire(topic));
                     }
                     for (int partition : partitions) {
                         data.partitions()
@@ -180,21 +180,21 @@ final class RecordSteps {
                 });
     }
 
-    Step listOffsets() {
-        var topic = draw.topic();
-        var partitions = draw.partitions(topic);
-        long timestamp = draw.any(-1, -2, -3, -4, -5, -6, -7, 0, 500);
-        byte isolation = (byte) draw.below(2);
-        int epoch = draw.any(-1, -1, 0, 1);
-        return draw.partitionStep(
+    RequestStep listOffsets() {
+        var topic = generator.topic();
+        var partitions = generator.partitions(topic);
+        long timestamp = generator.any(-1, -2, -3, -4, -5, -6, -7, 0, 500);
+        byte isolation = (byte) generator.below(2);
+        int epoch = generator.any(-1, -1, 0, 1);
+        return generator.partitionStep(
                 "c",
                 topic,
                 partitions,
                 ApiKeys.LIST_OFFSETS,
-                (memory, version) -> {
+                (state, version) -> {
                     var data =
                             new ListOffsetsRequestData.ListOffsetsTopic()
-                                    .setName(memory.onWire(topic));
+                                    .setName(state.onWire(topic));
                     for (int partition : partitions) {
                         data.partitions()
                                 .add(
@@ -204,7 +204,7 @@ final class RecordSteps {
                                                 .setTimestamp(
                                                         timestamp <= 0
                                                                 ? timestamp
-                                                                : memory.times().originMs()
+                                                                : state.times().originMs()
                                                                         + timestamp));
                     }
                     return new ListOffsetsRequestData()
@@ -214,20 +214,20 @@ final class RecordSteps {
                 });
     }
 
-    Step offsetForLeaderEpoch() {
-        var topic = draw.topic();
-        var partitions = draw.partitions(topic);
-        int current = draw.any(-1, -1, 0, 1);
-        int epoch = draw.any(-1, 0, 0, 1, 7);
-        return draw.partitionStep(
+    RequestStep offsetForLeaderEpoch() {
+        var topic = generator.topic();
+        var partitions = generator.partitions(topic);
+        int current = generator.any(-1, -1, 0, 1);
+        int epoch = generator.any(-1, 0, 0, 1, 7);
+        return generator.partitionStep(
                 "c",
                 topic,
                 partitions,
                 ApiKeys.OFFSET_FOR_LEADER_EPOCH,
-                (memory, _) -> {
+                (state, _) -> {
                     var data =
                             new OffsetForLeaderEpochRequestData.OffsetForLeaderTopic()
-                                    .setTopic(memory.onWire(topic));
+                                    .setTopic(state.onWire(topic));
                     for (int partition : partitions) {
                         data.partitions()
                                 .add(
@@ -244,19 +244,19 @@ final class RecordSteps {
                 });
     }
 
-    Step deleteRecords() {
-        var topic = draw.topic();
-        var partitions = draw.partitions(topic);
-        long offset = draw.any(-1, 0, 1, 2, 3, 5, 100, -2);
-        return draw.partitionStep(
+    RequestStep deleteRecords() {
+        var topic = generator.topic();
+        var partitions = generator.partitions(topic);
+        long offset = generator.any(-1, 0, 1, 2, 3, 5, 100, -2);
+        return generator.partitionStep(
                 "c",
                 topic,
                 partitions,
                 ApiKeys.DELETE_RECORDS,
-                (memory, _) -> {
+                (state, _) -> {
                     var data =
                             new DeleteRecordsRequestData.DeleteRecordsTopic()
-                                    .setName(memory.onWire(topic));
+                                    .setName(state.onWire(topic));
                     for (int partition : partitions) {
                         data.partitions()
                                 .add(

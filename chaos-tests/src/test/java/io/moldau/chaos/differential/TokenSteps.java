@@ -12,20 +12,20 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /// Requests about delegation tokens.
 ///
-/// A period is either a number of whole hours, which [Times] compares, or so short that it has
+/// A period is either a number of whole hours, which [SequenceTimestamps] compares, or so short that it has
 /// passed before the next request. These requests are therefore never mutated.
 final class TokenSteps {
     private static final long HOUR_MS = TimeUnit.HOURS.toMillis(1);
 
-    private final Draw draw;
+    private final StepGenerator generator;
 
-    TokenSteps(Draw draw) {
-        this.draw = draw;
+    TokenSteps(StepGenerator generator) {
+        this.generator = generator;
     }
 
     /// The brokers' defaults are an expiry after 24 hours and a maximum lifetime of 168 hours.
     private long periodMs() {
-        return draw.any(
+        return generator.any(
                 -1L,
                 -1L,
                 0L,
@@ -38,65 +38,65 @@ final class TokenSteps {
     }
 
     private String principalType() {
-        return draw.chance(0.95) ? "User" : "Group";
+        return generator.chance(0.95) ? "User" : "Group";
     }
 
-    Step create() {
-        var owner = draw.chance(0.7) ? null : draw.any(UserSteps.USERS);
+    RequestStep create() {
+        var owner = generator.chance(0.7) ? null : generator.any(UserSteps.USERS);
         var ownerType = principalType();
-        var renewers = draw.any(List.<String>of(), List.of("bob"), UserSteps.USERS);
+        var renewers = generator.any(List.<String>of(), List.of("bob"), UserSteps.USERS);
         var renewerType = principalType();
         long lifetimeMs = periodMs();
-        return draw.exactStep(
+        return generator.exactStep(
                 "admin",
                 ApiKeys.CREATE_DELEGATION_TOKEN,
-                (memory, version) -> {
+                (state, version) -> {
                     var request =
                             new CreateDelegationTokenRequestData().setMaxLifetimeMs(lifetimeMs);
                     if (version >= 3) {
                         request.setOwnerPrincipalType(owner == null ? null : ownerType)
-                                .setOwnerPrincipalName(owner == null ? null : memory.onWire(owner));
+                                .setOwnerPrincipalName(owner == null ? null : state.onWire(owner));
                     }
                     renewers.forEach(user ->
                             request.renewers()
                                     .add(
                                             new CreatableRenewers()
                                                     .setPrincipalType(renewerType)
-                                                    .setPrincipalName(memory.onWire(user))));
+                                                    .setPrincipalName(state.onWire(user))));
                     return request;
                 });
     }
 
-    Step renew() {
-        int age = draw.any(0, 0, 1);
+    RequestStep renew() {
+        int age = generator.any(0, 0, 1);
         long periodMs = periodMs();
-        return draw.exactStep(
+        return generator.exactStep(
                 "admin",
                 ApiKeys.RENEW_DELEGATION_TOKEN,
-                (memory, _) ->
+                (state, _) ->
                         new RenewDelegationTokenRequestData()
-                                .setHmac(memory.token(age).hmac().array())
+                                .setHmac(state.token(age).hmac().array())
                                 .setRenewPeriodMs(periodMs));
     }
 
-    Step expire() {
-        int age = draw.any(0, 0, 1);
+    RequestStep expire() {
+        int age = generator.any(0, 0, 1);
         long periodMs = periodMs();
-        return draw.exactStep(
+        return generator.exactStep(
                 "admin",
                 ApiKeys.EXPIRE_DELEGATION_TOKEN,
-                (memory, _) ->
+                (state, _) ->
                         new ExpireDelegationTokenRequestData()
-                                .setHmac(memory.token(age).hmac().array())
+                                .setHmac(state.token(age).hmac().array())
                                 .setExpiryTimePeriodMs(periodMs));
     }
 
-    Step describe() {
-        var owners = draw.any(null, null, List.<String>of(), List.of("ann"), List.of("bob"));
-        return draw.exactStep(
+    RequestStep describe() {
+        var owners = generator.any(null, null, List.<String>of(), List.of("ann"), List.of("bob"));
+        return generator.exactStep(
                 "admin",
                 ApiKeys.DESCRIBE_DELEGATION_TOKEN,
-                (memory, _) ->
+                (state, _) ->
                         new DescribeDelegationTokenRequestData()
                                 .setOwners(
                                         owners == null
@@ -106,7 +106,7 @@ final class TokenSteps {
                                                                 new DescribeDelegationTokenOwner()
                                                                         .setPrincipalType("User")
                                                                         .setPrincipalName(
-                                                                                memory.onWire(
+                                                                                state.onWire(
                                                                                         user)))
                                                         .toList()));
     }

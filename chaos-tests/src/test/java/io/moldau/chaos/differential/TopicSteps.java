@@ -12,21 +12,21 @@ import org.apache.kafka.common.protocol.ApiKeys;
 final class TopicSteps {
     private static final int TIMEOUT_MS = 10_000;
 
-    private final Draw draw;
+    private final StepGenerator generator;
 
-    TopicSteps(Draw draw) {
-        this.draw = draw;
+    TopicSteps(StepGenerator generator) {
+        this.generator = generator;
     }
 
     /// Creates the topics with which every sequence starts.
-    Step createUsual() {
-        return draw.exactStep(
+    RequestStep createInitial() {
+        return generator.exactStep(
                 "admin",
                 ApiKeys.CREATE_TOPICS,
-                (memory, _) -> {
+                (state, _) -> {
                     var topics = new CreateTopicsRequestData.CreatableTopicCollection();
-                    Draw.TOPICS.forEach((name, partitions) ->
-                            topics.add(topic(memory.onWire(name), partitions, Map.of())));
+                    StepGenerator.TOPICS.forEach((name, partitions) ->
+                            topics.add(topic(state.onWire(name), partitions, Map.of())));
                     return new CreateTopicsRequestData().setTopics(topics).setTimeoutMs(TIMEOUT_MS);
                 });
     }
@@ -35,18 +35,18 @@ final class TopicSteps {
     /// clusters.
     private CreateTopicsRequestData.CreatableTopic topic(
             String name, int partitions, Map<String, String> configs) {
-        boolean isPlaced = draw.nodeCount() > 1 && partitions > 0;
+        boolean hasExplicitAssignment = generator.nodeCount() > 1 && partitions > 0;
         var data =
                 new CreateTopicsRequestData.CreatableTopic()
                         .setName(name)
-                        .setNumPartitions(isPlaced ? -1 : partitions)
+                        .setNumPartitions(hasExplicitAssignment ? -1 : partitions)
                         .setReplicationFactor((short) -1);
-        for (int i = 0; isPlaced && i < partitions; i++) {
+        for (int i = 0; hasExplicitAssignment && i < partitions; i++) {
             data.assignments()
                     .add(
                             new CreateTopicsRequestData.CreatableReplicaAssignment()
                                     .setPartitionIndex(i)
-                                    .setBrokerIds(draw.replicas(i)));
+                                    .setBrokerIds(generator.replicas(i)));
         }
         configs.forEach((key, value) ->
                 data.configs()
@@ -57,20 +57,20 @@ final class TopicSteps {
         return data;
     }
 
-    Step create() {
-        var name = draw.any("c", "c", "d", "a", "", "..", "a b", "c.d", "c_d", "x".repeat(250));
-        int partitions = draw.any(1, 2, draw.nodeCount() > 1 ? 1 : -1, 0, -2);
+    RequestStep create() {
+        var name = generator.any("c", "c", "d", "a", "", "..", "a b", "c.d", "c_d", "x".repeat(250));
+        int partitions = generator.any(1, 2, generator.nodeCount() > 1 ? 1 : -1, 0, -2);
         var configs =
-                draw.any(List.of(Map.<String, String>of(), Map.of("retention.ms", "1000000")));
-        boolean validateOnly = draw.chance(0.2);
-        return draw.step(
+                generator.any(List.of(Map.<String, String>of(), Map.of("retention.ms", "1000000")));
+        boolean validateOnly = generator.chance(0.2);
+        return generator.step(
                 "admin",
                 ApiKeys.CREATE_TOPICS,
-                (memory, _) -> {
+                (state, _) -> {
                     var topics = new CreateTopicsRequestData.CreatableTopicCollection();
                     topics.add(
                             topic(
-                                    name.matches("\\w([._]\\w)?") ? memory.onWire(name) : name,
+                                    name.matches("\\w([._]\\w)?") ? state.onWire(name) : name,
                                     partitions,
                                     configs));
                     return new CreateTopicsRequestData()
@@ -82,53 +82,53 @@ final class TopicSteps {
 
     /// Creates the topic that transactions and consumer groups use while it is deleted and created
     /// again.
-    Step createDeletable() {
-        return draw.exactStep(
+    RequestStep createDeletable() {
+        return generator.exactStep(
                 "admin",
                 ApiKeys.CREATE_TOPICS,
-                (memory, _) -> {
+                (state, _) -> {
                     var topics = new CreateTopicsRequestData.CreatableTopicCollection();
-                    topics.add(topic(memory.onWire("c"), 1, Map.of()));
+                    topics.add(topic(state.onWire("c"), 1, Map.of()));
                     return new CreateTopicsRequestData().setTopics(topics).setTimeoutMs(TIMEOUT_MS);
                 });
     }
 
-    Step delete() {
-        return delete(draw.any("c", "c", "d", "none"));
+    RequestStep delete() {
+        return delete(generator.any("c", "c", "d", "none"));
     }
 
-    Step delete(String name) {
-        return draw.step(
+    RequestStep delete(String name) {
+        return generator.step(
                 "admin",
                 ApiKeys.DELETE_TOPICS,
-                (memory, version) -> {
+                (state, version) -> {
                     var request = new DeleteTopicsRequestData().setTimeoutMs(TIMEOUT_MS);
                     return version >= 6
                             ? request.setTopics(
                                     List.of(
                                             new DeleteTopicsRequestData.DeleteTopicState()
-                                                    .setName(memory.onWire(name))))
-                            : request.setTopicNames(List.of(memory.onWire(name)));
+                                                    .setName(state.onWire(name))))
+                            : request.setTopicNames(List.of(state.onWire(name)));
                 });
     }
 
-    Step createPartitions() {
-        var name = draw.any("c", "c", "d", "none", "a");
-        int count = draw.any(0, 1, 2, 3, -1);
+    RequestStep createPartitions() {
+        var name = generator.any("c", "c", "d", "none", "a");
+        int count = generator.any(0, 1, 2, 3, -1);
         var assignments =
-                draw.nodeCount() == 1
+                generator.nodeCount() == 1
                         ? null
                         : List.of(
                                 new CreatePartitionsRequestData.CreatePartitionsAssignment()
-                                        .setBrokerIds(draw.replicas(count + 1)));
-        return draw.step(
+                                        .setBrokerIds(generator.replicas(count + 1)));
+        return generator.step(
                 "admin",
                 ApiKeys.CREATE_PARTITIONS,
-                (memory, _) -> {
+                (state, _) -> {
                     var topics = new CreatePartitionsRequestData.CreatePartitionsTopicCollection();
                     topics.add(
                             new CreatePartitionsRequestData.CreatePartitionsTopic()
-                                    .setName(memory.onWire(name))
+                                    .setName(state.onWire(name))
                                     .setCount(count)
                                     .setAssignments(assignments));
                     return new CreatePartitionsRequestData()
@@ -137,17 +137,17 @@ final class TopicSteps {
                 });
     }
 
-    Step metadata() {
+    RequestStep metadata() {
         // Up to v3, a Metadata request always creates missing topics, so it names only existing
         // ones.
-        var names = draw.any(List.of("a"), List.of("a", "b"));
-        var others = draw.any(names, List.of("c", "none"), List.of("b", "d"));
-        boolean all = draw.chance(0.1);
+        var names = generator.any(List.of("a"), List.of("a", "b"));
+        var others = generator.any(names, List.of("c", "none"), List.of("b", "d"));
+        boolean all = generator.chance(0.1);
         var step =
-                draw.step(
+                generator.step(
                         "admin",
                         ApiKeys.METADATA,
-                        (memory, version) ->
+                        (state, version) ->
                                 new MetadataRequestData()
                                         .setTopics(
                                                 all
@@ -158,7 +158,7 @@ final class TopicSteps {
                                                                                 new MetadataRequestData
                                                                                                 .MetadataRequestTopic()
                                                                                         .setName(
-                                                                                                memory
+                                                                                                state
                                                                                                         .onWire(
                                                                                                                 name)))
                                                                         .toList())

@@ -30,10 +30,10 @@ final class TransactionTracker {
 
     static final int LONG_TIMEOUT_MS = 600_000;
 
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(20);
+    private static final long SETTLE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(20);
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    private final Cluster cluster;
+    private final ComparedCluster cluster;
     private final ToIntBiFunction<String, Integer> leaders;
 
     /// The ids whose transactions include a partition in which they have no records.
@@ -52,7 +52,7 @@ final class TransactionTracker {
     private long settledAtNs;
 
     /// @param leaders the index of a partition's leader, by its topic's name on the wire
-    TransactionTracker(Cluster cluster, ToIntBiFunction<String, Integer> leaders) {
+    TransactionTracker(ComparedCluster cluster, ToIntBiFunction<String, Integer> leaders) {
         this.leaders = leaders;
         this.cluster = cluster;
     }
@@ -76,9 +76,9 @@ final class TransactionTracker {
     /// Returns after 20 seconds at the latest; later responses then show the difference.
     void awaitSettled() {
         if (mayBeEnding || timeoutsMs.containsValue(SHORT_TIMEOUT_MS)) {
-            long beganNs = System.nanoTime();
+            long startNs = System.nanoTime();
             for (var id : timeoutsMs.keySet()) {
-                while (isEnding(id) && System.nanoTime() - beganNs < PATIENCE_NS) {
+                while (isEnding(id) && System.nanoTime() - startNs < SETTLE_TIMEOUT_NS) {
                     LockSupport.parkNanos(POLL_NS);
                 }
             }
@@ -89,8 +89,8 @@ final class TransactionTracker {
 
     /// Returns the reason why the clusters may be in different states from this request on: the
     /// machine was too slow, or one of the cases that [IntendedDifferences] lists has occurred.
-    Optional<String> divergenceAfter(ApiMessage request, boolean isDone) {
-        if (!isDone
+    Optional<String> divergenceAfter(ApiMessage request, boolean succeeded) {
+        if (!succeeded
                 && wasOngoing
                 && request instanceof InitProducerIdRequestData init
                 && !isOngoing(init.transactionalId())) {
@@ -135,7 +135,7 @@ final class TransactionTracker {
                                 .setPartitionIndexes(List.of(index)));
         var response =
                 (DescribeProducersResponseData)
-                        cluster.ask(
+                        cluster.sendAndReceive(
                                 leaders.applyAsInt(topic, index),
                                 ApiKeys.DESCRIBE_PRODUCERS,
                                 request,
@@ -172,7 +172,7 @@ final class TransactionTracker {
         var request = new DescribeTransactionsRequestData().setTransactionalIds(List.of(id));
         var response =
                 (DescribeTransactionsResponseData)
-                        cluster.askCoordinator(
+                        cluster.sendToCoordinator(
                                 CoordinatorType.TRANSACTION,
                                 id,
                                 ApiKeys.DESCRIBE_TRANSACTIONS,
@@ -189,7 +189,7 @@ final class TransactionTracker {
                         new InitProducerIdRequestData()
                                 .setTransactionalId(id)
                                 .setTransactionTimeoutMs(LONG_TIMEOUT_MS);
-                cluster.askCoordinator(
+                cluster.sendToCoordinator(
                         CoordinatorType.TRANSACTION,
                         id,
                         ApiKeys.INIT_PRODUCER_ID,

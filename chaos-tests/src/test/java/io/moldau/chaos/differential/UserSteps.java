@@ -20,27 +20,27 @@ final class UserSteps {
     /// The password with which all users authenticate.
     static final String PASSWORD = "secret";
 
-    private final Draw draw;
+    private final StepGenerator generator;
 
-    UserSteps(Draw draw) {
-        this.draw = draw;
+    UserSteps(StepGenerator generator) {
+        this.generator = generator;
     }
 
     static ScramMechanism mechanismOf(String user) {
         return user.equals("ann") ? ScramMechanism.SCRAM_SHA_256 : ScramMechanism.SCRAM_SHA_512;
     }
 
-    Step createInitial() {
-        return draw.exactStep(
+    RequestStep createInitial() {
+        return generator.exactStep(
                 "admin",
                 ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
-                (memory, _) ->
+                (state, _) ->
                         new AlterUserScramCredentialsRequestData()
                                 .setUpsertions(
                                         USERS.stream()
                                                 .map(user ->
                                                         upsertion(
-                                                                memory.onWire(user),
+                                                                state.onWire(user),
                                                                 mechanismOf(user),
                                                                 PASSWORD))
                                                 .toList()));
@@ -48,38 +48,38 @@ final class UserSteps {
 
     private static ScramCredentialUpsertion upsertion(
             String onWire, ScramMechanism mechanism, String password) {
-        var salt = ScramLogin.SALT.getBytes(StandardCharsets.UTF_8);
+        var salt = ScramTestClient.SALT.getBytes(StandardCharsets.UTF_8);
         return new ScramCredentialUpsertion()
                 .setName(onWire)
                 .setMechanism(mechanism.type())
-                .setIterations(ScramLogin.ITERATIONS)
+                .setIterations(ScramTestClient.ITERATIONS)
                 .setSalt(salt)
                 .setSaltedPassword(
-                        ScramLogin.salted(mechanism, password, salt, ScramLogin.ITERATIONS));
+                        ScramTestClient.salted(mechanism, password, salt, ScramTestClient.ITERATIONS));
     }
 
-    Step alter() {
-        var changes = IntStream.range(0, draw.any(1, 1, 2)).mapToObj(_ -> change()).toList();
-        return draw.exactStep(
+    RequestStep alter() {
+        var changes = IntStream.range(0, generator.any(1, 1, 2)).mapToObj(_ -> change()).toList();
+        return generator.exactStep(
                 "admin",
                 ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
-                (memory, _) -> {
+                (state, _) -> {
                     var request = new AlterUserScramCredentialsRequestData();
-                    changes.forEach(change -> change.accept(memory, request));
+                    changes.forEach(change -> change.accept(state, request));
                     return request;
                 });
     }
 
-    private BiConsumer<Memory, AlterUserScramCredentialsRequestData> change() {
-        var user = draw.any("ann", "bob", "bob", "cid", "cid", "");
-        var mechanism = draw.any(ScramMechanism.values());
-        byte type = draw.chance(0.9) ? mechanism.type() : draw.any((byte) 0, (byte) 9);
-        boolean deletes = draw.chance(0.3);
-        var password = draw.chance(0.8) ? PASSWORD : "other";
+    private BiConsumer<SequenceState, AlterUserScramCredentialsRequestData> change() {
+        var user = generator.any("ann", "bob", "bob", "cid", "cid", "");
+        var mechanism = generator.any(ScramMechanism.values());
+        byte type = generator.chance(0.9) ? mechanism.type() : generator.any((byte) 0, (byte) 9);
+        boolean deletes = generator.chance(0.3);
+        var password = generator.chance(0.8) ? PASSWORD : "other";
         int iterations =
-                draw.chance(0.8) ? ScramLogin.ITERATIONS : draw.any(4095, 16_384, 16_385, -1);
-        return (memory, request) -> {
-            var name = user.isEmpty() ? "" : memory.onWire(user);
+                generator.chance(0.8) ? ScramTestClient.ITERATIONS : generator.any(4095, 16_384, 16_385, -1);
+        return (state, request) -> {
+            var name = user.isEmpty() ? "" : state.onWire(user);
             if (deletes) {
                 request.deletions()
                         .add(new ScramCredentialDeletion().setName(name).setMechanism(type));
@@ -93,25 +93,25 @@ final class UserSteps {
         };
     }
 
-    Step describe() {
+    RequestStep describe() {
         // A null list is not generated: Kafka does not respond if it rejects such a request.
         var users =
-                draw.any(
+                generator.any(
                         List.<String>of(),
                         List.of("ann"),
                         List.of("bob", "cid"),
                         List.of("bob", "bob"));
-        return draw.exactStep(
+        return generator.exactStep(
                 "admin",
                 ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
-                (memory, _) ->
+                (state, _) ->
                         new DescribeUserScramCredentialsRequestData()
                                 .setUsers(
                                         users.stream()
                                                 .map(user ->
                                                         new DescribeUserScramCredentialsRequestData
                                                                         .UserName()
-                                                                .setName(memory.onWire(user)))
+                                                                .setName(state.onWire(user)))
                                                 .toList()));
     }
 }

@@ -3,7 +3,7 @@ package io.moldau.chaos.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.SmallDisk;
 import java.time.Duration;
@@ -27,24 +27,24 @@ class FullDiskIT {
     private static final int MIN_FREE_MB = 24;
     private static final String TOPIC = "archive";
     private static final TopicPartition PARTITION = new TopicPartition(TOPIC, 0);
-    private static final Duration SETTLES = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    private final long beganNanos = System.nanoTime();
+    private final long startNanos = System.nanoTime();
 
     @Test
-    void refusesProducersServesEverythingElseAndResumesByItself() throws Exception {
+    void rejectsProduceServesOtherRequestsAndResumesAutomatically() throws Exception {
         var launch =
-                Acceptance.launch("full-disk")
+                AcceptanceSupport.launch("full-disk")
                         .withOverrides(
                                 "disk.min.free.bytes=" + (MIN_FREE_MB << 20),
                                 "disk.reserve.bytes=" + (8 << 20),
                                 "log.segment.bytes=" + (4 << 20));
-        var whyNot = new ArrayList<String>();
-        var mounted = SmallDisk.mount(launch.home().resolve("data"), DISK_MB, whyNot);
+        var skipReasons = new ArrayList<String>();
+        var mounted = SmallDisk.mount(launch.home().resolve("data"), DISK_MB, skipReasons);
         if (mounted.isEmpty()) {
-            System.out.println("skipped: " + whyNot.getFirst());
+            System.out.println("skipped: " + skipReasons.getFirst());
         }
-        Assumptions.assumeTrue(mounted.isPresent(), () -> whyNot.getFirst());
+        Assumptions.assumeTrue(mounted.isPresent(), () -> skipReasons.getFirst());
         try (var disk = mounted.get();
                 var broker = BrokerProcess.start(launch.withPrefix(disk.prefix()))) {
             run(disk, broker);
@@ -55,46 +55,46 @@ class FullDiskIT {
         try (var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
             admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) 1))).all().get();
             awaitReserve(disk);
-            var records = new BigRecords(broker.bootstrap(), TOPIC, 2_000);
-            long from;
-            try (records) {
-                await("full").atMost(SETTLES).until(() -> isFull(admin));
-                tell("produce requests are rejected", disk, records);
+            var producer = new LargeRecordProducer(broker.bootstrap(), TOPIC, 2_000);
+            long logStartOffset;
+            try (producer) {
+                await("full").atMost(TIMEOUT).until(() -> isFull(admin));
+                printStatus("produce requests are rejected", disk, producer);
                 assertThat(disk.freeBytes()).isGreaterThan((MIN_FREE_MB / 2L) << 20);
-                everythingElseGoesOn(admin, records, 1);
+                assertOtherRequestsSucceed(admin, producer, 1);
 
                 assertThat(broker.stop()).isZero();
                 broker.start();
-                tell("restarted after a clean shutdown", disk, records);
-                everythingElseGoesOn(admin, records, 2);
+                printStatus("restarted after a clean shutdown", disk, producer);
+                assertOtherRequestsSucceed(admin, producer, 2);
 
                 disk.fillUp();
                 await("the reserve file is released")
-                        .atMost(SETTLES)
+                        .atMost(TIMEOUT)
                         .until(() -> !disk.names().contains(".reserve"));
-                tell("disk completely full, reserve file released", disk, records);
-                everythingElseGoesOn(admin, records, 3);
+                printStatus("disk completely full, reserve file released", disk, producer);
+                assertOtherRequestsSucceed(admin, producer, 3);
 
                 broker.kill();
                 broker.start();
-                tell("restarted after kill -9", disk, records);
-                everythingElseGoesOn(admin, records, 4);
+                printStatus("restarted after kill -9", disk, producer);
+                assertOtherRequestsSucceed(admin, producer, 4);
 
-                long acknowledged = records.acknowledged();
-                from = deleteHalf(admin);
+                long acknowledged = producer.acknowledgedCount();
+                logStartOffset = deleteHalf(admin);
                 await("producing")
-                        .atMost(SETTLES)
-                        .until(() -> records.acknowledged() > acknowledged + 100);
-                tell("producing again", disk, records);
+                        .atMost(TIMEOUT)
+                        .until(() -> producer.acknowledgedCount() > acknowledged + 100);
+                printStatus("producing again", disk, producer);
             }
-            assertThat(records.missing(from)).isEmpty();
-            assertThat(records.failures()).isEmpty();
+            assertThat(producer.missingOffsets(logStartOffset)).isEmpty();
+            assertThat(producer.failures()).isEmpty();
         }
     }
 
     private static void awaitReserve(SmallDisk disk) {
         await("the reserve file")
-                .atMost(SETTLES)
+                .atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(200))
                 .until(() -> disk.names().contains(".reserve"));
     }
@@ -106,9 +106,9 @@ class FullDiskIT {
     }
 
     /// Asserts that fetches, offset commits and metadata changes still succeed.
-    private static void everythingElseGoesOn(Admin admin, BigRecords records, int round)
+    private static void assertOtherRequestsSucceed(Admin admin, LargeRecordProducer producer, int round)
             throws Exception {
-        assertThat(records.missing(0)).isEmpty();
+        assertThat(producer.missingOffsets(0)).isEmpty();
         var group = "reader-" + round;
         admin.alterConsumerGroupOffsets(group, Map.of(PARTITION, new OffsetAndMetadata(round)))
                 .all()
@@ -132,12 +132,12 @@ class FullDiskIT {
                 .lowWatermark();
     }
 
-    private void tell(String what, SmallDisk disk, BigRecords records) {
+    private void printStatus(String step, SmallDisk disk, LargeRecordProducer producer) {
         System.out.printf(
                 "%6.1f s  %-45s %4d KiB free, %s records acknowledged%n",
-                (System.nanoTime() - beganNanos) / 1e9,
-                what,
+                (System.nanoTime() - startNanos) / 1e9,
+                step,
                 disk.freeBytes() >> 10,
-                records.acknowledged());
+                producer.acknowledgedCount());
     }
 }

@@ -3,8 +3,8 @@ package io.moldau.chaos.dropin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.chaos.dropin.NodeProcess.Broker;
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.dropin.DropInNodeProcess.Broker;
+import io.moldau.chaos.run.AcceptanceSupport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,10 +37,10 @@ class DropInIT {
     private static final Broker BROKER =
             Broker.valueOf(
                     System.getProperty("moldau.dropin.broker", "moldau").toUpperCase(Locale.ROOT));
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final String TOPIC = "orders";
 
-    private final List<NodeProcess> processes = new ArrayList<>();
+    private final List<DropInNodeProcess> processes = new ArrayList<>();
 
     enum Access {
         FULL,
@@ -48,7 +48,7 @@ class DropInIT {
         NOT_AUTHORIZED
     }
 
-    record Style(String name, int subnet, Access anonymous, boolean admitsStrangers) {}
+    record Style(String name, int subnet, Access anonymous, boolean admitsUnauthenticatedNodes) {}
 
     static Stream<Style> styles() {
         return Stream.of(
@@ -66,34 +66,34 @@ class DropInIT {
 
     @AfterEach
     void stopNodes() {
-        processes.forEach(NodeProcess::close);
+        processes.forEach(DropInNodeProcess::close);
     }
 
     @ParameterizedTest
     @MethodSource("styles")
     void formsOneClusterWithKafkasAccess(Style style) throws Exception {
         // given
-        var directory = Acceptance.emptied(Acceptance.work().resolve("drop-in-" + style.name()));
-        var deployment = new Deployment(style.name(), directory, style.subnet());
+        var directory = AcceptanceSupport.cleanDirectory(AcceptanceSupport.workDirectory().resolve("drop-in-" + style.name()));
+        var deployment = new DropInDeployment(style.name(), directory, style.subnet());
 
         // when
         for (int id : deployment.nodes()) {
-            processes.add(NodeProcess.start(BROKER, deployment.home(id), deployment.node(id)));
+            processes.add(DropInNodeProcess.start(BROKER, deployment.home(id), deployment.node(id)));
         }
 
         // then
         assertOneCluster(deployment);
         assertThat(accessOf(deployment.anonymousClient(deployment.brokers())))
                 .isEqualTo(style.anonymous());
-        assertThat(admitsStranger(deployment)).isEqualTo(style.admitsStrangers());
+        assertThat(admitsUnauthenticatedNode(deployment)).isEqualTo(style.admitsUnauthenticatedNodes());
     }
 
-    private void assertOneCluster(Deployment deployment) throws Exception {
+    private void assertOneCluster(DropInDeployment deployment) throws Exception {
         var brokers = deployment.brokers();
         for (int id : brokers) {
             await("broker " + id + " lists all brokers")
-                    .atMost(PATIENCE)
-                    .failFast(this::assertAllRun)
+                    .atMost(TIMEOUT)
+                    .failFast(this::assertAllRunning)
                     .ignoreExceptionsInstanceOf(ExecutionException.class)
                     .until(() -> brokersOf(deployment, id).equals(brokers));
         }
@@ -115,13 +115,13 @@ class DropInIT {
         }
     }
 
-    private void assertAllRun() throws Exception {
+    private void assertAllRunning() throws Exception {
         for (var node : processes) {
             assertThat(node.process().isAlive()).as(node.logText()).isTrue();
         }
     }
 
-    private static List<Integer> brokersOf(Deployment deployment, int bootstrap) throws Exception {
+    private static List<Integer> brokersOf(DropInDeployment deployment, int bootstrap) throws Exception {
         try (var admin = Admin.create(deployment.authenticatedClient(List.of(bootstrap)))) {
             var cluster = admin.describeCluster(new DescribeClusterOptions().timeoutMs(3000));
             return cluster.nodes().get().stream().map(Node::id).sorted().toList();
@@ -143,26 +143,26 @@ class DropInIT {
         }
     }
 
-    private boolean admitsStranger(Deployment deployment) throws Exception {
-        var stranger =
-                NodeProcess.start(
-                        BROKER, deployment.home(Deployment.STRANGER), deployment.stranger());
-        processes.add(stranger);
+    private boolean admitsUnauthenticatedNode(DropInDeployment deployment) throws Exception {
+        var unauthenticatedNode =
+                DropInNodeProcess.start(
+                        BROKER, deployment.home(DropInDeployment.UNAUTHENTICATED_NODE_ID), deployment.unauthenticatedNode());
+        processes.add(unauthenticatedNode);
         int broker = deployment.brokers().getFirst();
         await("the node without credentials is listed or rejected")
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(ExecutionException.class)
                 .until(() ->
-                        wasRejected(stranger)
-                                || brokersOf(deployment, broker).contains(Deployment.STRANGER));
-        return brokersOf(deployment, broker).contains(Deployment.STRANGER);
+                        wasRejected(unauthenticatedNode)
+                                || brokersOf(deployment, broker).contains(DropInDeployment.UNAUTHENTICATED_NODE_ID));
+        return brokersOf(deployment, broker).contains(DropInDeployment.UNAUTHENTICATED_NODE_ID);
     }
 
     /// Kafka's broker exits when it cannot register in time. Moldau's keeps retrying, and the node
     /// that it connects to logs the rejection.
-    private boolean wasRejected(NodeProcess stranger) throws Exception {
+    private boolean wasRejected(DropInNodeProcess unauthenticatedNode) throws Exception {
         return BROKER == Broker.KAFKA
-                ? !stranger.process().isAlive()
+                ? !unauthenticatedNode.process().isAlive()
                 : processes.getFirst().logText().contains("rejected a connection");
     }
 }

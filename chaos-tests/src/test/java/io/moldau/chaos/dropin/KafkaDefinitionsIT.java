@@ -2,8 +2,8 @@ package io.moldau.chaos.dropin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.config.Sources;
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.broker.config.SettingSources;
+import io.moldau.chaos.run.AcceptanceSupport;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +20,7 @@ class KafkaDefinitionsIT {
     @Test
     void theListHasEverySettingThatKafkaDefines() throws Exception {
         List<String> listed;
-        try (var in = Sources.class.getResourceAsStream("kafka-broker-settings.txt")) {
+        try (var in = SettingSources.class.getResourceAsStream("kafka-broker-settings.txt")) {
             listed =
                     new String(in.readAllBytes(), StandardCharsets.UTF_8)
                             .lines()
@@ -34,7 +34,7 @@ class KafkaDefinitionsIT {
 
     private static List<String> definedByKafka() throws Exception {
         List<URL> jars = new ArrayList<>();
-        try (var files = Files.list(Acceptance.client("kafka-server-4.4.0"))) {
+        try (var files = Files.list(AcceptanceSupport.client("kafka-server-4.4.0"))) {
             for (Path jar : files.toList()) {
                 jars.add(jar.toUri().toURL());
             }

@@ -2,8 +2,8 @@ package io.moldau.chaos.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.chaos.run.ClusterEye;
-import io.moldau.chaos.run.Nodes;
+import io.moldau.chaos.run.ClusterControl;
+import io.moldau.chaos.run.ClusterMonitor;
 import io.moldau.chaos.timeline.FaultSpan;
 import io.moldau.chaos.timeline.RunClock;
 import java.time.Duration;
@@ -21,21 +21,21 @@ class NemesisTest {
     private static final long AN_HOUR_MS = Duration.ofHours(1).toMillis();
 
     private final RunClock clock = RunClock.start();
-    private final Ledger nodes = new Ledger();
-    private final ClusterEye eye = new ClusterEye("127.0.0.1:1", List.of(), clock);
-    private final Scene scene = new Scene(nodes, eye, clock, _ -> "process 7");
-    private final Heard heard = new Heard();
-    private final Nemesis nemesis = new Nemesis(scene, heard);
+    private final RecordingCluster nodes = new RecordingCluster();
+    private final ClusterMonitor monitor = new ClusterMonitor("127.0.0.1:1", List.of(), clock);
+    private final FaultContext context = new FaultContext(nodes, monitor, clock, _ -> "process 7");
+    private final RecordingListener listener = new RecordingListener();
+    private final Nemesis nemesis = new Nemesis(context, listener);
 
     /// Three mock nodes that record the calls.
-    private static final class Ledger implements Nodes {
+    private static final class RecordingCluster implements ClusterControl {
         private final List<String> calls = Collections.synchronizedList(new ArrayList<>());
-        private final CountDownLatch first = new CountDownLatch(1);
-        private boolean isBroken;
+        private final CountDownLatch firstCall = new CountDownLatch(1);
+        private boolean failsToStart;
 
-        private void call(String what, int id) {
-            calls.add(what + " " + id);
-            first.countDown();
+        private void call(String action, int id) {
+            calls.add(action + " " + id);
+            firstCall.countDown();
         }
 
         @Override
@@ -61,7 +61,7 @@ class NemesisTest {
         @Override
         public void start(int id) {
             call("start", id);
-            if (isBroken) {
+            if (failsToStart) {
                 throw new IllegalStateException("failed to start\nlog output");
             }
         }
@@ -82,47 +82,47 @@ class NemesisTest {
         }
     }
 
-    private static final class Heard implements Nemesis.Listener {
-        private final List<String> news = Collections.synchronizedList(new ArrayList<>());
+    private static final class RecordingListener implements Nemesis.Listener {
+        private final List<String> events = Collections.synchronizedList(new ArrayList<>());
 
         @Override
-        public void began(FaultKind kind, String target) {
-            news.add("began %s: %s".formatted(kind.label(), target));
+        public void onStarted(FaultKind kind, String target) {
+            events.add("began %s: %s".formatted(kind.label(), target));
         }
 
         @Override
-        public void ended(FaultSpan span) {
-            news.add("ended " + span.kind());
+        public void onEnded(FaultSpan span) {
+            events.add("ended " + span.kind());
         }
 
         @Override
-        public void failed(FaultKind kind, Aim aim, String why) {
-            news.add("failed %s: %s".formatted(kind.label(), why));
+        public void onFailed(FaultKind kind, FaultTarget target, String reason) {
+            events.add("failed %s: %s".formatted(kind.label(), reason));
         }
 
         @Override
-        public void skipped(FaultKind kind, Aim aim, String why) {
-            news.add("skipped %s: %s".formatted(kind.label(), why));
+        public void onSkipped(FaultKind kind, FaultTarget target, String reason) {
+            events.add("skipped %s: %s".formatted(kind.label(), reason));
         }
     }
 
     @AfterEach
     void close() {
-        eye.close();
+        monitor.close();
     }
 
-    private static PlannedFault fault(FaultKind kind, Aim aim, long lastsMs) {
-        return new PlannedFault(kind, aim, 0, lastsMs, 1);
+    private static PlannedFault fault(FaultKind kind, FaultTarget target, long durationMs) {
+        return new PlannedFault(kind, target, 0, durationMs, 1);
     }
 
-    private List<FaultSpan> play(PlannedFault... faults) {
-        return nemesis.play(new Episode(1, List.of(faults), 0));
+    private List<FaultSpan> runEpisode(PlannedFault... faults) {
+        return nemesis.run(new FaultEpisode(1, List.of(faults), 0));
     }
 
     @Test
-    void everyNodeThatIsKilledIsStartedAgain() {
+    void restartsEveryKilledNode() {
         // when
-        var spans = play(fault(FaultKind.KILL, Aim.ALL, 0));
+        var spans = runEpisode(fault(FaultKind.KILL, FaultTarget.ALL, 0));
 
         // then
         assertThat(nodes.calls.subList(0, 3))
@@ -135,20 +135,20 @@ class NemesisTest {
                     assertThat(span.kind()).isEqualTo("kill");
                     assertThat(span.target()).isEqualTo("nodes 1,2,3");
                 });
-        assertThat(heard.news).containsExactly("began kill: nodes 1,2,3", "ended kill");
+        assertThat(listener.events).containsExactly("began kill: nodes 1,2,3", "ended kill");
     }
 
     @Test
-    void whatLastsIsUndoneAsSoonAsTheRunEnds() throws InterruptedException {
+    void revertsActiveFaultsWhenTheRunEnds() throws InterruptedException {
         // given
-        var playing =
+        var episodeThread =
                 Thread.ofVirtual()
-                        .start(() -> play(fault(FaultKind.PAUSE, Aim.MINORITY, AN_HOUR_MS)));
-        nodes.first.await();
+                        .start(() -> runEpisode(fault(FaultKind.PAUSE, FaultTarget.MINORITY, AN_HOUR_MS)));
+        nodes.firstCall.await();
 
         // when
-        scene.end();
-        playing.join();
+        context.stop();
+        episodeThread.join();
 
         // then
         assertThat(nodes.calls).hasSize(2);
@@ -158,51 +158,51 @@ class NemesisTest {
     }
 
     @Test
-    void aNodeBelongsToOneFaultAtATime() throws InterruptedException {
+    void skipsAFaultWhoseNodeIsReserved() throws InterruptedException {
         // given
-        var playing =
-                Thread.ofVirtual().start(() -> play(fault(FaultKind.PAUSE, Aim.ALL, AN_HOUR_MS)));
-        nodes.first.await();
+        var episodeThread =
+                Thread.ofVirtual().start(() -> runEpisode(fault(FaultKind.PAUSE, FaultTarget.ALL, AN_HOUR_MS)));
+        nodes.firstCall.await();
 
         // when
-        var spans = play(fault(FaultKind.KILL, Aim.ONE, 0));
+        var spans = runEpisode(fault(FaultKind.KILL, FaultTarget.ONE, 0));
 
         // then
         assertThat(spans).isEmpty();
-        assertThat(heard.news).contains("skipped kill: the node is in use by another fault");
-        scene.end();
-        playing.join();
+        assertThat(listener.events).contains("skipped kill: the node is in use by another fault");
+        context.stop();
+        episodeThread.join();
         assertThat(nodes.calls).noneMatch(call -> call.startsWith("kill"));
     }
 
     @Test
-    void aNodeThatDoesNotComeBackIsAFailure() {
+    void reportsAFailedRestart() {
         // given
-        nodes.isBroken = true;
+        nodes.failsToStart = true;
 
         // when
-        var spans = play(fault(FaultKind.FAST_RESTART, Aim.ONE, 0));
+        var spans = runEpisode(fault(FaultKind.FAST_RESTART, FaultTarget.ONE, 0));
 
         // then
         assertThat(spans)
                 .singleElement()
-                .satisfies(span -> assertThat(span.said()).isEqualTo("FAILED: failed to start"));
-        assertThat(heard.news).anyMatch(news -> news.startsWith("failed fast-restart: "));
+                .satisfies(span -> assertThat(span.details()).isEqualTo("FAILED: failed to start"));
+        assertThat(listener.events).anyMatch(event -> event.startsWith("failed fast-restart: "));
     }
 
     @Test
-    void whatNeedsNodesOfOurOwnIsLeftOutElsewhere() {
-        assertThat(play(fault(FaultKind.CUT, Aim.ONE, 0), fault(FaultKind.DISK_LOSS, Aim.ONE, 0)))
+    void skipsUnsupportedFaultsOnAnExternalCluster() {
+        assertThat(runEpisode(fault(FaultKind.CUT, FaultTarget.ONE, 0), fault(FaultKind.DISK_LOSS, FaultTarget.ONE, 0)))
                 .isEmpty();
-        assertThat(heard.news)
+        assertThat(listener.events)
                 .containsExactlyInAnyOrder(
                         "skipped cut: not supported on an external cluster",
                         "skipped disk-loss: not supported on an external cluster");
     }
 
     @Test
-    void aClientThatCrashesIsNamed() {
-        assertThat(play(fault(FaultKind.CLIENT_CRASH, Aim.ONE, 0)))
+    void reportsTheNameOfACrashedClient() {
+        assertThat(runEpisode(fault(FaultKind.CLIENT_CRASH, FaultTarget.ONE, 0)))
                 .extracting(FaultSpan::target)
                 .containsExactly("process 7");
     }

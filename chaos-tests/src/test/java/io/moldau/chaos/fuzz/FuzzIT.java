@@ -2,8 +2,8 @@ package io.moldau.chaos.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.chaos.run.Acceptance;
-import io.moldau.chaos.run.Command;
+import io.moldau.chaos.run.AcceptanceSupport;
+import io.moldau.chaos.run.CliInvocation;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,17 +18,17 @@ class FuzzIT {
     private static final String MINUTES = System.getProperty("moldau.fuzz.minutes", "0.1");
 
     @Test
-    void nothingBreaksAndTheCorpusGrows() throws Exception {
+    void findsNoFailureAndSavesTheCorpus() throws Exception {
         // given
         var corpus =
                 Path.of(
                         System.getProperty(
                                 "moldau.fuzz.corpus",
-                                Acceptance.work().resolve("fuzz-corpus").toString()));
+                                AcceptanceSupport.workDirectory().resolve("fuzz-corpus").toString()));
 
         // when
         var run =
-                Command.run(
+                CliInvocation.run(
                         Duration.ofMinutes(2)
                                 .plusSeconds((long) (Double.parseDouble(MINUTES) * 60)),
                         "chaos",
@@ -41,8 +41,8 @@ class FuzzIT {
         // then
         System.out.println(run.output());
         assertThat(run.exitStatus()).isZero();
-        try (var kept = Files.walk(corpus)) {
-            assertThat(kept.filter(Files::isRegularFile)).hasSizeGreaterThan(10);
+        try (var files = Files.walk(corpus)) {
+            assertThat(files.filter(Files::isRegularFile)).hasSizeGreaterThan(10);
         }
     }
 }

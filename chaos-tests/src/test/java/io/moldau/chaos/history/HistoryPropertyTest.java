@@ -3,15 +3,15 @@ package io.moldau.chaos.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.history.Edn.Keyword;
-import io.moldau.chaos.history.Mop.Batch;
-import io.moldau.chaos.history.Mop.Found;
-import io.moldau.chaos.history.Mop.Poll;
-import io.moldau.chaos.history.Mop.Polled;
-import io.moldau.chaos.history.Mop.Send;
-import io.moldau.chaos.history.Mop.Sent;
-import io.moldau.chaos.history.Notes.Commit;
-import io.moldau.chaos.history.Notes.Rebalance;
+import io.moldau.chaos.history.MicroOp.Batch;
+import io.moldau.chaos.history.MicroOp.Poll;
+import io.moldau.chaos.history.MicroOp.Polled;
+import io.moldau.chaos.history.MicroOp.PolledRecord;
+import io.moldau.chaos.history.MicroOp.Send;
+import io.moldau.chaos.history.MicroOp.Sent;
 import io.moldau.chaos.history.Operation.Stage;
+import io.moldau.chaos.history.OperationAnnotations.Commit;
+import io.moldau.chaos.history.OperationAnnotations.Rebalance;
 import java.util.List;
 import java.util.Map;
 import net.jqwik.api.Arbitraries;
@@ -27,7 +27,7 @@ class HistoryPropertyTest {
 
     /// Formatting and parsing an operation returns an equal operation, for any content.
     @Property(tries = 200)
-    void anOperationComesBackFromItsLine(@ForAll("operations") Operation op) {
+    void operationRoundTrips(@ForAll("operations") Operation op) {
         // when
         var read = HistoryReader.parse(op.toString());
 
@@ -44,13 +44,13 @@ class HistoryPropertyTest {
                         Arbitraries.of(Stage.class),
                         Arbitraries.of("send", "poll", "txn", "assign", "crash", "kill-9"),
                         values(),
-                        notes())
+                        annotations())
                 .as(Operation::new);
     }
 
-    private static Arbitrary<Value> values() {
-        var mops = mops().list().ofMaxSize(4).map(Value.Mops::new);
-        var keys = KEYS.list().ofMinSize(1).ofMaxSize(4).map(Value.Keys::new);
+    private static Arbitrary<OperationValue> values() {
+        var microOps = microOps().list().ofMaxSize(4).map(OperationValue.MicroOps::new);
+        var keys = KEYS.list().ofMinSize(1).ofMaxSize(4).map(OperationValue.Keys::new);
         var others =
                 Arbitraries.of(
                                 (Object) "node 2",
@@ -60,25 +60,25 @@ class HistoryPropertyTest {
                                 true,
                                 Map.of(new Keyword("target"), List.of("a", 1L)),
                                 List.of("meta-1", 2L))
-                        .map(Value.Other::new);
+                        .map(OperationValue.Other::new);
         return Arbitraries.oneOf(
                 List.of(
-                        mops.map(Value.class::cast),
-                        keys.map(Value.class::cast),
-                        others.map(Value.class::cast),
-                        Arbitraries.just(new Value.None())));
+                        microOps.map(OperationValue.class::cast),
+                        keys.map(OperationValue.class::cast),
+                        others.map(OperationValue.class::cast),
+                        Arbitraries.just(new OperationValue.None())));
     }
 
-    private static Arbitrary<Mop> mops() {
-        var found = Combinators.combine(NUMBERS, Arbitraries.longs()).as(Found::new);
-        var batches = Combinators.combine(KEYS, found.list().ofMaxSize(3)).as(Batch::new);
-        Arbitrary<Mop> send = Combinators.combine(KEYS, Arbitraries.longs()).as(Send::new);
-        Arbitrary<Mop> sent = Combinators.combine(KEYS, Arbitraries.longs(), NUMBERS).as(Sent::new);
-        Arbitrary<Mop> polled = batches.list().ofMaxSize(3).map(Polled::new);
+    private static Arbitrary<MicroOp> microOps() {
+        var records = Combinators.combine(NUMBERS, Arbitraries.longs()).as(PolledRecord::new);
+        var batches = Combinators.combine(KEYS, records.list().ofMaxSize(3)).as(Batch::new);
+        Arbitrary<MicroOp> send = Combinators.combine(KEYS, Arbitraries.longs()).as(Send::new);
+        Arbitrary<MicroOp> sent = Combinators.combine(KEYS, Arbitraries.longs(), NUMBERS).as(Sent::new);
+        Arbitrary<MicroOp> polled = batches.list().ofMaxSize(3).map(Polled::new);
         return Arbitraries.oneOf(List.of(send, sent, Arbitraries.just(new Poll()), polled));
     }
 
-    private static Arbitrary<Notes> notes() {
+    private static Arbitrary<OperationAnnotations> annotations() {
         var texts = Arbitraries.strings().withChars("ab \"\\\n\t{};,:é").ofMaxLength(6);
         var rebalances =
                 Combinators.combine(Arbitraries.of(true, false), NUMBERS, KEYS.list().ofMaxSize(3))
@@ -86,6 +86,6 @@ class HistoryPropertyTest {
         var commits = Combinators.combine(KEYS, NUMBERS).as(Commit::new);
         return Combinators.combine(
                         texts, rebalances.list().ofMaxSize(2), commits.list().ofMaxSize(2), texts)
-                .as(Notes::new);
+                .as(OperationAnnotations::new);
     }
 }

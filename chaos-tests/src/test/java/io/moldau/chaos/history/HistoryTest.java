@@ -3,9 +3,9 @@ package io.moldau.chaos.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.moldau.chaos.history.Mop.Poll;
-import io.moldau.chaos.history.Mop.Send;
-import io.moldau.chaos.history.Mop.Sent;
+import io.moldau.chaos.history.MicroOp.Poll;
+import io.moldau.chaos.history.MicroOp.Send;
+import io.moldau.chaos.history.MicroOp.Sent;
 import io.moldau.chaos.history.Operation.Stage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,19 +17,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class HistoryTest {
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     @Test
-    void writesTheLinesThatTheFormatShows() throws IOException {
+    void writesTheDocumentedFormat() throws IOException {
         // given
-        var file = folder.resolve("history.edn");
+        var file = directory.resolve("history.edn");
         var nanos = new AtomicLong();
 
         // when
         try (var history = HistoryWriter.open(file, () -> nanos.addAndGet(1_000_000))) {
             int process = history.newProcess();
-            history.invoke(process, "send", Value.of(new Send(1, 7)));
-            history.complete(process, Stage.OK, "send", Value.of(new Sent(1, 7, 0)), Notes.NONE);
+            history.invoke(process, "send", OperationValue.of(new Send(1, 7)));
+            history.complete(process, Stage.OK, "send", OperationValue.of(new Sent(1, 7, 0)), OperationAnnotations.NONE);
         }
 
         // then
@@ -42,9 +42,9 @@ class HistoryTest {
     }
 
     @Test
-    void linesOfManyThreadsAreInTheOrderOfTheirNumbersAndTimes() throws InterruptedException {
+    void concurrentWritesAreOrderedByIndexAndTime() throws InterruptedException {
         // given
-        var file = folder.resolve("history.edn");
+        var file = directory.resolve("history.edn");
 
         // when
         try (var history = HistoryWriter.open(file, System::nanoTime)) {
@@ -69,12 +69,12 @@ class HistoryTest {
     private static void sendMany(HistoryWriter history) {
         int process = history.newProcess();
         for (int value = 0; value < 200; value++) {
-            history.invoke(process, "send", Value.of(new Send(process, value)));
+            history.invoke(process, "send", OperationValue.of(new Send(process, value)));
         }
     }
 
     @Test
-    void readsWhatOthersWriteWithPartsInAnotherOrder() {
+    void parsesJepsenLinesWithFieldsInAnyOrder() {
         // when
         var op =
                 HistoryReader.parse(
@@ -84,13 +84,13 @@ class HistoryTest {
         // then
         assertThat(op.index()).isEqualTo(4);
         assertThat(op.process()).isEqualTo(12);
-        assertThat(op.value()).isEqualTo(Value.of(new Send(3, 7), new Poll()));
+        assertThat(op.value()).isEqualTo(OperationValue.of(new Send(3, 7), new Poll()));
     }
 
     @Test
-    void saysWhichLineIsNoOperation() throws IOException {
+    void reportsTheLineNumberOfAParseError() throws IOException {
         // given
-        var file = folder.resolve("history.edn");
+        var file = directory.resolve("history.edn");
         Files.writeString(
                 file,
                 """

@@ -38,25 +38,25 @@ final class BadInput {
 
     byte[] next() {
         return switch (random.nextInt(9)) {
-            case 0 -> garbage();
+            case 0 -> randomBytes();
             case 1 -> ofLength(-1 - random.nextInt(Integer.MAX_VALUE));
             case 2 -> ofLength(Integer.MAX_VALUE - random.nextInt(1_000_000));
             case 3 -> truncated(framed(request()));
-            case 4 -> framed(garbage());
+            case 4 -> framed(randomBytes());
             case 5 -> framed(header(UNKNOWN_KEY, (short) 0));
             case 6 -> framed(header(ApiKeys.forId(random.nextInt(60)).id, UNKNOWN_VERSION));
             default -> framed(flipped(request()));
         };
     }
 
-    private byte[] garbage() {
+    private byte[] randomBytes() {
         var bytes = new byte[1 + random.nextInt(GARBAGE_BYTES_MAX)];
         random.nextBytes(bytes);
         return bytes;
     }
 
     private byte[] ofLength(int length) {
-        var body = garbage();
+        var body = randomBytes();
         return ByteBuffer.allocate(Integer.BYTES + body.length).putInt(length).put(body).array();
     }
 

@@ -3,9 +3,9 @@ package io.moldau.chaos.input;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
-import io.moldau.chaos.run.Topics;
+import io.moldau.chaos.run.TopicFixtures;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -33,7 +33,7 @@ class BadInputIT {
     private static final int INPUTS = Integer.getInteger("moldau.bad.inputs", 20_000);
     private static final long SEED =
             Long.getLong("moldau.bad.seed", ThreadLocalRandom.current().nextLong(1_000_000));
-    private static final int HALF_OPEN = 200;
+    private static final int IDLE_CONNECTIONS = 200;
     private static final long GROWTH_MAX = 256L << 20;
     private static final int FILES_GROWTH_MAX = 40;
     private static final int READ_TIMEOUT_MS = 10_000;
@@ -41,24 +41,24 @@ class BadInputIT {
     private static final String TOPIC = "untouched";
     private static final Duration POLL = Duration.ofMillis(200);
 
-    private int hungUp;
+    private int closedByBroker;
 
     @Test
-    void leavesTheBrokerUnharmed() throws Exception {
+    void brokerKeepsServingWithBoundedResources() throws Exception {
         System.out.printf("%s bad inputs, -Dmoldau.bad.seed=%s%n", INPUTS, SEED);
-        try (var broker = Acceptance.startBroker("bad-input")) {
-            Topics.create(broker.bootstrap(), TOPIC, 1);
+        try (var broker = AcceptanceSupport.startBroker("bad-input")) {
+            TopicFixtures.create(broker.bootstrap(), TOPIC, 1);
             produce(broker, "before");
             var input = new BadInput(new Random(SEED), TOPIC);
             send(
                     broker,
                     input,
                     INPUTS / 10); // Warm-up: class loading and pools are not growth.
-            var before = broker.figures();
+            var before = broker.stats();
             send(broker, input, INPUTS);
-            openHalf(broker);
-            var after = broker.figures();
-            System.out.printf("before: %s%nafter:  %s%nclosed by the broker: %s%n", before, after, hungUp);
+            openIdleConnections(broker);
+            var after = broker.stats();
+            System.out.printf("before: %s%nafter:  %s%nclosed by the broker: %s%n", before, after, closedByBroker);
 
             assertThat(broker.isAlive()).isTrue();
             assertThat(after.residentBytes() - before.residentBytes())
@@ -67,7 +67,7 @@ class BadInputIT {
             await("the broker closes the connections")
                     .atMost(Duration.ofSeconds(30))
                     .until(() ->
-                            broker.figures().openFiles() - before.openFiles() < FILES_GROWTH_MAX);
+                            broker.stats().openFiles() - before.openFiles() < FILES_GROWTH_MAX);
             produce(broker, "after");
             assertThat(read(broker).getFirst()).isEqualTo("before");
             assertThat(read(broker).getLast()).isEqualTo("after");
@@ -89,24 +89,24 @@ class BadInputIT {
                 socket.shutdownOutput();
                 drain(socket.getInputStream());
             } catch (SocketException e) {
-                hungUp++; // The broker may close the connection during a write.
+                closedByBroker++; // The broker may close the connection during a write.
             }
         }
     }
 
-    private static void drain(InputStream answers) throws IOException {
+    private static void drain(InputStream responses) throws IOException {
         var ignored = new byte[64 << 10];
-        while (answers.read(ignored) >= 0) {
+        while (responses.read(ignored) >= 0) {
             // Other tests check the responses to malformed input.
         }
     }
 
     /// Opens connections that send nothing or stop in the middle of a frame, and checks that a
     /// producer is still served.
-    private static void openHalf(BrokerProcess broker) throws Exception {
+    private static void openIdleConnections(BrokerProcess broker) throws Exception {
         var sockets = new ArrayList<Socket>();
         try {
-            for (int i = 0; i < HALF_OPEN; i++) {
+            for (int i = 0; i < IDLE_CONNECTIONS; i++) {
                 var socket = new Socket(InetAddress.getLoopbackAddress(), broker.port());
                 sockets.add(socket);
                 if (i % 2 == 0) {

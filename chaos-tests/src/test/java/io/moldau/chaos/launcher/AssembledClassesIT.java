@@ -2,9 +2,9 @@ package io.moldau.chaos.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
-import io.moldau.chaos.run.Command;
+import io.moldau.chaos.run.CliInvocation;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,12 +21,12 @@ class AssembledClassesIT {
             List.of("chaos", "sim", "--from", "1", "--seeds", "60");
 
     @Test
-    void aNodeGeneratesNoClassForASwitchOfOurs(@TempDir Path folder) throws Exception {
+    void nodeGeneratesNoTypeSwitchClassForMoldauCode(@TempDir Path directory) throws Exception {
         // given
-        var loaded = folder.resolve("loaded");
+        var classLoadLog = directory.resolve("loaded");
         var launch =
-                Acceptance.launch("assembled")
-                        .withEnvironment(Map.of("MOLDAU_JVM_OPTS", "-Xlog:class+load:" + loaded));
+                AcceptanceSupport.launch("assembled")
+                        .withEnvironment(Map.of("MOLDAU_JVM_OPTS", "-Xlog:class+load:" + classLoadLog));
 
         // when
         try (var broker = BrokerProcess.start(launch)) {
@@ -34,7 +34,7 @@ class AssembledClassesIT {
         }
 
         // then
-        assertThat(Files.readAllLines(loaded))
+        assertThat(Files.readAllLines(classLoadLog))
                 .filteredOn(line -> line.contains(" io.moldau."))
                 .isNotEmpty()
                 .filteredOn(line -> line.contains("$$TypeSwitch"))
@@ -42,15 +42,15 @@ class AssembledClassesIT {
     }
 
     @Test
-    void aSimulationGoesAsItDoesWithTheCompilersClasses() throws Exception {
+    void simulationResultMatchesTheUnmodifiedClasses() throws Exception {
         // given
-        var line = new ArrayList<>(Acceptance.java("512m"));
+        var line = new ArrayList<>(AcceptanceSupport.java("512m"));
         line.addAll(List.of("-cp", System.getProperty("java.class.path"), "io.moldau.cli.Main"));
         line.addAll(SIMULATION);
         var compiled = new ProcessBuilder(line).redirectErrorStream(true).start();
 
         // when
-        var assembled = Command.run(SIMULATION.toArray(String[]::new));
+        var assembled = CliInvocation.run(SIMULATION.toArray(String[]::new));
 
         // then
         var expected = new String(compiled.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

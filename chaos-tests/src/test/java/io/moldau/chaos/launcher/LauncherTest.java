@@ -23,21 +23,21 @@ class LauncherTest {
                     .toAbsolutePath()
                     .normalize();
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     private final Map<String, String> environment = new HashMap<>();
 
     @BeforeEach
-    void startFromAnEmptyMachine() throws IOException {
+    void isolateEnvironment() throws IOException {
         environment.put("PATH", "/usr/bin:/bin");
-        environment.put("HOME", Files.createDirectory(folder.resolve("home")).toString());
+        environment.put("HOME", Files.createDirectory(directory.resolve("home")).toString());
         // Replaces the default search directories, whose contents depend on this machine.
-        environment.put("MOLDAU_JAVA_FOLDERS", folder.resolve("jvm").toString());
-        environment.put("JAVA_HOME", java("on-path", "17.0.1").toString());
-        environment.put("PATH", folder.resolve("on-path/bin") + ":/usr/bin:/bin");
+        environment.put("MOLDAU_JAVA_FOLDERS", directory.resolve("jvm").toString());
+        environment.put("JAVA_HOME", fakeJava("on-path", "17.0.1").toString());
+        environment.put("PATH", directory.resolve("on-path/bin") + ":/usr/bin:/bin");
     }
 
     @Test
-    void saysInOneSentenceThatThereIsNoJava() throws Exception {
+    void reportsMissingJavaInOneLine() throws Exception {
         // when
         var run = run("topics", "list");
 
@@ -48,10 +48,10 @@ class LauncherTest {
     }
 
     @Test
-    void takesTheJavaThatItIsToldToTake() throws Exception {
+    void prefersMoldauJavaHome() throws Exception {
         // given
-        environment.put("MOLDAU_JAVA_HOME", java("told", "25.0.3").toString());
-        environment.put("JAVA_HOME", java("java-home", "25").toString());
+        environment.put("MOLDAU_JAVA_HOME", fakeJava("told", "25.0.3").toString());
+        environment.put("JAVA_HOME", fakeJava("java-home", "25").toString());
 
         // when
         var run = run("--version");
@@ -61,11 +61,11 @@ class LauncherTest {
     }
 
     @Test
-    void passesOverAnOlderJava() throws Exception {
+    void skipsAnOlderJava() throws Exception {
         // given
-        environment.put("MOLDAU_JAVA_HOME", java("told", "21.0.2").toString());
-        java("jvm/a-jdk-24", "24.0.1");
-        java("jvm/b-jdk-26", "26-ea");
+        environment.put("MOLDAU_JAVA_HOME", fakeJava("told", "21.0.2").toString());
+        fakeJava("jvm/a-jdk-24", "24.0.1");
+        fakeJava("jvm/b-jdk-26", "26-ea");
 
         // when
         var run = run("--version");
@@ -77,8 +77,8 @@ class LauncherTest {
     @Test
     void followsTheLinkOnThePath() throws Exception {
         // given
-        var home = java("linked", "25.0.3");
-        var bin = Files.createDirectory(folder.resolve("bin"));
+        var home = fakeJava("linked", "25.0.3");
+        var bin = Files.createDirectory(directory.resolve("bin"));
         Files.createSymbolicLink(bin.resolve("java"), home.resolve("bin/java"));
         environment.put("PATH", bin + ":/usr/bin:/bin");
 
@@ -90,9 +90,9 @@ class LauncherTest {
     }
 
     @Test
-    void asksAJavaThatDoesNotSayItsVersionInAFile() throws Exception {
+    void runsJavaVersionIfTheReleaseFileIsMissing() throws Exception {
         // given
-        Files.delete(java("jvm/jdk", "25.0.3").resolve("release"));
+        Files.delete(fakeJava("jvm/jdk", "25.0.3").resolve("release"));
 
         // when
         var run = run("--version");
@@ -102,9 +102,9 @@ class LauncherTest {
     }
 
     @Test
-    void handsOnArgumentsUnchanged() throws Exception {
+    void passesArgumentsUnchanged() throws Exception {
         // given
-        java("jvm/jdk", "25.0.3");
+        fakeJava("jvm/jdk", "25.0.3");
 
         // when
         var run = run("produce", "two words", "*", "", "$HOME", "it's");
@@ -117,7 +117,7 @@ class LauncherTest {
     @Test
     void passesKafkaOptsAndTheClassPathToTheJvm() throws Exception {
         // given
-        java("jvm/jdk", "25.0.3");
+        fakeJava("jvm/jdk", "25.0.3");
         environment.put("KAFKA_OPTS", "-Djava.security.auth.login.config=jaas.conf -XX:+UseG1GC");
         environment.put("CLASSPATH", "plugins/*");
 
@@ -132,10 +132,10 @@ class LauncherTest {
     }
 
     @Test
-    void doesNotStartWithoutAnUnreadableKafkaOptsFile() throws Exception {
+    void failsIfTheKafkaOptsFileIsUnreadable() throws Exception {
         // given
-        java("jvm/jdk", "25.0.3");
-        environment.put("KAFKA_OPTS_FILE", folder.resolve("missing").toString());
+        fakeJava("jvm/jdk", "25.0.3");
+        environment.put("KAFKA_OPTS_FILE", directory.resolve("missing").toString());
 
         // when
         var run = run("start");
@@ -146,9 +146,9 @@ class LauncherTest {
     }
 
     @Test
-    void fitsTheBrokersHeapToTheMachine() throws Exception {
+    void sizesTheBrokerHeapForTheMachine() throws Exception {
         // given
-        java("jvm/jdk", "25.0.3");
+        fakeJava("jvm/jdk", "25.0.3");
 
         // when
         var run = run("start");
@@ -160,9 +160,9 @@ class LauncherTest {
     }
 
     @Test
-    void letsTheOperatorDecideOnHeapAndOptions() throws Exception {
+    void honorsHeapAndJvmOptionOverrides() throws Exception {
         // given
-        java("jvm/jdk", "25.0.3");
+        fakeJava("jvm/jdk", "25.0.3");
         environment.put("KAFKA_HEAP_OPTS", "-Xmx333m -Xms11m");
         environment.put("MOLDAU_JVM_OPTS", "-Da=1 -XX:+UseG1GC");
 
@@ -179,32 +179,32 @@ class LauncherTest {
     }
 
     @Test
-    void usesTheStartUpCacheThatFitsBest() throws Exception {
+    void usesTheAotCacheIfItExists() throws Exception {
         // given
-        java("jvm/jdk", "25.0.3");
-        var without = run("start");
-        var cache = folder.resolve("cache");
+        fakeJava("jvm/jdk", "25.0.3");
+        var withoutCache = run("start");
+        var cache = directory.resolve("cache");
         environment.put("XDG_CACHE_HOME", cache.toString());
-        var made = Path.of(run("start").valueOf("MOLDAU_AOT_FILE"));
+        var cacheFile = Path.of(run("start").valueOf("MOLDAU_AOT_FILE"));
 
         // when
-        Files.createDirectories(made.getParent());
-        Files.createFile(made);
-        var with = run("start");
+        Files.createDirectories(cacheFile.getParent());
+        Files.createFile(cacheFile);
+        var withCache = run("start");
 
         // then
-        assertThat(without.valueOf("MOLDAU_AOT_FILE"))
-                .startsWith(folder.resolve("home/.cache/moldau").toString());
-        assertThat(without.lines()).noneMatch(line -> line.startsWith("-XX:AOTCache="));
-        assertThat(with.lines()).contains("-XX:AOTCache=" + made);
-        assertThat(with.valueOf("MOLDAU_AOT_FILE")).isEmpty();
+        assertThat(withoutCache.valueOf("MOLDAU_AOT_FILE"))
+                .startsWith(directory.resolve("home/.cache/moldau").toString());
+        assertThat(withoutCache.lines()).noneMatch(line -> line.startsWith("-XX:AOTCache="));
+        assertThat(withCache.lines()).contains("-XX:AOTCache=" + cacheFile);
+        assertThat(withCache.valueOf("MOLDAU_AOT_FILE")).isEmpty();
     }
 
     @Test
-    void findsItselfThroughALink() throws Exception {
+    void resolvesItsOwnPathThroughASymlink() throws Exception {
         // given
-        java("jvm/jdk", "25.0.3");
-        var link = Files.createSymbolicLink(folder.resolve("moldau"), SCRIPT);
+        fakeJava("jvm/jdk", "25.0.3");
+        var link = Files.createSymbolicLink(directory.resolve("moldau"), SCRIPT);
 
         // when
         var run = execute(List.of(link.toString(), "--version"));
@@ -224,8 +224,8 @@ class LauncherTest {
     }
 
     /// Creates a fake JVM that prints its name, the `MOLDAU_AOT_FILE` variable and its arguments.
-    private Path java(String name, String version) throws IOException {
-        var home = folder.resolve(name);
+    private Path fakeJava(String name, String version) throws IOException {
+        var home = directory.resolve(name);
         Files.createDirectories(home.resolve("bin"));
         Files.writeString(
                 home.resolve("release"),
@@ -252,7 +252,7 @@ class LauncherTest {
     }
 
     private Run execute(List<String> command) throws Exception {
-        var output = Files.createTempFile(folder, "output", ".txt");
+        var output = Files.createTempFile(directory, "output", ".txt");
         var builder = new ProcessBuilder(command);
         builder.environment().clear();
         builder.environment().putAll(environment);

@@ -2,7 +2,7 @@ package io.moldau.chaos.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -23,12 +23,12 @@ class StartIT {
     private static final int ADDRESS_IN_USE = 4;
     private static final int DATA_DIRECTORY = 5;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
-    void stopsInOrderFromItsFirstAnswerOn() {
+    void shutsDownCleanlyRightAfterItsFirstResponse() {
         // given
-        var broker = Acceptance.startBroker("stop");
+        var broker = AcceptanceSupport.startBroker("stop");
 
         // when
         int status = broker.stop();
@@ -40,73 +40,73 @@ class StartIT {
     }
 
     @Test
-    void refusesAnAddressThatIsInUse() throws Exception {
+    void rejectsAnAddressInUse() throws Exception {
         try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            var run = start("--listen", "127.0.0.1:" + taken.getLocalPort(), "--data", data());
+            var run = start("--listen", "127.0.0.1:" + taken.getLocalPort(), "--data", dataDirectory());
 
             assertThat(run.status()).isEqualTo(ADDRESS_IN_USE);
-            assertThat(run.sentence()).contains("127.0.0.1:" + taken.getLocalPort());
+            assertThat(run.message()).contains("127.0.0.1:" + taken.getLocalPort());
         }
     }
 
     @Test
-    void refusesADataDirectoryThatIsInUse() throws Exception {
+    void rejectsADataDirectoryInUse() throws Exception {
         // given
-        try (BrokerProcess broker = Acceptance.startBroker("in-use")) {
+        try (BrokerProcess broker = AcceptanceSupport.startBroker("in-use")) {
             // when
             var run = start("--listen", "127.0.0.1:0", "--data", broker.data().toString());
 
             // then
             assertThat(run.status()).isEqualTo(DATA_DIRECTORY);
-            assertThat(run.sentence()).contains(broker.data().toString()).contains("--data");
+            assertThat(run.message()).contains(broker.data().toString()).contains("--data");
         }
     }
 
     @Test
-    void refusesADataDirectoryThatCannotBe() throws Exception {
+    void rejectsADataDirectoryThatCannotBeCreated() throws Exception {
         // given
-        var file = Files.createFile(folder.resolve("file"));
+        var file = Files.createFile(directory.resolve("file"));
 
         // when
         var run = start("--listen", "127.0.0.1:0", "--data", file.resolve("data").toString());
 
         // then
         assertThat(run.status()).isEqualTo(DATA_DIRECTORY);
-        assertThat(run.sentence()).contains(file.toString());
+        assertThat(run.message()).contains(file.toString());
     }
 
     @Test
-    void refusesAValueThatASettingCannotHave() throws Exception {
-        var run = start("--data", data(), "--override", "num.partitions=many");
+    void rejectsAnInvalidSettingValue() throws Exception {
+        var run = start("--data", dataDirectory(), "--override", "num.partitions=many");
 
         assertThat(run.status()).isEqualTo(BAD_SETTING);
-        assertThat(run.sentence()).contains("num.partitions").contains("many");
+        assertThat(run.message()).contains("num.partitions").contains("many");
     }
 
     @Test
-    void refusesASettingsFileThatIsNotThere() throws Exception {
-        var run = start("--config", folder.resolve("none.properties").toString());
+    void rejectsAMissingConfigFile() throws Exception {
+        var run = start("--config", directory.resolve("none.properties").toString());
 
         assertThat(run.status()).isEqualTo(BAD_SETTING);
-        assertThat(run.sentence()).contains("none.properties");
+        assertThat(run.message()).contains("none.properties");
     }
 
     @Test
-    void refusesAnOptionThatItDoesNotKnow() throws Exception {
-        var run = start("--dta", data());
+    void rejectsAnUnknownOption() throws Exception {
+        var run = start("--dta", dataDirectory());
 
         assertThat(run.status()).isEqualTo(USAGE);
-        assertThat(run.sentence()).contains("--dta");
+        assertThat(run.message()).contains("--dta");
     }
 
-    private record Run(int status, String sentence) {}
+    private record Run(int status, String message) {}
 
     private Run start(String... arguments) throws IOException, InterruptedException {
         var command =
                 new ArrayList<>(
-                        List.of(Acceptance.launch("refused").executable().toString(), "start"));
+                        List.of(AcceptanceSupport.launch("refused").executable().toString(), "start"));
         command.addAll(List.of(arguments));
-        var output = folder.resolve("output.txt").toFile();
+        var output = directory.resolve("output.txt").toFile();
         var process =
                 new ProcessBuilder(command)
                         .redirectErrorStream(true)
@@ -119,7 +119,7 @@ class StartIT {
         return new Run(process.exitValue(), lines.getLast());
     }
 
-    private String data() {
-        return folder.resolve("data").toString();
+    private String dataDirectory() {
+        return directory.resolve("data").toString();
     }
 }

@@ -2,7 +2,7 @@ package io.moldau.chaos.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -61,7 +61,7 @@ class LargeRequestsIT {
     @Test
     void noRequestStopsTheNode() throws Exception {
         var launch =
-                Acceptance.launch("large-requests")
+                AcceptanceSupport.launch("large-requests")
                         .withEnvironment(
                                 Map.of(
                                         "MOLDAU_JVM_OPTS",
@@ -136,7 +136,7 @@ class LargeRequestsIT {
     private boolean send(LargeRequest request, int count, LargeRequest.Entries entries)
             throws Exception {
         var frame = request.write(buffer, count, entries);
-        long begun = System.nanoTime();
+        long startNs = System.nanoTime();
         var sent = new FutureTask<>(() -> exchange(buffer.array(), frame.limit()) != null);
         Thread.ofPlatform().start(sent);
         long otherClientMs = 0;
@@ -149,7 +149,7 @@ class LargeRequestsIT {
                 new Result(
                         "%s, %s %s".formatted(request, count, entries),
                         sent.get(),
-                        msSince(begun),
+                        msSince(startNs),
                         otherClientMs));
         return sent.get();
     }

@@ -13,7 +13,7 @@ public final class CommittingGroup implements AutoCloseable {
     private final String bootstrap;
     private final String group;
     private final String topic;
-    private final Commits commits;
+    private final OffsetCommitTracker commits;
     private final Thread thread;
     private volatile boolean stopping;
 
@@ -21,7 +21,7 @@ public final class CommittingGroup implements AutoCloseable {
         this.bootstrap = bootstrap;
         this.group = group;
         this.topic = topic;
-        this.commits = new Commits(group);
+        this.commits = new OffsetCommitTracker(group);
         thread = Thread.ofPlatform().name(group).start(this::run);
     }
 
@@ -53,8 +53,8 @@ public final class CommittingGroup implements AutoCloseable {
     }
 
     /// Returns the highest acknowledged commit of each partition.
-    public List<Event> promises() {
-        return commits.promises();
+    public List<DeliveryEvent> acknowledgedCommits() {
+        return commits.acknowledgedCommits();
     }
 
     @Override

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.check.Anomaly;
 import io.moldau.chaos.check.Anomaly.Kind;
-import io.moldau.chaos.load.Event.Acknowledged;
-import io.moldau.chaos.load.Event.Committed;
-import io.moldau.chaos.load.Event.Found;
-import io.moldau.chaos.load.Event.Refused;
-import io.moldau.chaos.load.Event.Resumed;
-import io.moldau.chaos.load.Event.Unresolved;
+import io.moldau.chaos.load.DeliveryEvent.Acknowledged;
+import io.moldau.chaos.load.DeliveryEvent.Committed;
+import io.moldau.chaos.load.DeliveryEvent.Found;
+import io.moldau.chaos.load.DeliveryEvent.Rejected;
+import io.moldau.chaos.load.DeliveryEvent.Resumed;
+import io.moldau.chaos.load.DeliveryEvent.Unresolved;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -20,13 +20,13 @@ class DeliveryCheckerTest {
     private static final String B = "producer-b";
 
     @Test
-    void isContentWithWhatWasPromised() {
+    void acceptsAValidHistory() {
         assertThat(
                         kindsIn(
                                 new Acknowledged(A, P, 1, 0),
                                 new Unresolved(B, P, 1),
                                 new Acknowledged(A, P, 2, 2),
-                                new Refused(B, P, 2),
+                                new Rejected(B, P, 2),
                                 new Unresolved(B, P, 3),
                                 new Committed("g", P, 2),
                                 new Resumed("g", P, 2),
@@ -37,7 +37,7 @@ class DeliveryCheckerTest {
     }
 
     @Test
-    void seesALostRecord() {
+    void detectsALostRecord() {
         assertThat(
                         kindsIn(
                                 new Acknowledged(A, P, 1, 0),
@@ -47,19 +47,19 @@ class DeliveryCheckerTest {
     }
 
     @Test
-    void seesADuplicate() {
+    void detectsADuplicate() {
         assertThat(kindsIn(new Acknowledged(A, P, 1, 0), found(A, 1, 0), found(A, 1, 1)))
                 .containsExactly(Kind.DUPLICATE);
     }
 
     @Test
-    void seesADuplicateOfARecordOfUnknownOutcome() {
+    void detectsADuplicateOfARecordWithUnknownOutcome() {
         assertThat(kindsIn(new Unresolved(A, P, 1), found(A, 1, 0), found(A, 1, 1)))
                 .containsExactly(Kind.DUPLICATE);
     }
 
     @Test
-    void seesRecordsOutOfOrder() {
+    void detectsReorderedRecords() {
         assertThat(
                         kindsIn(
                                 new Acknowledged(A, P, 1, 1),
@@ -70,24 +70,24 @@ class DeliveryCheckerTest {
     }
 
     @Test
-    void seesARecordAtAnotherOffsetThanAcknowledged() {
+    void detectsARecordAtADifferentOffsetThanAcknowledged() {
         assertThat(kindsIn(new Acknowledged(A, P, 1, 5), found(A, 1, 6)))
                 .containsExactly(Kind.INCONSISTENT_OFFSETS);
     }
 
     @Test
-    void seesARefusedRecordThatIsThere() {
-        assertThat(kindsIn(new Refused(A, P, 1), found(A, 1, 0)))
+    void detectsARejectedRecordInTheLog() {
+        assertThat(kindsIn(new Rejected(A, P, 1), found(A, 1, 0)))
                 .containsExactly(Kind.UNEXPECTED_WRITE);
     }
 
     @Test
-    void seesARecordThatNobodySent() {
+    void detectsARecordThatWasNeverSent() {
         assertThat(kindsIn(found(A, 1, 0))).containsExactly(Kind.UNEXPECTED_WRITE);
     }
 
     @Test
-    void seesOffsetsThatAreReadBackwards() {
+    void detectsDecreasingOffsets() {
         assertThat(
                         kindsIn(
                                 new Acknowledged(A, P, 1, 1),
@@ -98,7 +98,7 @@ class DeliveryCheckerTest {
     }
 
     @Test
-    void seesACommitThatWentBack() {
+    void detectsARegressedCommit() {
         assertThat(
                         kindsIn(
                                 new Committed("g", P, 7),
@@ -108,13 +108,13 @@ class DeliveryCheckerTest {
     }
 
     @Test
-    void seesACommitThatIsGone() {
+    void detectsALostCommit() {
         assertThat(kindsIn(new Committed("g", P, 7), new Resumed("g", P, -1)))
                 .containsExactly(Kind.COMMIT_WENT_BACK);
     }
 
     @Test
-    void allowsACommitThatWasMeantToGoBack() {
+    void allowsAnIntentionalCommitOfALowerOffset() {
         assertThat(
                         kindsIn(
                                 new Committed("g", P, 9),
@@ -127,7 +127,7 @@ class DeliveryCheckerTest {
         return new Found(P, producer, value, offset);
     }
 
-    private static List<Kind> kindsIn(Event... history) {
+    private static List<Kind> kindsIn(DeliveryEvent... history) {
         return DeliveryChecker.check(List.of(history)).stream().map(Anomaly::kind).toList();
     }
 }

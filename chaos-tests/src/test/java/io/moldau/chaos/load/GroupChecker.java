@@ -2,10 +2,10 @@ package io.moldau.chaos.load;
 
 import io.moldau.chaos.check.Anomaly;
 import io.moldau.chaos.check.Anomaly.Kind;
-import io.moldau.chaos.load.GroupEvent.Assigned;
-import io.moldau.chaos.load.GroupEvent.Committed;
-import io.moldau.chaos.load.GroupEvent.Received;
-import io.moldau.chaos.load.GroupEvent.Revoked;
+import io.moldau.chaos.load.MemberEvent.Assigned;
+import io.moldau.chaos.load.MemberEvent.Committed;
+import io.moldau.chaos.load.MemberEvent.Received;
+import io.moldau.chaos.load.MemberEvent.Revoked;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -29,11 +29,11 @@ public final class GroupChecker {
     private GroupChecker() {}
 
     /// One uninterrupted period in which a member owns a partition.
-    private static final class Stay {
+    private static final class Ownership {
         private final long sinceMs;
         private long lastOffset = -1;
 
-        private Stay(long sinceMs) {
+        private Ownership(long sinceMs) {
             this.sinceMs = sinceMs;
         }
     }
@@ -43,16 +43,16 @@ public final class GroupChecker {
     /// @param members one history per member, each in that member's order
     /// @param endOffsets the log end offset of each partition; all partitions start at offset 0
     public static List<Anomaly> check(
-            Collection<? extends List<? extends GroupEvent>> members,
+            Collection<? extends List<? extends MemberEvent>> members,
             Map<String, Long> endOffsets) {
         var checker = new GroupChecker();
         members.forEach(history -> history.forEach(checker::collect));
-        members.forEach(checker::follow);
-        checker.unseen(endOffsets);
+        members.forEach(checker::checkMember);
+        checker.checkAllReceived(endOffsets);
         return List.copyOf(checker.anomalies);
     }
 
-    private void collect(GroupEvent event) {
+    private void collect(MemberEvent event) {
         switch (event) {
             case Committed commit ->
                     commits.computeIfAbsent(commit.partition(), _ -> new ArrayList<>()).add(commit);
@@ -65,18 +65,18 @@ public final class GroupChecker {
         }
     }
 
-    private void follow(List<? extends GroupEvent> history) {
-        var stays = new HashMap<String, Stay>();
+    private void checkMember(List<? extends MemberEvent> history) {
+        var ownerships = new HashMap<String, Ownership>();
         for (var event : history) {
             switch (event) {
                 case Assigned assigned -> {
-                    stays.keySet().retainAll(assigned.partitions());
+                    ownerships.keySet().retainAll(assigned.partitions());
                     assigned.partitions()
                             .forEach(p ->
-                                    stays.computeIfAbsent(p, _ -> new Stay(assigned.timeMs())));
+                                    ownerships.computeIfAbsent(p, _ -> new Ownership(assigned.timeMs())));
                 }
-                case Revoked revoked -> stays.keySet().removeAll(revoked.partitions());
-                case Received record -> onReceived(record, stays.get(record.partition()));
+                case Revoked revoked -> ownerships.keySet().removeAll(revoked.partitions());
+                case Received record -> onReceived(record, ownerships.get(record.partition()));
                 case Committed _ -> {
                     // Collected in the first pass.
                 }
@@ -84,29 +84,29 @@ public final class GroupChecker {
         }
     }
 
-    private void onReceived(Received record, Stay stay) {
-        if (stay == null) {
+    private void onReceived(Received record, Ownership ownership) {
+        if (ownership == null) {
             anomalies.add(new Anomaly(Kind.UNOWNED_POLL, record.toString()));
             return;
         }
-        if (stay.lastOffset >= record.offset()) {
+        if (ownership.lastOffset >= record.offset()) {
             anomalies.add(
                     new Anomaly(
-                            Kind.NONMONOTONIC_POLL, record + " after offset " + stay.lastOffset));
-        } else if (stay.lastOffset >= 0 && stay.lastOffset + 1 < record.offset()) {
-            anomalies.add(new Anomaly(Kind.POLL_SKIP, record + " after offset " + stay.lastOffset));
-        } else if (stay.lastOffset < 0) {
-            onFirst(record, stay);
+                            Kind.NONMONOTONIC_POLL, record + " after offset " + ownership.lastOffset));
+        } else if (ownership.lastOffset >= 0 && ownership.lastOffset + 1 < record.offset()) {
+            anomalies.add(new Anomaly(Kind.POLL_SKIP, record + " after offset " + ownership.lastOffset));
+        } else if (ownership.lastOffset < 0) {
+            checkFirstOffset(record, ownership);
         }
-        stay.lastOffset = record.offset();
+        ownership.lastOffset = record.offset();
     }
 
     /// Checks that the first offset of an ownership period is not below any commit that was
     /// acknowledged before the period began.
-    private void onFirst(Received record, Stay stay) {
+    private void checkFirstOffset(Received record, Ownership ownership) {
         commits.getOrDefault(record.partition(), List.of()).stream()
                 .filter(commit ->
-                        commit.timeMs() < stay.sinceMs && commit.offset() > record.offset())
+                        commit.timeMs() < ownership.sinceMs && commit.offset() > record.offset())
                 .findFirst()
                 .ifPresent(commit ->
                         anomalies.add(
@@ -115,7 +115,7 @@ public final class GroupChecker {
                                         record + " assigned after " + commit)));
     }
 
-    private void unseen(Map<String, Long> endOffsets) {
+    private void checkAllReceived(Map<String, Long> endOffsets) {
         endOffsets.forEach((partition, end) -> {
             var seen = received.getOrDefault(partition, Set.of());
             for (long offset = 0; offset < end; offset++) {

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.check.Anomaly;
 import io.moldau.chaos.check.Anomaly.Kind;
-import io.moldau.chaos.load.GroupEvent.Assigned;
-import io.moldau.chaos.load.GroupEvent.Committed;
-import io.moldau.chaos.load.GroupEvent.Received;
-import io.moldau.chaos.load.GroupEvent.Revoked;
+import io.moldau.chaos.load.MemberEvent.Assigned;
+import io.moldau.chaos.load.MemberEvent.Committed;
+import io.moldau.chaos.load.MemberEvent.Received;
+import io.moldau.chaos.load.MemberEvent.Revoked;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class GroupCheckerTest {
     private static final String P = "orders-0";
 
-    private final List<GroupEvent> first =
+    private final List<MemberEvent> first =
             List.of(
                     new Assigned("a", 10, Set.of(P)),
                     new Received("a", 20, P, 0),
@@ -26,7 +26,7 @@ class GroupCheckerTest {
                     new Revoked("a", 40, Set.of(P)));
 
     @Test
-    void isContentWhenTheNextMemberGoesOnAtTheCommit() {
+    void acceptsResumingAtTheCommittedOffset() {
         assertThat(
                         kindsIn(
                                 3,
@@ -38,7 +38,7 @@ class GroupCheckerTest {
     }
 
     @Test
-    void allowsARecordAgainThatWasNotCommitted() {
+    void allowsRedeliveryOfAnUncommittedRecord() {
         assertThat(
                         kindsIn(
                                 2,
@@ -53,7 +53,7 @@ class GroupCheckerTest {
     }
 
     @Test
-    void seesARecordAgainThatWasCommitted() {
+    void detectsRedeliveryOfACommittedRecord() {
         assertThat(
                         kindsIn(
                                 3,
@@ -66,17 +66,17 @@ class GroupCheckerTest {
     }
 
     @Test
-    void seesARecordThatReachedNobody() {
+    void detectsAnUndeliveredRecord() {
         assertThat(kindsIn(3, first)).containsExactly(Kind.UNSEEN);
     }
 
     @Test
-    void seesAPartitionOfWhichNothingReachedAnybody() {
+    void detectsAPartitionWithNoDeliveries() {
         assertThat(kindsIn(1)).containsExactly(Kind.UNSEEN);
     }
 
     @Test
-    void seesASkippedOffset() {
+    void detectsASkippedOffset() {
         assertThat(
                         kindsIn(
                                 3,
@@ -89,7 +89,7 @@ class GroupCheckerTest {
     }
 
     @Test
-    void seesOffsetsThatGoBack() {
+    void detectsDecreasingOffsets() {
         assertThat(
                         kindsIn(
                                 2,
@@ -102,7 +102,7 @@ class GroupCheckerTest {
     }
 
     @Test
-    void seesARecordOfAPartitionThatWasTakenAway() {
+    void detectsARecordFromARevokedPartition() {
         assertThat(
                         kindsIn(
                                 3,
@@ -119,12 +119,12 @@ class GroupCheckerTest {
         return kindsIn(endOffset, List.of(), List.of());
     }
 
-    private static List<Kind> kindsIn(long endOffset, List<GroupEvent> member) {
+    private static List<Kind> kindsIn(long endOffset, List<MemberEvent> member) {
         return kindsIn(endOffset, member, List.of());
     }
 
     private static List<Kind> kindsIn(
-            long endOffset, List<GroupEvent> member, List<GroupEvent> another) {
+            long endOffset, List<MemberEvent> member, List<MemberEvent> another) {
         return GroupChecker.check(List.of(member, another), Map.of(P, endOffset)).stream()
                 .map(Anomaly::kind)
                 .toList();

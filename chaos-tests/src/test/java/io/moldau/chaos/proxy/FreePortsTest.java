@@ -10,27 +10,27 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class FreePortsTest {
-    private static final Path GIVEN_AWAY = Path.of("/proc/sys/net/ipv4/ip_local_port_range");
+    private static final Path EPHEMERAL_RANGE_FILE = Path.of("/proc/sys/net/ipv4/ip_local_port_range");
 
     @Test
-    void noConnectionGetsAPortBeforeItsServerHasIt() throws IOException {
-        assumeTrue(Files.exists(GIVEN_AWAY), "the ephemeral port range is only available on Linux");
-        var range = Files.readAllLines(GIVEN_AWAY).getFirst().split("\\s+", -1);
-        int firstGivenAway = Integer.parseInt(range[0]);
+    void portsAreBelowTheEphemeralRange() throws IOException {
+        assumeTrue(Files.exists(EPHEMERAL_RANGE_FILE), "the ephemeral port range is only available on Linux");
+        var range = Files.readAllLines(EPHEMERAL_RANGE_FILE).getFirst().split("\\s+", -1);
+        int firstEphemeral = Integer.parseInt(range[0]);
 
         assertThat(Stream.generate(FreePorts::next).limit(100))
-                .allSatisfy(port -> assertThat(port).isLessThan(firstGivenAway));
+                .allSatisfy(port -> assertThat(port).isLessThan(firstEphemeral));
     }
 
     @Test
-    void serversThatAreAllStartedLaterGetDifferentPorts() {
+    void returnsDistinctPortsBeforeAnyIsBound() {
         assertThat(Stream.generate(FreePorts::next).limit(1_000)).doesNotHaveDuplicates();
     }
 
     @Test
-    void aPortOnWhichSomebodyListensIsNotFree() {
-        try (var somebody = Echo.anywhere()) {
-            assertThat(FreePorts.isFree(somebody.port())).isFalse();
+    void aBoundPortIsNotFree() {
+        try (var server = EchoServer.onFreePort()) {
+            assertThat(FreePorts.isFree(server.port())).isFalse();
         }
     }
 }

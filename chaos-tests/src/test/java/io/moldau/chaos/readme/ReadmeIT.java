@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.moldau.chaos.proxy.FreePorts;
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.run.AcceptanceSupport;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -27,16 +27,16 @@ import org.junit.jupiter.api.io.TempDir;
 /// Only the address and the data directory differ, so that the test does not conflict with a
 /// developer's own broker.
 class ReadmeIT {
-    private static final Path CHECKOUT = Acceptance.checkout();
+    private static final Path CHECKOUT = AcceptanceSupport.checkout();
     private static final Pattern SHELL_BLOCK = Pattern.compile("(?s)```sh\\n(.*?)```");
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     private List<String> blocks;
     private int port;
     private Process broker;
 
     @BeforeEach
-    void startTheBrokerAsTheReadmeSays() throws IOException {
+    void startBrokerFromReadme() throws IOException {
         var readme = Files.readString(CHECKOUT.resolve("README.md"));
         blocks = new ArrayList<>();
         SHELL_BLOCK.matcher(readme).results().forEach(block -> blocks.add(block.group(1).strip()));
@@ -45,7 +45,7 @@ class ReadmeIT {
         broker =
                 shell(
                         "exec %s --listen 127.0.0.1:%s --data %s"
-                                .formatted(blocks.getFirst(), port, folder.resolve("data")),
+                                .formatted(blocks.getFirst(), port, directory.resolve("data")),
                         "broker.log",
                         CHECKOUT);
         Awaitility.await().atMost(60, TimeUnit.SECONDS).until(this::isListening);
@@ -58,26 +58,26 @@ class ReadmeIT {
     }
 
     @Test
-    void carriesRealTextThroughAStockClient() throws Exception {
+    void roundTripsTextWithKcat() throws Exception {
         assumeTrue(isInstalled("kcat"), "kcat is not installed");
 
-        assertThat(output(blockWith("kcat -C"))).endsWith("same lines, same order\n");
+        assertThat(runCommands(blockWith("kcat -C"))).endsWith("same lines, same order\n");
     }
 
     @Test
-    void carriesRealTextThroughItsOwnTools() throws Exception {
+    void roundTripsTextWithMoldauTools() throws Exception {
         // given
-        output("seq 100000 | sed 's/.*/&:line number &/' > lines.txt");
+        runCommands("seq 100000 | sed 's/.*/&:line number &/' > lines.txt");
 
         // when
-        var output = output(blockWith("./moldau consume"));
+        var output = runCommands(blockWith("./moldau consume"));
 
         // then
         assertThat(output).endsWith("same lines, same order\n");
     }
 
     @Test
-    void namesTheCommandThatTheContinuousIntegrationRuns() throws IOException {
+    void documentsTheCommandThatCiRuns() throws IOException {
         // given
         var tests = blocks.get(1);
 
@@ -93,21 +93,21 @@ class ReadmeIT {
         return blocks.stream().filter(block -> block.contains(command)).findFirst().orElseThrow();
     }
 
-    private String output(String commands) throws Exception {
-        var here =
+    private String runCommands(String commands) throws Exception {
+        var localCommands =
                 commands.replace("localhost:9092", "127.0.0.1:" + port)
                         .replace("./moldau", CHECKOUT.resolve("moldau").toString());
-        var process = shell(here, "output.txt", folder);
+        var process = shell(localCommands, "output.txt", directory);
         assertThat(process.waitFor(5, TimeUnit.MINUTES)).isTrue();
-        return Files.readString(folder.resolve("output.txt"));
+        return Files.readString(directory.resolve("output.txt"));
     }
 
-    private Process shell(String commands, String output, Path directory) throws IOException {
-        var builder = new ProcessBuilder("sh", "-c", commands).directory(directory.toFile());
+    private Process shell(String commands, String output, Path workingDirectory) throws IOException {
+        var builder = new ProcessBuilder("sh", "-c", commands).directory(workingDirectory.toFile());
         builder.environment().put("MOLDAU_NO_BUILD", "1");
         builder.environment().put("MOLDAU_BOOTSTRAP", "127.0.0.1:" + port);
         return builder.redirectErrorStream(true)
-                .redirectOutput(folder.resolve(output).toFile())
+                .redirectOutput(directory.resolve(output).toFile())
                 .start();
     }
 
@@ -125,7 +125,7 @@ class ReadmeIT {
 
     private String brokerLog() {
         try {
-            return Files.readString(folder.resolve("broker.log"));
+            return Files.readString(directory.resolve("broker.log"));
         } catch (IOException e) {
             return e.toString();
         }

@@ -3,7 +3,7 @@ package io.moldau.chaos.readme;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.proxy.FreePorts;
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.run.AcceptanceSupport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,23 +19,23 @@ import org.junit.jupiter.api.io.TempDir;
 /// Runs the commands in `docs/security.md` as written, but on another port. Environment variables
 /// supply the passwords that the commands would prompt for.
 class SecurityDocumentIT {
-    private static final Path CHECKOUT = Acceptance.checkout();
+    private static final Path CHECKOUT = AcceptanceSupport.checkout();
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     private final int port = FreePorts.next();
     private List<String> blocks;
     private Process broker;
 
     @BeforeEach
-    void startABrokerAsTheDocumentSays() throws IOException {
+    void startBrokerFromDocument() throws IOException {
         var document = Files.readString(CHECKOUT.resolve("docs/security.md"));
         blocks = blocks(document, "sh");
         Files.writeString(
-                folder.resolve("server.properties"),
-                here(blocks(document, "properties").getFirst())
+                directory.resolve("server.properties"),
+                withTestPort(blocks(document, "properties").getFirst())
                         + "cluster.listen=127.0.0.1:%s%nadmin.listen=none%n"
                                 .formatted(FreePorts.next()));
-        Files.createSymbolicLink(folder.resolve("moldau"), CHECKOUT.resolve("moldau"));
+        Files.createSymbolicLink(directory.resolve("moldau"), CHECKOUT.resolve("moldau"));
         broker = shell(blocks.get(0).replace("\nmoldau", "\nexec moldau"), "broker.log");
         Awaitility.await()
                 .atMost(90, TimeUnit.SECONDS)
@@ -59,52 +59,52 @@ class SecurityDocumentIT {
                 .toList();
     }
 
-    private String here(String text) {
+    private String withTestPort(String text) {
         return text.replace("localhost:9092", "localhost:" + port);
     }
 
     @Test
-    void aUserIsMadeWhoMayDoWhatTheDocumentSaysAndNothingElse() throws Exception {
-        var made = output(blocks.get(1));
-        var allowed = output(trusting(blocks.get(2)));
-        var denied = output(trusting(blocks.get(2).replace("edu-greetings", "payroll")));
-        var stranger = output("moldau topics list");
+    void createdUserHasOnlyTheDocumentedPermissions() throws Exception {
+        var created = runCommands(blocks.get(1));
+        var allowed = runCommands(asUserEdu(blocks.get(2)));
+        var denied = runCommands(asUserEdu(blocks.get(2).replace("edu-greetings", "payroll")));
+        var unauthenticated = runCommands("moldau topics list");
 
-        assertThat(made).contains("Added edu.").contains("Allowed");
+        assertThat(created).contains("Added edu.").contains("Allowed");
         assertThat(allowed).isEmpty();
         assertThat(denied).isNotEmpty();
-        assertThat(stranger).startsWith("moldau: ");
-        assertThat(brokerLog() + made + denied).doesNotContain("admins-own", "edus-own");
+        assertThat(unauthenticated).startsWith("moldau: ");
+        assertThat(brokerLog() + created + denied).doesNotContain("admins-own", "edus-own");
     }
 
     /// Simulates the document's second terminal, in which the variables are still set and the user
     /// edu enters a different password.
-    private static String trusting(String commands) {
+    private static String asUserEdu(String commands) {
         return "export MOLDAU_TRUST=trusted.pem MOLDAU_USER_PASSWORD=edus-own\n" + commands;
     }
 
-    private String output(String commands) throws Exception {
+    private String runCommands(String commands) throws Exception {
         assertThat(shell(commands, "output.txt").waitFor(2, TimeUnit.MINUTES)).isTrue();
-        return Files.readString(folder.resolve("output.txt"));
+        return Files.readString(directory.resolve("output.txt"));
     }
 
     private Process shell(String commands, String output) throws IOException {
-        var builder = new ProcessBuilder("sh", "-c", commands).directory(folder.toFile());
+        var builder = new ProcessBuilder("sh", "-c", commands).directory(directory.toFile());
         var environment = builder.environment();
-        environment.put("PATH", folder + ":" + environment.get("PATH"));
+        environment.put("PATH", directory + ":" + environment.get("PATH"));
         environment.put("MOLDAU_NO_BUILD", "1");
         environment.put("MOLDAU_BOOTSTRAP", "localhost:" + port);
         environment.put("MOLDAU_ADMIN_PASSWORD", "admins-own");
         environment.put("MOLDAU_USER_PASSWORD", "admins-own");
         environment.put("MOLDAU_PASSWORD", "edus-own");
         return builder.redirectErrorStream(true)
-                .redirectOutput(folder.resolve(output).toFile())
+                .redirectOutput(directory.resolve(output).toFile())
                 .start();
     }
 
     private String brokerLog() {
         try {
-            return Files.readString(folder.resolve("broker.log"));
+            return Files.readString(directory.resolve("broker.log"));
         } catch (IOException e) {
             return e.toString();
         }

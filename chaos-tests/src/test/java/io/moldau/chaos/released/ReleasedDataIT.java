@@ -3,7 +3,7 @@ package io.moldau.chaos.released;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,10 +38,10 @@ class ReleasedDataIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"stopped", "killed"})
-    void aDirectoryOfFormat1OpensWhole(String ending) throws Exception {
+    void opensAFormat1DirectoryWithoutLoss(String fixture) throws Exception {
         // given
-        var launch = Acceptance.launch("released-" + ending);
-        ReleasedData.unpack(ending, launch.home().resolve("data"));
+        var launch = AcceptanceSupport.launch("released-" + fixture);
+        ReleasedData.unpack(fixture, launch.home().resolve("data"));
 
         // when
         try (var broker = BrokerProcess.start(launch);
@@ -65,7 +65,7 @@ class ReleasedDataIT {
             assertThat(offsets(admin, "billing"))
                     .containsEntry(ORDERS_0, new OffsetAndMetadata(3))
                     .containsEntry(ORDERS_1, new OffsetAndMetadata(3));
-            if (ending.equals("stopped")) {
+            if (fixture.equals("stopped")) {
                 assertThat(read(broker, CUT))
                         .extracting(ConsumerRecord::value)
                         .containsExactly("5", "6", "7", "8", "9", "10");
@@ -78,15 +78,15 @@ class ReleasedDataIT {
     }
 
     @Test
-    void transactionsOfAnEarlierReleaseAreAsTheyEndedAndAnOpenOneEnds() throws Exception {
+    void keepsTransactionOutcomesOfAnEarlierReleaseAndAbortsAnOpenOne() throws Exception {
         // given
-        var launch = Acceptance.launch("released-transactions");
+        var launch = AcceptanceSupport.launch("released-transactions");
         ReleasedData.unpack("transactions", launch.home().resolve("data"));
 
         // when
         try (var broker = BrokerProcess.start(launch);
                 var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
-            payOnce(broker);
+            commitOnePayment(broker);
 
             // then
             assertThat(readCommitted(broker, "paid 4"))
@@ -99,7 +99,7 @@ class ReleasedDataIT {
     @Test
     void aTransactionThatLevel4StartedWithoutACommandTimesOut() throws Exception {
         // given
-        var launch = Acceptance.launch("released-level-4");
+        var launch = AcceptanceSupport.launch("released-level-4");
         ReleasedData.unpack("level-4", launch.home().resolve("data"));
 
         // when
@@ -109,7 +109,7 @@ class ReleasedDataIT {
             // then
             await().atMost(Duration.ofSeconds(30))
                     .until(() -> stateOf("cashier", admin) == TransactionState.COMPLETE_ABORT);
-            payOnce(broker);
+            commitOnePayment(broker);
             assertThat(readCommitted(broker, "paid 4"))
                     .containsExactlyInAnyOrder("paid 1", "paid 4");
             assertThat(offsets(admin, "pending")).isEmpty();
@@ -125,11 +125,11 @@ class ReleasedDataIT {
 
     /// Commits one record as `gone`. Initializing that transactional ID aborts its open
     /// transaction.
-    private static void payOnce(BrokerProcess broker) {
+    private static void commitOnePayment(BrokerProcess broker) {
         Map<String, Object> settings =
                 Map.of("bootstrap.servers", broker.bootstrap(), "transactional.id", "gone");
-        var text = new StringSerializer();
-        try (var producer = new KafkaProducer<>(settings, text, text)) {
+        var serializer = new StringSerializer();
+        try (var producer = new KafkaProducer<>(settings, serializer, serializer)) {
             producer.initTransactions();
             producer.beginTransaction();
             var _ = producer.send(new ProducerRecord<>(PAYMENTS_1.topic(), 1, "lee", "paid 4"));
@@ -144,17 +144,17 @@ class ReleasedDataIT {
                         broker.bootstrap(),
                         "isolation.level",
                         "read_committed");
-        var text = new StringDeserializer();
+        var deserializer = new StringDeserializer();
         var values = new ArrayList<String>();
-        try (var consumer = new KafkaConsumer<>(settings, text, text)) {
+        try (var consumer = new KafkaConsumer<>(settings, deserializer, deserializer)) {
             var partitions = List.of(PAYMENTS_0, PAYMENTS_1);
             consumer.assign(partitions);
             consumer.seekToBeginning(partitions);
-            var ends = consumer.endOffsets(partitions);
+            var endOffsets = consumer.endOffsets(partitions);
             long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
             while (System.nanoTime() < deadline
                     && !(values.contains(last)
-                            && consumer.position(PAYMENTS_0) >= ends.get(PAYMENTS_0))) {
+                            && consumer.position(PAYMENTS_0) >= endOffsets.get(PAYMENTS_0))) {
                 consumer.poll(Duration.ofMillis(100)).forEach(record -> values.add(record.value()));
             }
         }
@@ -178,25 +178,25 @@ class ReleasedDataIT {
     private static List<ConsumerRecord<String, String>> read(
             BrokerProcess broker, TopicPartition... partitions) {
         Map<String, Object> settings = Map.of("bootstrap.servers", broker.bootstrap());
-        var text = new StringDeserializer();
-        try (var consumer = new KafkaConsumer<>(settings, text, text)) {
+        var deserializer = new StringDeserializer();
+        try (var consumer = new KafkaConsumer<>(settings, deserializer, deserializer)) {
             consumer.assign(List.of(partitions));
             consumer.seekToBeginning(consumer.assignment());
-            var ends = consumer.endOffsets(consumer.assignment());
-            var found = new ArrayList<ConsumerRecord<String, String>>();
-            while (!ends.entrySet().stream()
+            var endOffsets = consumer.endOffsets(consumer.assignment());
+            var records = new ArrayList<ConsumerRecord<String, String>>();
+            while (!endOffsets.entrySet().stream()
                     .allMatch(end -> consumer.position(end.getKey()) >= end.getValue())) {
-                consumer.poll(Duration.ofMillis(100)).forEach(found::add);
+                consumer.poll(Duration.ofMillis(100)).forEach(records::add);
             }
-            return found;
+            return records;
         }
     }
 
     private static long offsetOfTheNextRecord(BrokerProcess broker, TopicPartition partition)
             throws Exception {
         Map<String, Object> settings = Map.of("bootstrap.servers", broker.bootstrap());
-        var text = new StringSerializer();
-        try (var producer = new KafkaProducer<>(settings, text, text)) {
+        var serializer = new StringSerializer();
+        try (var producer = new KafkaProducer<>(settings, serializer, serializer)) {
             return producer.send(
                             new ProducerRecord<>(
                                     partition.topic(), partition.partition(), "next", "one"))

@@ -1,6 +1,6 @@
 package io.moldau.chaos.released;
 
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.ClusterProcess;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -20,7 +20,7 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 public final class ReleasedVersion {
     private static final String CLASSES = "released.jar";
 
-    private final Path folder;
+    private final Path directory;
 
     /// The releases whose classes are stored.
     public enum Release {
@@ -39,17 +39,17 @@ public final class ReleasedVersion {
     /// Selects the version that the next start runs.
     public enum Version {
         RELEASED,
-        TODAYS
+        CURRENT
     }
 
-    private ReleasedVersion(Path folder) {
-        this.folder = folder;
+    private ReleasedVersion(Path directory) {
+        this.directory = directory;
     }
 
     /// @param name the prefix of the test's working directory
-    public static ReleasedVersion beside(String name, Release release) throws IOException {
-        var folder = Files.createDirectories(Acceptance.work().resolve(name + "-versions"));
-        var classes = folder.resolve(CLASSES);
+    public static ReleasedVersion install(String name, Release release) throws IOException {
+        var directory = Files.createDirectories(AcceptanceSupport.workDirectory().resolve(name + "-versions"));
+        var classes = directory.resolve(CLASSES);
         try (var packed = ReleasedVersion.class.getResourceAsStream(release.resource());
                 var jar =
                         Compression.zstd()
@@ -61,7 +61,7 @@ public final class ReleasedVersion {
                 var out = Files.newOutputStream(classes)) {
             jar.transferTo(out);
         }
-        var script = folder.resolve("moldau");
+        var script = directory.resolve("moldau");
         Files.writeString(
                 script,
                 """
@@ -73,21 +73,21 @@ public final class ReleasedVersion {
                 fi
                 exec "%3$s" "$@"
                 """
-                        .formatted(folder, CLASSES, Acceptance.executable()));
+                        .formatted(directory, CLASSES, AcceptanceSupport.executable()));
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
-        return new ReleasedVersion(folder);
+        return new ReleasedVersion(directory);
     }
 
     /// Returns the executable, which runs the version that is selected when a node starts.
     public Path executable() {
-        return folder.resolve("moldau");
+        return directory.resolve("moldau");
     }
 
-    public void runs(Version version) throws IOException {
-        var mark = folder.resolve("released");
-        Files.deleteIfExists(mark);
+    public void select(Version version) throws IOException {
+        var marker = directory.resolve("released");
+        Files.deleteIfExists(marker);
         if (version == Version.RELEASED) {
-            Files.createFile(mark);
+            Files.createFile(marker);
         }
     }
 
@@ -95,9 +95,9 @@ public final class ReleasedVersion {
     public ClusterProcess cluster(int size) {
         return ClusterProcess.of(
                 executable(),
-                folder.resolve("nodes-" + ProcessHandle.current().pid()),
+                directory.resolve("nodes-" + ProcessHandle.current().pid()),
                 size,
-                Acceptance::freePort,
+                AcceptanceSupport::freePort,
                 "group.initial.rebalance.delay.ms=0",
                 "cluster.upgrade.finalize.after.ms=-1");
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.check.Anomaly;
 import io.moldau.chaos.check.Anomaly.Kind;
-import io.moldau.chaos.check.Judgement;
+import io.moldau.chaos.check.HistoryCheckResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,9 +14,9 @@ import org.junit.jupiter.api.Test;
 /// `-Dmoldau.report.sample=FILE` writes the sample page to a file for visual inspection.
 class ReportPageTest {
     @Test
-    void aRunWithoutFindingsSaysSo() throws Exception {
+    void reportsARunWithoutAnomaliesAsPassed() throws Exception {
         // when
-        var page = ReportPage.of(SampleRun.good());
+        var page = ReportPage.of(SampleRun.passing());
 
         // then
         assertThat(page)
@@ -31,16 +31,16 @@ class ReportPageTest {
     }
 
     @Test
-    void needsNothingFromOutside() {
+    void referencesNoExternalResources() {
         // when
-        var page = ReportPage.of(SampleRun.good());
+        var page = ReportPage.of(SampleRun.passing());
 
         // then
         assertThat(page).doesNotContain("http", "src=", "@import", "url(");
     }
 
     @Test
-    void quotesWhatWasFoundAndLetsNothingOfItIntoThePagesOwnText() throws Exception {
+    void showsAnomaliesWithHtmlEscaped() throws Exception {
         // given
         var lost =
                 new Anomaly(
@@ -67,7 +67,7 @@ class ReportPageTest {
     }
 
     @Test
-    void aRunThatDidNotDoWhatItPlannedHasFailed() {
+    void reportsARunWithProblemsAsFailed() {
         // given
         var report = SampleRun.withProblem("no record was acknowledged");
 
@@ -80,7 +80,7 @@ class ReportPageTest {
     }
 
     @Test
-    void anEmptyRunHasAPageToo() {
+    void rendersAnEmptyRun() {
         // when
         var page = ReportPage.of(SampleRun.empty());
 
@@ -89,9 +89,9 @@ class ReportPageTest {
     }
 
     @Test
-    void linesForATerminalEndWithTheWayToSeeItAgain() {
+    void textSummaryEndsWithTheReplayCommand() {
         // when
-        var lines = ReportText.lines(SampleRun.good());
+        var lines = ReportText.lines(SampleRun.passing());
 
         // then
         assertThat(lines).contains("anomalies         none");
@@ -99,17 +99,17 @@ class ReportPageTest {
     }
 
     @Test
-    void recoveriesAreRankedAndThoseThatNeverCameAreLeftOut() {
+    void recoveryQuantilesIgnoreFaultsWithoutRecovery() {
         // given
-        var judgement = SampleRun.good().judgement();
+        var checkResult = SampleRun.passing().checkResult();
 
         // when
-        long median = judgement.recoveryNanos(0.5);
+        long median = checkResult.recoveryNanos(0.5);
 
         // then
-        assertThat(median).isPositive().isLessThanOrEqualTo(judgement.recoveryNanos(0.99));
-        assertThat(judgement.recoveries())
-                .extracting(Judgement.Recovery::nanos)
-                .contains(Judgement.Recovery.NEVER);
+        assertThat(median).isPositive().isLessThanOrEqualTo(checkResult.recoveryNanos(0.99));
+        assertThat(checkResult.recoveries())
+                .extracting(HistoryCheckResult.Recovery::nanos)
+                .contains(HistoryCheckResult.Recovery.NEVER);
     }
 }

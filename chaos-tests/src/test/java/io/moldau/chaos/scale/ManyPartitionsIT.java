@@ -3,7 +3,7 @@ package io.moldau.chaos.scale;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,70 +29,70 @@ import org.junit.jupiter.api.Test;
 /// default is a short run; use `-Dmoldau.partitions=10000` for the full measurement.
 class ManyPartitionsIT {
     private static final int PARTITIONS = Integer.getInteger("moldau.partitions", 1_000);
-    private static final int PER_TOPIC = 100;
-    private static final int FEW_FILES = 256;
-    private static final int PARTITIONS_WITH_FEW_FILES = 500;
+    private static final int PARTITIONS_PER_TOPIC = 100;
+    private static final int FILE_LIMIT = 256;
+    private static final int PARTITIONS_UNDER_FILE_LIMIT = 500;
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final Duration POLL = Duration.ofMillis(200);
 
     @Test
-    void leadsThemAllAndServesAgainAfterARestart() throws Exception {
-        try (var broker = Acceptance.startBroker("many-partitions")) {
-            say("idle", 0, broker);
+    void servesAllPartitionsBeforeAndAfterARestart() throws Exception {
+        try (var broker = AcceptanceSupport.startBroker("many-partitions")) {
+            printStats("idle", 0, broker);
             fill(broker, PARTITIONS);
             assertThat(broker.stop()).isZero();
-            long begin = System.nanoTime();
+            long startNanos = System.nanoTime();
             long servedMs = broker.start().toMillis();
             try (var admin = admin(broker)) {
                 await("all partitions have a leader again")
                         .atMost(TIMEOUT)
                         .ignoreExceptions()
-                        .until(() -> allHold(admin, PARTITIONS, 1));
+                        .until(() -> allHaveEndOffset(admin, PARTITIONS, 1));
             }
-            say("restarted (first response in %s ms), all leaders elected".formatted(servedMs), begin, broker);
+            printStats("restarted (first response in %s ms), all leaders elected".formatted(servedMs), startNanos, broker);
             assertThat(read(broker, PARTITIONS)).hasSize(PARTITIONS);
-            say("read one record per partition", begin, broker);
+            printStats("read one record per partition", startNanos, broker);
         }
     }
 
     @Test
-    void needsHardlyAnyFileDescriptors() throws Exception {
+    void worksUnderALowFileDescriptorLimit() throws Exception {
         var launch =
-                Acceptance.launch("few-files")
+                AcceptanceSupport.launch("few-files")
                         .withPrefix(
                                 "bash",
                                 "-c",
-                                "ulimit -n " + FEW_FILES + "; exec \"$@\"",
+                                "ulimit -n " + FILE_LIMIT + "; exec \"$@\"",
                                 "limited");
         try (var broker = BrokerProcess.start(launch)) {
-            fill(broker, PARTITIONS_WITH_FEW_FILES);
-            assertThat(read(broker, PARTITIONS_WITH_FEW_FILES)).hasSize(PARTITIONS_WITH_FEW_FILES);
-            assertThat(broker.figures().openFiles()).isLessThanOrEqualTo(FEW_FILES);
+            fill(broker, PARTITIONS_UNDER_FILE_LIMIT);
+            assertThat(read(broker, PARTITIONS_UNDER_FILE_LIMIT)).hasSize(PARTITIONS_UNDER_FILE_LIMIT);
+            assertThat(broker.stats().openFiles()).isLessThanOrEqualTo(FILE_LIMIT);
             broker.kill();
             broker.start();
-            assertThat(read(broker, PARTITIONS_WITH_FEW_FILES)).hasSize(PARTITIONS_WITH_FEW_FILES);
-            say("read again after kill -9", 0, broker);
+            assertThat(read(broker, PARTITIONS_UNDER_FILE_LIMIT)).hasSize(PARTITIONS_UNDER_FILE_LIMIT);
+            printStats("read again after kill -9", 0, broker);
         }
     }
 
     /// Creates the partitions, waits until they have a leader, and writes one record to each.
     private static void fill(BrokerProcess broker, int partitions) throws Exception {
-        long begin = System.nanoTime();
+        long startNanos = System.nanoTime();
         try (var admin = admin(broker)) {
-            for (int topic = 0; topic < partitions / PER_TOPIC; topic++) {
-                admin.createTopics(List.of(new NewTopic(name(topic), PER_TOPIC, (short) 1)))
+            for (int topic = 0; topic < partitions / PARTITIONS_PER_TOPIC; topic++) {
+                admin.createTopics(List.of(new NewTopic(topicName(topic), PARTITIONS_PER_TOPIC, (short) 1)))
                         .all()
                         .get();
             }
-            say("created", begin, broker);
+            printStats("created", startNanos, broker);
             await("all partitions have a leader")
                     .atMost(TIMEOUT)
                     .ignoreExceptions()
-                    .until(() -> allHold(admin, partitions, 0));
-            say("all leaders elected", begin, broker);
+                    .until(() -> allHaveEndOffset(admin, partitions, 0));
+            printStats("all leaders elected", startNanos, broker);
         }
         produce(broker, partitions);
-        say("wrote one record per partition", begin, broker);
+        printStats("wrote one record per partition", startNanos, broker);
     }
 
     private static void produce(BrokerProcess broker, int partitions) throws Exception {
@@ -100,7 +100,7 @@ class ManyPartitionsIT {
         try (var producer =
                 new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
             var sends = new ArrayList<Future<?>>();
-            for (var tp : all(partitions)) {
+            for (var tp : topicPartitions(partitions)) {
                 sends.add(
                         producer.send(
                                 new ProducerRecord<>(
@@ -119,7 +119,7 @@ class ManyPartitionsIT {
                         "bootstrap.servers", broker.bootstrap(), "auto.offset.reset", "earliest");
         try (var consumer =
                 new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
-            consumer.assign(all(partitions));
+            consumer.assign(topicPartitions(partitions));
             var values = new ArrayList<String>();
             await("all records")
                     .atMost(TIMEOUT)
@@ -132,24 +132,24 @@ class ManyPartitionsIT {
         }
     }
 
-    private static boolean allHold(Admin admin, int partitions, long endOffset)
+    private static boolean allHaveEndOffset(Admin admin, int partitions, long endOffset)
             throws ExecutionException, InterruptedException {
         var queries = new HashMap<TopicPartition, OffsetSpec>();
-        all(partitions).forEach(tp -> queries.put(tp, OffsetSpec.latest()));
+        topicPartitions(partitions).forEach(tp -> queries.put(tp, OffsetSpec.latest()));
         return admin.listOffsets(queries).all().get().values().stream()
                 .mapToLong(ListOffsetsResultInfo::offset)
                 .allMatch(end -> end == endOffset);
     }
 
-    private static List<TopicPartition> all(int partitions) {
+    private static List<TopicPartition> topicPartitions(int partitions) {
         var all = new ArrayList<TopicPartition>(partitions);
         for (int i = 0; i < partitions; i++) {
-            all.add(new TopicPartition(name(i / PER_TOPIC), i % PER_TOPIC));
+            all.add(new TopicPartition(topicName(i / PARTITIONS_PER_TOPIC), i % PARTITIONS_PER_TOPIC));
         }
         return all;
     }
 
-    private static String name(int topic) {
+    private static String topicName(int topic) {
         return "many-" + topic;
     }
 
@@ -162,13 +162,13 @@ class ManyPartitionsIT {
                         "300000"));
     }
 
-    private static void say(String what, long begin, BrokerProcess broker) {
-        var after =
-                begin == 0
+    private static void printStats(String step, long startNanos, BrokerProcess broker) {
+        var elapsed =
+                startNanos == 0
                         ? ""
                         : " after "
-                                + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin)
+                                + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos)
                                 + " ms";
-        System.out.printf("%s%s: %s%n", what, after, broker.figures());
+        System.out.printf("%s%s: %s%n", step, elapsed, broker.stats());
     }
 }

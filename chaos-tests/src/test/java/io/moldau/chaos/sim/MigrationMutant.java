@@ -3,7 +3,7 @@ package io.moldau.chaos.sim;
 import com.google.protobuf.ByteString;
 import io.moldau.broker.group.GroupEvent.Join;
 import io.moldau.broker.group.GroupEvent.Protocol;
-import io.moldau.chaos.sim.world.Rules;
+import io.moldau.chaos.sim.world.MutationHooks;
 import io.moldau.metadata.ConsumerGroupImage.Member;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.ChangeConsumerGroup;
@@ -18,7 +18,7 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.MessageUtil;
 
 /// Bugs in the migration of a group between protocols. The simulator must detect each of them.
-enum MigrationMutant implements Rules {
+enum MigrationMutant implements MutationHooks {
     /// Ignores the owned partitions of a cooperative member that keeps consuming while it joins.
     GIVES_AWAY_WHAT_IS_READ_DURING_A_JOIN {
         @Override
@@ -33,9 +33,9 @@ enum MigrationMutant implements Rules {
                     join.sessionTimeoutMs(),
                     join.rebalanceTimeoutMs(),
                     join.protocolType(),
-                    join.protocols().stream().map(MigrationMutant::owningNothing).toList(),
-                    join.idRoundTrip(),
-                    join.maySkipAssignment(),
+                    join.protocols().stream().map(MigrationMutant::withoutOwnedPartitions).toList(),
+                    join.requiresKnownMemberId(),
+                    join.supportsSkipAssignment(),
                     join.reason());
         }
     },
@@ -43,46 +43,46 @@ enum MigrationMutant implements Rules {
     FORGETS_WHAT_ITS_MEMBERS_READ {
         @Override
         public MetadataStore groupStore(MetadataStore store) {
-            return new Forgetful(store);
+            return new AssignmentDroppingStore(store);
         }
     };
 
-    private static Protocol owningNothing(Protocol protocol) {
+    private static Protocol withoutOwnedPartitions(Protocol protocol) {
         var buffer = protocol.metadata().asReadOnlyByteBuffer();
         short version = buffer.getShort();
-        var said = new ConsumerProtocolSubscription(new ByteBufferAccessor(buffer), version);
-        said.ownedPartitions().clear();
-        var bytes = MessageUtil.toVersionPrefixedByteBuffer(version, said);
+        var subscription = new ConsumerProtocolSubscription(new ByteBufferAccessor(buffer), version);
+        subscription.ownedPartitions().clear();
+        var bytes = MessageUtil.toVersionPrefixedByteBuffer(version, subscription);
         return new Protocol(protocol.name(), ByteString.copyFrom(bytes));
     }
 
-    private static final class Forgetful extends ChangedStore {
-        Forgetful(MetadataStore store) {
+    private static final class AssignmentDroppingStore extends DelegatingStore {
+        AssignmentDroppingStore(MetadataStore store) {
             super(store);
         }
 
         @Override
         public CompletableFuture<Outcome> submit(MetadataCommand command) {
             return store.submit(
-                    command instanceof ChangeConsumerGroup change && change.isWhole()
+                    command instanceof ChangeConsumerGroup change && change.replacesAllMembers()
                             ? new ChangeConsumerGroup(
                                     change.group(),
                                     change.epoch(),
                                     change.stateTimestampMs(),
-                                    forgotten(change.changed()),
+                                    withoutClassicAssignments(change.changed()),
                                     change.removed(),
                                     true,
                                     change.coordinatorEpoch())
                             : command);
         }
 
-        private static List<Member> forgotten(List<Member> members) {
+        private static List<Member> withoutClassicAssignments(List<Member> members) {
             return members.stream()
-                    .map(member -> member.classic() == null ? member : owningNothing(member))
+                    .map(member -> member.classic() == null ? member : withoutOwnedPartitions(member))
                     .toList();
         }
 
-        private static Member owningNothing(Member member) {
+        private static Member withoutOwnedPartitions(Member member) {
             return new Member(
                     member.memberId(),
                     member.instanceId(),

@@ -24,7 +24,7 @@ class SimCommandTest {
     }
 
     @Test
-    void tellsWhatWasRunAndWhichSeedsTheseWere() {
+    void printsSummaryAndSeedRange() {
         var run = moldauChaosSim("--seeds", "20", "--from", "100");
 
         assertThat(run.exitCode()).isZero();
@@ -44,7 +44,7 @@ class SimCommandTest {
     }
 
     @Test
-    void tellsProgramsTheSame() {
+    void printsSummaryAsJson() {
         var run = moldauChaosSim("--seeds", "3", "--from", "7", "--format", "json");
 
         assertThat(run.exitCode()).isZero();
@@ -66,7 +66,7 @@ class SimCommandTest {
     }
 
     @Test
-    void doesNotTakeFaultsThatDoNotExist() {
+    void rejectsUnknownFault() {
         var run = moldauChaosSim("--without", "SUNSPOTS");
 
         assertThat(run.exitCode()).isEqualTo(2);
@@ -74,7 +74,7 @@ class SimCommandTest {
     }
 
     @Test
-    void passesOverSeedsThatLackWhatIsAskedFor() {
+    void skipsSeedsWithoutTheRequiredWorkloads() {
         var run = moldauChaosSim("--seeds", "5", "--from", "100", "--with", "groups,transactions");
 
         assertThat(run.out())

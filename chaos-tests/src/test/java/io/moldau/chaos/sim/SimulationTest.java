@@ -2,10 +2,10 @@ package io.moldau.chaos.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.replication.Mutant;
-import io.moldau.chaos.sim.world.Fault;
-import io.moldau.chaos.sim.world.Mix;
-import io.moldau.chaos.sim.world.Rules;
+import io.moldau.broker.replication.ReplicationMutant;
+import io.moldau.chaos.sim.world.MutationHooks;
+import io.moldau.chaos.sim.world.Scenario;
+import io.moldau.chaos.sim.world.SimFault;
 import io.moldau.env.Invariant;
 import java.util.EnumSet;
 import java.util.Set;
@@ -23,20 +23,20 @@ class SimulationTest {
     private static final long SECONDS = Long.getLong("moldau.sim.seconds", 20);
 
     @Test
-    void losesNothingAndRecoversWhateverTheSeed() {
+    void losesNoDataAndRecoversForEverySeed() {
         // given
-        var run = new SeedRun(Rules.PRODUCTION);
+        var runner = new SeedRunner(MutationHooks.PRODUCTION);
         long deadline = System.nanoTime() + SECONDS * 1_000_000_000;
 
         // when
-        var failure = run.run(FROM, SEEDS, deadline);
+        var failure = runner.run(FROM, SEEDS, deadline);
 
         // then
-        assertThat(failure.map(verdict -> verdict.failure() + "\n" + verdict.mix())).isEmpty();
-        assertThat(run.acknowledgedRecords()).isGreaterThan(run.seeds() * 10);
-        assertThat(run.leaderEpochs()).isGreaterThan(run.seeds() * 2);
-        assertThat(run.acknowledgedCommits()).isGreaterThan(run.seedsWith(Subject.GROUPS) * 5);
-        assertThat(run.takeovers()).isGreaterThan(run.seedsWith(Subject.GROUPS));
+        assertThat(failure.map(result -> result.failure() + "\n" + result.scenario())).isEmpty();
+        assertThat(runner.acknowledgedRecords()).isGreaterThan(runner.seeds() * 10);
+        assertThat(runner.leaderEpochs()).isGreaterThan(runner.seeds() * 2);
+        assertThat(runner.acknowledgedCommits()).isGreaterThan(runner.seedsWith(OptionalWorkload.GROUPS) * 5);
+        assertThat(runner.takeovers()).isGreaterThan(runner.seedsWith(OptionalWorkload.GROUPS));
     }
 
     /// Each of these seeds once exposed a bug in the broker or in a checker.
@@ -46,20 +46,20 @@ class SimulationTest {
                 50002266, 51000550, 60000006, 60003464, 60011654, 73036412, 83147613, 84043892,
                 90696365, 91072201, 91138364, 91378725, 95022500, 95255774, 102191072, 102242395
             })
-    void keepsItsPromisesForSeedsThatFailedBefore(long seed) {
-        var verdict =
-                Simulation.run(Mix.of(seed, EnumSet.noneOf(Fault.class)), Rules.PRODUCTION, false);
+    void passesRegressionSeeds(long seed) {
+        var result =
+                Simulation.run(Scenario.of(seed, EnumSet.noneOf(SimFault.class)), MutationHooks.PRODUCTION, false);
 
-        assertThat(verdict.failure()).isNull();
+        assertThat(result.failure()).isNull();
     }
 
     @Test
-    void theSameSeedIsTheSameHistory() {
+    void sameSeedProducesSameHistory() {
         for (int seed = 1; seed <= 40; seed++) {
-            var mix = Mix.of(seed, EnumSet.noneOf(Fault.class));
+            var scenario = Scenario.of(seed, EnumSet.noneOf(SimFault.class));
 
-            var once = Simulation.run(mix, Rules.PRODUCTION, false);
-            var again = Simulation.run(mix, Rules.PRODUCTION, true);
+            var once = Simulation.run(scenario, MutationHooks.PRODUCTION, false);
+            var again = Simulation.run(scenario, MutationHooks.PRODUCTION, true);
 
             assertThat(again.traceHash()).isEqualTo(once.traceHash());
             assertThat(again.events()).isEqualTo(once.events());
@@ -68,22 +68,22 @@ class SimulationTest {
     }
 
     @Test
-    void everyFaultIsDrawnAndNoneIsForced() {
-        var drawn = EnumSet.noneOf(Fault.class);
+    void everyFaultIsDrawnAndCanBeExcluded() {
+        var drawn = EnumSet.noneOf(SimFault.class);
         for (int seed = 1; seed <= 200; seed++) {
-            drawn.addAll(Mix.of(seed, EnumSet.noneOf(Fault.class)).faults());
+            drawn.addAll(Scenario.of(seed, EnumSet.noneOf(SimFault.class)).faults());
         }
-        assertThat(drawn).isEqualTo(EnumSet.allOf(Fault.class));
-        assertThat(Mix.of(1, EnumSet.allOf(Fault.class)).faults()).isEmpty();
+        assertThat(drawn).isEqualTo(EnumSet.allOf(SimFault.class));
+        assertThat(Scenario.of(1, EnumSet.allOf(SimFault.class)).faults()).isEmpty();
     }
 
     @Test
-    void aBrokenInvariantIsAViolationEvenWhereItIsSwallowed() {
+    void reportsInvariantErrorEvenIfItIsSwallowed() {
         // given
-        var mistaken =
-                new Rules() {
+        var faultyHooks =
+                new MutationHooks() {
                     @Override
-                    public boolean answersBeforeCommit() {
+                    public boolean acknowledgesBeforeCommit() {
                         return CompletableFuture.runAsync(
                                         () -> Invariant.check(false, "term fell to %s", 3),
                                         Runnable::run)
@@ -92,48 +92,48 @@ class SimulationTest {
                 };
 
         // when
-        var verdict = Simulation.run(Mix.of(1, EnumSet.noneOf(Fault.class)), mistaken, false);
+        var result = Simulation.run(Scenario.of(1, EnumSet.noneOf(SimFault.class)), faultyHooks, false);
 
         // then
-        assertThat(verdict.failure()).contains("InvariantError: term fell to 3 at ");
+        assertThat(result.failure()).contains("InvariantError: term fell to 3 at ");
     }
 
     /// The seed must still fail with the remaining faults.
     @Test
     void shrinksAFailureToTheFaultsThatItNeeds() {
-        var mutant = Mutant.COMMITS_BELOW_MIN_ISR;
+        var mutant = ReplicationMutant.COMMITS_BELOW_MIN_ISR;
         var failure =
                 LongStream.rangeClosed(1, 200)
-                        .mapToObj(seed -> Mix.of(seed, EnumSet.noneOf(Fault.class)))
-                        .map(mix -> Simulation.run(mix, mutant, false))
-                        .filter(Verdict::failed)
-                        .filter(verdict -> verdict.mix().faults().size() > 4)
+                        .mapToObj(seed -> Scenario.of(seed, EnumSet.noneOf(SimFault.class)))
+                        .map(scenario -> Simulation.run(scenario, mutant, false))
+                        .filter(SeedResult::failed)
+                        .filter(result -> result.scenario().faults().size() > 4)
                         .findFirst()
                         .orElseThrow();
 
-        var shrunk = SeedRun.shrunk(failure, mutant);
+        var shrunk = SeedRunner.shrink(failure, mutant);
 
         assertThat(shrunk.failed()).isTrue();
-        assertThat(failure.mix().faults()).containsAll(shrunk.mix().faults());
-        assertThat(shrunk.mix().faults().size()).isLessThan(failure.mix().faults().size());
+        assertThat(failure.scenario().faults()).containsAll(shrunk.scenario().faults());
+        assertThat(shrunk.scenario().faults().size()).isLessThan(failure.scenario().faults().size());
     }
 
     @Test
-    void aRunThatKeepsGoingNamesEverySeedThatFailed() {
+    void keepGoingListsEveryFailedSeed() {
         // given
-        var mutant = Mutant.ANSWERS_BEFORE_COMMIT;
+        var mutant = ReplicationMutant.ANSWERS_BEFORE_COMMIT;
         var failing =
                 LongStream.rangeClosed(1, 6)
                         .boxed()
                         .filter(seed ->
-                                Simulation.run(Mix.of(seed, Set.of()), mutant, false).failed())
+                                Simulation.run(Scenario.of(seed, Set.of()), mutant, false).failed())
                         .toList();
-        var run = new SeedRun(mutant, Set.of(), Set.of(), true);
+        var runner = new SeedRunner(mutant, Set.of(), Set.of(), true);
 
         // when
-        run.run(1, 6, System.nanoTime() + 600_000_000_000L);
+        runner.run(1, 6, System.nanoTime() + 600_000_000_000L);
 
         // then
-        assertThat(run.failedSeeds()).hasSizeGreaterThan(1).isEqualTo(failing);
+        assertThat(runner.failedSeeds()).hasSizeGreaterThan(1).isEqualTo(failing);
     }
 }

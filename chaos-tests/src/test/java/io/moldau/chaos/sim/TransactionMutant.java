@@ -1,15 +1,15 @@
 package io.moldau.chaos.sim;
 
 import com.google.errorprone.annotations.Immutable;
-import io.moldau.chaos.sim.world.Rules;
+import io.moldau.chaos.sim.world.MutationHooks;
 import io.moldau.env.sim.SimDisk;
 import io.moldau.metadata.MetadataCommand;
-import io.moldau.metadata.MetadataCommand.BeginProducer;
 import io.moldau.metadata.MetadataCommand.CommitBlock;
-import io.moldau.metadata.MetadataCommand.CommitInTransaction;
+import io.moldau.metadata.MetadataCommand.ConfirmTxnMarkers;
 import io.moldau.metadata.MetadataCommand.EndTransaction;
-import io.moldau.metadata.MetadataCommand.Marker;
-import io.moldau.metadata.MetadataCommand.NoteMarkers;
+import io.moldau.metadata.MetadataCommand.InitProducerId;
+import io.moldau.metadata.MetadataCommand.TxnMarker;
+import io.moldau.metadata.MetadataCommand.TxnOffsetCommit;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionId;
@@ -21,41 +21,41 @@ import java.util.function.Predicate;
 
 /// Bugs injected into a node's submission of transaction commands, and into its index of aborted
 /// transactions. The simulator must detect each of them.
-public enum TransactionMutant implements Rules {
+public enum TransactionMutant implements MutationHooks {
     /// Acknowledges a transaction commit before the quorum has committed the command.
-    TELLS_OF_COMMITS_TOO_EARLY(TransactionMutant::early),
+    TELLS_OF_COMMITS_TOO_EARLY(TransactionMutant::acknowledgeCommitEarly),
     /// Ends whichever transaction is open for the transactional ID, regardless of the producer
     /// epoch (KIP-890).
-    ENDS_WHAT_IS_OPEN(TransactionMutant::anyEpoch),
+    ENDS_WHAT_IS_OPEN(TransactionMutant::endAnyEpoch),
     /// Does not bump the producer epoch at the end of a transaction, although the client relies on
     /// it (KAFKA-17754).
-    KEEPS_THE_EPOCH(TransactionMutant::sameEpoch),
+    KEEPS_THE_EPOCH(TransactionMutant::keepEpoch),
     /// Initializes a new producer without aborting the previous producer's open transaction.
-    INHERITS_WHAT_IS_OPEN(TransactionMutant::heir),
+    INHERITS_WHAT_IS_OPEN(TransactionMutant::inheritOpenTransaction),
     /// Reports success for the `EndTxn` request of a fenced producer.
-    FORGIVES_THE_FENCED(TransactionMutant::forgiving),
+    FORGIVES_THE_FENCED(TransactionMutant::hideRejection),
     /// Confirms transaction markers without writing them.
-    FORGETS_MARKERS(TransactionMutant::withoutMarkers),
+    FORGETS_MARKERS(TransactionMutant::skipAllMarkers),
     /// Turns some aborts into commits.
-    COMMITS_WHAT_IS_GIVEN_UP(TransactionMutant::commitsAll),
+    COMMITS_WHAT_IS_GIVEN_UP(TransactionMutant::commitSomeAborts),
     /// Commits offsets when they are sent, instead of when their transaction commits.
-    SHOWS_OFFSETS_TOO_EARLY(TransactionMutant::offsetsAtOnce),
+    SHOWS_OFFSETS_TOO_EARLY(TransactionMutant::commitOffsetsImmediately),
     /// Acknowledges offsets without adding them to the transaction.
-    FORGETS_OFFSETS(TransactionMutant::withoutOffsets),
+    FORGETS_OFFSETS(TransactionMutant::dropOffsets),
     /// Commits the offsets of an aborted transaction.
-    MOVES_OFFSETS_ALL_THE_SAME(TransactionMutant::offsetsOfTheAborted),
+    MOVES_OFFSETS_ALL_THE_SAME(TransactionMutant::commitAbortedOffsets),
     /// Counts an unconfirmed marker for the producer's next transaction as well.
-    MARKS_THE_WRONG_EPOCH(TransactionMutant::nextEpochToo),
+    MARKS_THE_WRONG_EPOCH(TransactionMutant::reusePreviousMarkers),
     /// Skips the marker of a partition whose leader has changed.
-    FORGETS_A_PARTITION_AT_A_TAKEOVER(TransactionMutant::withoutTakenOver),
+    FORGETS_A_PARTITION_AT_A_TAKEOVER(TransactionMutant::skipMarkersAfterLeaderChange),
     /// Loses the aborted transaction indexes at each restart.
     LOSES_WHAT_WAS_ABORTED(MetadataStore::submit) {
         @Override
         public void beforeRecovery(SimDisk disk, Path root) {
-            for (var folder : disk.list(root)) {
-                disk.list(root.resolve(folder)).stream()
+            for (var directory : disk.list(root)) {
+                disk.list(root.resolve(directory)).stream()
                         .filter(name -> name.endsWith(".txnindex"))
-                        .forEach(name -> disk.delete(root.resolve(folder, name)));
+                        .forEach(name -> disk.delete(root.resolve(directory, name)));
             }
         }
     },
@@ -64,7 +64,7 @@ public enum TransactionMutant implements Rules {
     TELLS_OLD_OFFSETS(MetadataStore::submit) {
         @Override
         public MetadataStore transactionStore(MetadataStore store) {
-            return new ChangedStore(store) {
+            return new DelegatingStore(store) {
                 @Override
                 public CompletableFuture<?> barrier() {
                     return CompletableFuture.completedFuture(null);
@@ -86,7 +86,7 @@ public enum TransactionMutant implements Rules {
 
     @Override
     public MetadataStore transactionStore(MetadataStore store) {
-        return new ChangedStore(store) {
+        return new DelegatingStore(store) {
             @Override
             public CompletableFuture<Outcome> submit(MetadataCommand command) {
                 return submission.submit(store, command);
@@ -94,134 +94,134 @@ public enum TransactionMutant implements Rules {
         };
     }
 
-    private static CompletableFuture<Outcome> early(MetadataStore store, MetadataCommand command) {
-        var decided = store.submit(command);
+    private static CompletableFuture<Outcome> acknowledgeCommitEarly(MetadataStore store, MetadataCommand command) {
+        var future = store.submit(command);
         return command instanceof EndTransaction end && end.isCommit()
-                ? CompletableFuture.completedFuture(new Outcome.ProducerBegun(next(end.producer())))
-                : decided;
+                ? CompletableFuture.completedFuture(new Outcome.ProducerEpochAssigned(bumpEpoch(end.producer())))
+                : future;
     }
 
-    private static ProducerEpoch next(ProducerEpoch producer) {
+    private static ProducerEpoch bumpEpoch(ProducerEpoch producer) {
         return new ProducerEpoch(producer.producerId(), (short) (producer.epoch() + 1));
     }
 
-    private static CompletableFuture<Outcome> anyEpoch(
+    private static CompletableFuture<Outcome> endAnyEpoch(
             MetadataStore store, MetadataCommand command) {
         if (command instanceof EndTransaction end) {
-            var known = store.image().transactions().get(end.transactionalId());
-            if (known != null && known.open() != null) {
-                return store.submit(ending(end, known.producer(), end.isCommit(), true));
+            var transaction = store.image().transactions().get(end.transactionalId());
+            if (transaction != null && transaction.open() != null) {
+                return store.submit(endCommand(end, transaction.producer(), end.isCommit(), true));
             }
         }
         return store.submit(command);
     }
 
-    private static EndTransaction ending(
+    private static EndTransaction endCommand(
             EndTransaction end, ProducerEpoch producer, boolean isCommit, boolean nextEpoch) {
         return new EndTransaction(
                 end.transactionalId(), producer, isCommit, nextEpoch, end.nowMs());
     }
 
-    private static CompletableFuture<Outcome> sameEpoch(
+    private static CompletableFuture<Outcome> keepEpoch(
             MetadataStore store, MetadataCommand command) {
         return store.submit(
                 command instanceof EndTransaction end
-                        ? ending(end, end.producer(), end.isCommit(), false)
+                        ? endCommand(end, end.producer(), end.isCommit(), false)
                         : command);
     }
 
-    private static CompletableFuture<Outcome> heir(MetadataStore store, MetadataCommand command) {
-        if (command instanceof BeginProducer begin) {
-            var known = store.image().transactions().get(begin.transactionalId());
-            if (known != null && known.open() != null) {
+    private static CompletableFuture<Outcome> inheritOpenTransaction(MetadataStore store, MetadataCommand command) {
+        if (command instanceof InitProducerId begin) {
+            var transaction = store.image().transactions().get(begin.transactionalId());
+            if (transaction != null && transaction.open() != null) {
                 return CompletableFuture.completedFuture(
-                        new Outcome.ProducerBegun(known.producer()));
+                        new Outcome.ProducerEpochAssigned(transaction.producer()));
             }
         }
         return store.submit(command);
     }
 
-    private static CompletableFuture<Outcome> forgiving(
+    private static CompletableFuture<Outcome> hideRejection(
             MetadataStore store, MetadataCommand command) {
         return store.submit(command)
                 .thenApply(outcome ->
-                        command instanceof EndTransaction end && outcome instanceof Outcome.Refused
-                                ? new Outcome.ProducerBegun(next(end.producer()))
+                        command instanceof EndTransaction end && outcome instanceof Outcome.Rejected
+                                ? new Outcome.ProducerEpochAssigned(bumpEpoch(end.producer()))
                                 : outcome);
     }
 
-    private static CompletableFuture<Outcome> withoutMarkers(
+    private static CompletableFuture<Outcome> skipAllMarkers(
             MetadataStore store, MetadataCommand command) {
-        return forgetting(store, command, _ -> true);
+        return skipMarkers(store, command, _ -> true);
     }
 
-    private static CompletableFuture<Outcome> withoutTakenOver(
+    private static CompletableFuture<Outcome> skipMarkersAfterLeaderChange(
             MetadataStore store, MetadataCommand command) {
-        return forgetting(store, command, id -> isTakenOver(id, store));
+        return skipMarkers(store, command, id -> hasChangedLeader(id, store));
     }
 
-    private static boolean isTakenOver(PartitionId id, MetadataStore store) {
+    private static boolean hasChangedLeader(PartitionId id, MetadataStore store) {
         return store.image().topic(id.topicId()).partitions().get(id.partition()).leaderEpoch() > 0;
     }
 
-    private static CompletableFuture<Outcome> nextEpochToo(
+    private static CompletableFuture<Outcome> reusePreviousMarkers(
             MetadataStore store, MetadataCommand command) {
         if (command instanceof EndTransaction end && end.producer().epoch() > 0) {
             var producer = end.producer();
             var previous = new ProducerEpoch(producer.producerId(), (short) (producer.epoch() - 1));
-            var decided = store.image().transactions().decided(previous);
-            if (decided != null) {
-                return forgetting(store, command, decided.unmarked()::contains);
+            var previousTransaction = store.image().transactions().decided(previous);
+            if (previousTransaction != null) {
+                return skipMarkers(store, command, previousTransaction.pendingMarkers()::contains);
             }
         }
         return store.submit(command);
     }
 
-    private static CompletableFuture<Outcome> forgetting(
-            MetadataStore store, MetadataCommand command, Predicate<PartitionId> isForgotten) {
-        var decided = store.submit(command);
+    private static CompletableFuture<Outcome> skipMarkers(
+            MetadataStore store, MetadataCommand command, Predicate<PartitionId> isSkipped) {
+        var future = store.submit(command);
         if (command instanceof EndTransaction end) {
-            var known = store.image().transactions().get(end.transactionalId());
-            if (known != null && known.open() != null) {
-                var markers = new ArrayList<Marker>();
-                known.open().partitions().stream()
-                        .filter(isForgotten)
-                        .forEach(partition -> markers.add(new Marker(end.producer(), partition)));
-                var _ = store.submit(new NoteMarkers(markers));
+            var transaction = store.image().transactions().get(end.transactionalId());
+            if (transaction != null && transaction.open() != null) {
+                var markers = new ArrayList<TxnMarker>();
+                transaction.open().partitions().stream()
+                        .filter(isSkipped)
+                        .forEach(partition -> markers.add(new TxnMarker(end.producer(), partition)));
+                var _ = store.submit(new ConfirmTxnMarkers(markers));
             }
         }
-        return decided;
+        return future;
     }
 
-    private static CompletableFuture<Outcome> commitsAll(
+    private static CompletableFuture<Outcome> commitSomeAborts(
             MetadataStore store, MetadataCommand command) {
         return store.submit(
                 command instanceof EndTransaction end && end.nowMs() % 7 == 0
-                        ? ending(end, end.producer(), true, true)
+                        ? endCommand(end, end.producer(), true, true)
                         : command);
     }
 
-    private static CompletableFuture<Outcome> offsetsAtOnce(
+    private static CompletableFuture<Outcome> commitOffsetsImmediately(
             MetadataStore store, MetadataCommand command) {
-        if (command instanceof CommitInTransaction commit) {
+        if (command instanceof TxnOffsetCommit commit) {
             var _ = store.submit(new CommitBlock(commit.offsets()));
         }
         return store.submit(command);
     }
 
-    private static CompletableFuture<Outcome> withoutOffsets(
+    private static CompletableFuture<Outcome> dropOffsets(
             MetadataStore store, MetadataCommand command) {
-        return command instanceof CommitInTransaction
+        return command instanceof TxnOffsetCommit
                 ? CompletableFuture.completedFuture(new Outcome.Done())
                 : store.submit(command);
     }
 
-    private static CompletableFuture<Outcome> offsetsOfTheAborted(
+    private static CompletableFuture<Outcome> commitAbortedOffsets(
             MetadataStore store, MetadataCommand command) {
         if (command instanceof EndTransaction end && !end.isCommit()) {
-            var known = store.image().transactions().get(end.transactionalId());
-            if (known != null && known.open() != null) {
-                for (var commits : known.open().offsets().values()) {
+            var transaction = store.image().transactions().get(end.transactionalId());
+            if (transaction != null && transaction.open() != null) {
+                for (var commits : transaction.open().offsets().values()) {
                     for (var commit : commits) {
                         var _ = store.submit(new CommitBlock(commit.block()));
                     }

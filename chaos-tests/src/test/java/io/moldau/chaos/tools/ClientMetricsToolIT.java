@@ -2,7 +2,7 @@ package io.moldau.chaos.tools;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import java.util.List;
 import java.util.stream.Stream;
@@ -14,17 +14,17 @@ class ClientMetricsToolIT {
     private static final String ALTER =
             "--alter --name slow --metrics org.apache.kafka. --interval 1000 --match client_id=a.*";
 
-    private final StockTools tools = new StockTools("4.3.1");
+    private final KafkaTools tools = new KafkaTools("4.3.1");
 
     @Test
-    void asksClientsForTheirMetricsAndStopsAsking() throws Exception {
-        try (var broker = BrokerProcess.start(Acceptance.launch("client-metrics-tool"))) {
-            var shown =
+    void createsDescribesAndDeletesASubscription() throws Exception {
+        try (var broker = BrokerProcess.start(AcceptanceSupport.launch("client-metrics-tool"))) {
+            var outputs =
                     Stream.of(ALTER, "--describe", "--delete --name slow", "--list")
-                            .map(line -> shown(broker, line))
+                            .map(line -> runTool(broker, line))
                             .toList();
 
-            assertThat(shown)
+            assertThat(outputs)
                     .containsExactly(
                             "Altered client metrics config for slow.",
                             """
@@ -38,7 +38,7 @@ class ClientMetricsToolIT {
         }
     }
 
-    private String shown(BrokerProcess broker, String line) {
+    private String runTool(BrokerProcess broker, String line) {
         var arguments = Stream.of("--bootstrap-server", broker.bootstrap());
         List<String> all = Stream.concat(arguments, Stream.of(line.split(" "))).toList();
         return tools.run("kafka-client-metrics", all, "").output().strip();

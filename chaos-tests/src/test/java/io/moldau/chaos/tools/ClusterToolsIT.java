@@ -1,6 +1,6 @@
 package io.moldau.chaos.tools;
 
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.run.AcceptanceSupport;
 import org.junit.jupiter.api.Test;
 
 /// Runs Kafka's tools while nodes of a three-node cluster fail and return, and compares the output
@@ -8,14 +8,14 @@ import org.junit.jupiter.api.Test;
 class ClusterToolsIT {
     @Test
     void showReplicasAndLeadersAsKafkaDoes() {
-        try (var session =
-                new ClusterSession(
-                        new StockTools("4.3.1"),
-                        Acceptance.cluster(
+        try (var runner =
+                new ClusterScriptRunner(
+                        new KafkaTools("4.3.1"),
+                        AcceptanceSupport.cluster(
                                 "cluster-tools", 3, "auto.leader.rebalance.enable=false"))) {
-            session.start();
-            var shown = session.play(Script.load("/tools/replicas.script"));
-            Goldens.judge("replicas", "tools-replicas", shown);
+            runner.start();
+            var outputs = runner.execute(ToolScript.load("/tools/replicas.script"));
+            GoldenFiles.assertMatches("replicas", "tools-replicas", outputs);
         }
     }
 }

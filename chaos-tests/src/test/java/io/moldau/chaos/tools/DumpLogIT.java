@@ -8,7 +8,7 @@ import io.moldau.log.AppendResult;
 import io.moldau.log.LogConfig;
 import io.moldau.log.LogDirectory;
 import io.moldau.log.PartitionLog;
-import io.moldau.log.batch.EndMarker;
+import io.moldau.log.batch.TxnEndMarker;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,14 +28,14 @@ import org.junit.jupiter.api.io.TempDir;
 class DumpLogIT {
     private static final long NOW = System.currentTimeMillis();
     private static final int EPOCH = 2;
-    private static final long ANNA = 7;
-    private static final long BERT = 8;
+    private static final long FIRST_PRODUCER_ID = 7;
+    private static final long SECOND_PRODUCER_ID = 8;
 
     @TempDir Path root;
-    private int sent;
+    private int recordCount;
 
     @Test
-    void stockDumpLogReadsAllOurFiles() throws Exception {
+    void kafkaDumpLogReadsEveryFileType() throws Exception {
         // given
         try (var directory = LogDirectory.open(root, Clock.system(), 16)) {
             fill(
@@ -61,44 +61,44 @@ class DumpLogIT {
                 .doesNotContain("Exception")
                 .doesNotContain("is invalid")
                 .doesNotContain("Found timestamp");
-        for (var kind : List.of(".log", ".index", ".timeindex", ".snapshot", ".txnindex")) {
+        for (var suffix : List.of(".log", ".index", ".timeindex", ".snapshot", ".txnindex")) {
             assertThat(dumped.lines().filter(line -> line.startsWith("Dumping")))
-                    .anyMatch(line -> line.endsWith(kind));
+                    .anyMatch(line -> line.endsWith(suffix));
         }
     }
 
     private void fill(PartitionLog log) {
         for (int round = 0; round < 8; round++) {
-            send(log, ANNA, 0, 3 * round, 3);
-            plain(log, 5);
-            send(log, BERT, round, 0, 2);
-            end(log, ANNA, 0, round % 2 == 0);
-            end(log, BERT, round + 1, true); // KIP-890: the marker bumps the epoch.
+            appendTransactional(log, FIRST_PRODUCER_ID, 0, 3 * round, 3);
+            appendNonTransactional(log, 5);
+            appendTransactional(log, SECOND_PRODUCER_ID, round, 0, 2);
+            appendMarker(log, FIRST_PRODUCER_ID, 0, round % 2 == 0);
+            appendMarker(log, SECOND_PRODUCER_ID, round + 1, true); // KIP-890: the marker bumps the epoch.
         }
-        send(log, BERT, 8, 0, 1);
+        appendTransactional(log, SECOND_PRODUCER_ID, 8, 0, 1);
     }
 
-    private void plain(PartitionLog log, int count) {
+    private void appendNonTransactional(PartitionLog log, int count) {
         var batch = MemoryRecords.withRecords(Compression.gzip().build(), records(count));
         log.append(batch.buffer(), AppendMode.CLIENT, EPOCH, NOW);
     }
 
-    private void send(PartitionLog log, long producer, int epoch, int sequence, int count) {
+    private void appendTransactional(PartitionLog log, long producerId, int epoch, int sequence, int count) {
         var batch =
                 MemoryRecords.withTransactionalRecords(
-                        Compression.NONE, producer, (short) epoch, sequence, records(count));
+                        Compression.NONE, producerId, (short) epoch, sequence, records(count));
         var result = log.append(batch.buffer(), AppendMode.TRANSACTION, EPOCH, NOW);
         assertThat(result).isInstanceOf(AppendResult.Appended.class);
     }
 
-    private static void end(PartitionLog log, long producer, int epoch, boolean commits) {
-        log.appendMarker(new EndMarker(producer, (short) epoch, 4, commits), EPOCH, NOW);
+    private static void appendMarker(PartitionLog log, long producerId, int epoch, boolean commit) {
+        log.appendMarker(new TxnEndMarker(producerId, (short) epoch, 4, commit), EPOCH, NOW);
     }
 
     private SimpleRecord[] records(int count) {
         var records = new SimpleRecord[count];
         for (int i = 0; i < count; i++) {
-            var value = ("value " + sent++).getBytes(StandardCharsets.UTF_8);
+            var value = ("value " + recordCount++).getBytes(StandardCharsets.UTF_8);
             records[i] = new SimpleRecord(NOW, new byte[] {'k'}, value);
         }
         return records;
@@ -113,7 +113,7 @@ class DumpLogIT {
         }
         var names = files.stream().map(Path::toString).collect(Collectors.joining(","));
         var result =
-                new StockTools("4.3.1")
+                new KafkaTools("4.3.1")
                         .run("kafka-dump-log", List.of("--files", names, "--print-data-log"), "");
         assertThat(result.exitStatus()).isZero();
         return result.output() + result.errors();

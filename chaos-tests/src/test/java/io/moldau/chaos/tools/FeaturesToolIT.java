@@ -3,7 +3,7 @@ package io.moldau.chaos.tools;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.released.ReleasedData;
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.metadata.ClusterImage;
 import java.util.stream.Collectors;
@@ -17,16 +17,16 @@ class FeaturesToolIT {
     private static final int NEWEST = ClusterImage.FEATURE_LEVEL;
 
     @Test
-    void finishesAnUpgradeOnceAndForAll() throws Exception {
+    void finalizesAnUpgradeIrreversibly() throws Exception {
         // given
         var launch =
-                Acceptance.launch("features-tool")
+                AcceptanceSupport.launch("features-tool")
                         .withOverrides("cluster.upgrade.finalize.after.ms=-1");
         ReleasedData.unpack("stopped", launch.home().resolve("data"));
-        var tools = new StockTools("4.3.1");
+        var tools = new KafkaTools("4.3.1");
         try (var broker = BrokerProcess.start(launch)) {
             // when
-            var shown =
+            var outputs =
                     Stream.of(
                                     "describe",
                                     "downgrade --feature %s=%s".formatted(FEATURE, NEWEST),
@@ -36,34 +36,34 @@ class FeaturesToolIT {
                                     "upgrade --feature %s=%s".formatted(FEATURE, NEWEST),
                                     "describe",
                                     "downgrade --feature %s=1".formatted(FEATURE))
-                            .map(line -> shown(tools, broker, line))
+                            .map(line -> runTool(tools, broker, line))
                             .toList();
 
             // then
-            assertThat(shown)
+            assertThat(outputs)
                     .containsExactly(
-                            described(1),
+                            describeOutput(1),
                             "Could not downgrade %s to %s. The cluster is at feature level 1: only an upgrade leads to %2$s. (status 1)"
                                     .formatted(FEATURE, NEWEST),
                             "Could not upgrade %s to %s. Node 1 knows feature level %s, not %2$s: upgrade it, or remove it if it is gone. (status 1)"
                                     .formatted(FEATURE, NEWEST + 1, NEWEST),
                             "%s can be upgraded to %s. (status 0)".formatted(FEATURE, NEWEST),
-                            described(1),
+                            describeOutput(1),
                             "%s was upgraded to %s. (status 0)".formatted(FEATURE, NEWEST),
-                            described(NEWEST),
+                            describeOutput(NEWEST),
                             "Could not downgrade %s to 1. The cluster has reached feature level %s and cannot go back to 1. (status 1)"
                                     .formatted(FEATURE, NEWEST));
         }
     }
 
-    private static String described(int level) {
+    private static String describeOutput(int level) {
         return "Feature: %s SupportedMinVersion: 1 SupportedMaxVersion: %s FinalizedVersionLevel: %s (status 0)"
                 .formatted(FEATURE, NEWEST, level);
     }
 
     /// Runs the tool and returns its output for `moldau.version`, without the epoch, followed by
     /// the exit status.
-    private static String shown(StockTools tools, BrokerProcess broker, String line) {
+    private static String runTool(KafkaTools tools, BrokerProcess broker, String line) {
         var arguments =
                 Stream.concat(
                                 Stream.of("--bootstrap-server", broker.bootstrap()),
@@ -72,8 +72,8 @@ class FeaturesToolIT {
         var result = tools.run(TOOL, arguments, "");
         return result.output()
                         .lines()
-                        .filter(shown -> shown.contains(FEATURE))
-                        .map(shown -> shown.replaceAll("Epoch: .*", "").replaceAll("\\s+", " "))
+                        .filter(outputLine -> outputLine.contains(FEATURE))
+                        .map(outputLine -> outputLine.replaceAll("Epoch: .*", "").replaceAll("\\s+", " "))
                         .map(String::strip)
                         .collect(Collectors.joining("\n"))
                 + " (status %s)".formatted(result.exitStatus());

@@ -2,8 +2,8 @@ package io.moldau.chaos.tools;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.chaos.run.Acceptance;
-import io.moldau.chaos.run.Topics;
+import io.moldau.chaos.run.AcceptanceSupport;
+import io.moldau.chaos.run.TopicFixtures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,32 +25,32 @@ class TextFileIT {
 
     @Test
     void returnsEveryLineInTheOrderOfItsKey() throws Exception {
-        var tools = new StockTools("4.3.1");
-        try (var broker = Acceptance.startBroker("text-file")) {
-            Topics.create(broker.bootstrap(), "novel", 4);
-            var file = Acceptance.work().resolve("novel.txt");
+        var tools = new KafkaTools("4.3.1");
+        try (var broker = AcceptanceSupport.startBroker("text-file")) {
+            TopicFixtures.create(broker.bootstrap(), "novel", 4);
+            var file = AcceptanceSupport.workDirectory().resolve("novel.txt");
             var written = write(file);
             var common = List.of("--bootstrap-server", broker.bootstrap(), "--topic", "novel");
 
-            var producer = new ArrayList<>(common);
-            producer.addAll(
+            var producerArguments = new ArrayList<>(common);
+            producerArguments.addAll(
                     List.of(
                             "--reader-property",
                             "parse.key=true",
                             "--reader-property",
                             "key.separator=:"));
-            var sent = tools.start("kafka-console-producer", producer, file).await();
+            var sent = tools.start("kafka-console-producer", producerArguments, file).await();
             assertThat(sent.exitStatus()).as(sent.errors()).isZero();
 
-            var consumer = new ArrayList<>(common);
-            consumer.addAll(List.of("--from-beginning", "--max-messages", Integer.toString(LINES)));
-            consumer.addAll(
+            var consumerArguments = new ArrayList<>(common);
+            consumerArguments.addAll(List.of("--from-beginning", "--max-messages", Integer.toString(LINES)));
+            consumerArguments.addAll(
                     List.of(
                             "--formatter-property",
                             "print.key=true",
                             "--formatter-property",
                             "key.separator=:"));
-            var read = tools.run("kafka-console-consumer", consumer, "");
+            var read = tools.run("kafka-console-consumer", consumerArguments, "");
             assertThat(read.exitStatus()).as(read.errors()).isZero();
             assertThat(byKey(read.output().lines().toList())).isEqualTo(byKey(written));
         }

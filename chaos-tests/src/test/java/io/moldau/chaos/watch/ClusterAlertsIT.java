@@ -3,9 +3,9 @@ package io.moldau.chaos.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.cluster.ClusterView;
-import io.moldau.chaos.load.Producers;
-import io.moldau.chaos.load.SteadyGroup;
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.load.IdempotentProducers;
+import io.moldau.chaos.load.StableGroup;
+import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.ClusterProcess;
 import java.io.IOException;
 import java.util.List;
@@ -24,33 +24,33 @@ class ClusterAlertsIT {
     private static final int AHEAD = 2;
     private static final int BEHIND = 3;
     private static final String ORDERS = "orders";
-    private static final String BOLD = "bold";
+    private static final String UNCLEAN_TOPIC = "bold";
 
     @Test
-    void boardsHaveDataAndEachAlertItsCause() throws Exception {
-        try (var cluster = Acceptance.startCluster("cluster-alerts", NODES);
+    void dashboardsHaveDataAndAlertsFireOnlyForTheirCause() throws Exception {
+        try (var cluster = AcceptanceSupport.startCluster("cluster-alerts", NODES);
                 var view = new ClusterView(cluster.bootstrap())) {
             view.awaitNodes(NODES);
             createTopics(view);
-            var ports =
+            var adminAddresses =
                     IntStream.rangeClosed(1, NODES)
                             .mapToObj(id -> cluster.adminUri(id).getAuthority())
                             .toList();
             try (var prometheus =
-                    new Prometheus(Acceptance.work().resolve("cluster-prometheus"), ports)) {
-                underLoad(cluster.bootstrap(), prometheus);
-                whileNodesAreMissing(cluster, view, prometheus);
+                    new PrometheusProcess(AcceptanceSupport.workDirectory().resolve("cluster-prometheus"), adminAddresses)) {
+                verifyUnderLoad(cluster.bootstrap(), prometheus);
+                verifyWithNodesDown(cluster, view, prometheus);
             }
         }
     }
 
-    private static void underLoad(String bootstrap, Prometheus prometheus) throws IOException {
-        var producers = new Producers(bootstrap, ORDERS, NODES);
+    private static void verifyUnderLoad(String bootstrap, PrometheusProcess prometheus) throws IOException {
+        var producers = new IdempotentProducers(bootstrap, ORDERS, NODES);
         try (producers;
-                var _ = new SteadyGroup(bootstrap, "billing", ORDERS, 1)) {
+                var _ = new StableGroup(bootstrap, "billing", ORDERS, 1)) {
             producers.start(1);
-            prometheus.listen();
-            BoardQueries.assertAnswered(prometheus);
+            prometheus.startTrackingAlerts();
+            DashboardQueries.assertAllReturnData(prometheus);
         }
     }
 
@@ -60,38 +60,38 @@ class ClusterAlertsIT {
                         .configs(Map.of("min.insync.replicas", "3")));
         view.create(new NewTopic("alone", Map.of(0, List.of(BEHIND))));
         view.create(
-                new NewTopic(BOLD, Map.of(0, List.of(AHEAD, BEHIND)))
+                new NewTopic(UNCLEAN_TOPIC, Map.of(0, List.of(AHEAD, BEHIND)))
                         .configs(Map.of("unclean.leader.election.enable", "true")));
     }
 
-    private static void whileNodesAreMissing(
-            ClusterProcess cluster, ClusterView view, Prometheus prometheus) throws Exception {
+    private static void verifyWithNodesDown(
+            ClusterProcess cluster, ClusterView view, PrometheusProcess prometheus) throws Exception {
         cluster.node(BEHIND).kill();
         prometheus.awaitFiring(
                 "MoldauNodeDown",
                 "MoldauPartitionsOffline",
                 "MoldauTooFewInSync",
                 "MoldauUnderReplicated");
-        assertThat(new Board().alarming(prometheus))
+        assertThat(new GrafanaDashboard().nonGreenPanels(prometheus))
                 .containsExactly(
                         Map.entry("Below min.insync.replicas", "red"),
                         Map.entry("Nodes that do not answer", "red"),
                         Map.entry("Partitions without a leader", "red"),
                         Map.entry("Under-replicated", "orange"));
 
-        view.awaitIsr(BOLD, 1);
+        view.awaitIsr(UNCLEAN_TOPIC, 1);
         send(cluster.bootstrap());
         cluster.node(AHEAD).kill();
         prometheus.awaitFiring("MoldauNoController");
 
         cluster.node(BEHIND).start();
-        view.awaitLeader(BOLD, 0, BEHIND);
+        view.awaitLeader(UNCLEAN_TOPIC, 0, BEHIND);
         prometheus.awaitFiring("MoldauUncleanLeader");
 
         cluster.node(AHEAD).start();
         // This alert has a ten-minute window, so it is still firing.
         prometheus.awaitOnly("MoldauUncleanLeader");
-        prometheus.assertSilentElse();
+        prometheus.assertNoUnexpectedAlerts();
     }
 
     /// Produces a record that only one of the two replicas receives.
@@ -101,7 +101,7 @@ class ClusterAlertsIT {
                         Map.<String, Object>of("bootstrap.servers", bootstrap),
                         new StringSerializer(),
                         new StringSerializer())) {
-            producer.send(new ProducerRecord<>(BOLD, "one-has-it")).get();
+            producer.send(new ProducerRecord<>(UNCLEAN_TOPIC, "one-has-it")).get();
         }
     }
 }

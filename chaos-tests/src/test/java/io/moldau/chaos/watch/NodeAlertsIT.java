@@ -1,8 +1,8 @@
 package io.moldau.chaos.watch;
 
-import io.moldau.chaos.run.Acceptance;
+import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
-import io.moldau.chaos.run.Topics;
+import io.moldau.chaos.run.TopicFixtures;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -28,70 +28,70 @@ class NodeAlertsIT {
     private static final String TOPIC = "archive";
     private static final TopicPartition PARTITION = new TopicPartition(TOPIC, 0);
     private static final long ALMOST_A_WEEK_MS = TimeUnit.HOURS.toMillis(6 * 24 + 12);
-    private static final int FEW_FILES = 1_000;
+    private static final int FILE_LIMIT = 1_000;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
-    void eachMisfortuneOfANodeHasItsAlert() throws Exception {
-        try (var node = new IllNode(folder)) {
-            Topics.create(node.bootstrap(), TOPIC, 1);
+    void eachNodeFaultFiresItsAlert() throws Exception {
+        try (var node = new FaultInjectedNode(directory)) {
+            TopicFixtures.create(node.bootstrap(), TOPIC, 1);
             fill(node.bootstrap());
-            member(node.bootstrap(), "sleeping").close();
-            try (var prometheus = new Prometheus(folder.resolve("watch"), List.of(node.admin()))) {
-                prometheus.listen();
+            joinAndCommitZero(node.bootstrap(), "sleeping").close();
+            try (var prometheus = new PrometheusProcess(directory.resolve("watch"), List.of(node.adminAddress()))) {
+                prometheus.startTrackingAlerts();
 
-                node.setAhead(ALMOST_A_WEEK_MS);
+                node.setClockOffset(ALMOST_A_WEEK_MS);
                 prometheus.awaitFiring("MoldauOffsetsExpire");
 
-                try (var _ = member(node.bootstrap(), "stuck")) {
+                try (var _ = joinAndCommitZero(node.bootstrap(), "stuck")) {
                     prometheus.awaitFiring("MoldauGroupBehind");
                 }
 
-                node.certify(20);
+                node.installCertificate(20);
                 prometheus.awaitFiring("MoldauCertificateEnds");
 
-                node.damage(TOPIC);
+                node.corruptSegment(TOPIC);
                 prometheus.awaitFiring("MoldauLogDamaged");
                 // A Prometheus that first scrapes the node after the corruption was detected must
                 // also alert.
-                var later = folder.resolve("watch-later");
-                try (var newcomer = new Prometheus(later, List.of(node.admin()))) {
-                    newcomer.awaitOnly(
+                var secondHome = directory.resolve("watch-later");
+                try (var secondPrometheus = new PrometheusProcess(secondHome, List.of(node.adminAddress()))) {
+                    secondPrometheus.awaitOnly(
                             "MoldauCertificateEnds", "MoldauLogDamaged", "MoldauOffsetsExpire");
                 }
 
-                node.keepFree(0.5);
+                node.restartWithMinFreeSpace(0.5);
                 prometheus.awaitFiring("MoldauDiskFilling");
 
-                node.keepFree(2);
+                node.restartWithMinFreeSpace(2);
                 prometheus.awaitFiring("MoldauDiskFull");
 
-                node.loseDisk();
+                node.failSecondDirectory();
                 prometheus.awaitFiring("MoldauDiskFailed");
             }
         }
     }
 
     @Test
-    void aNodeThatCanTakeHardlyAnyMoreConnectionsHasItsAlert() throws Exception {
-        int adminPort = Acceptance.freePort();
+    void fileDescriptorShortageFiresAnAlert() throws Exception {
+        int adminPort = AcceptanceSupport.freePort();
         var launch =
-                Acceptance.launch("crowded")
+                AcceptanceSupport.launch("crowded")
                         .withOverrides("admin.listen=127.0.0.1:" + adminPort)
                         .withPrefix(
                                 "bash",
                                 "-c",
-                                "ulimit -n " + FEW_FILES + "; exec \"$@\"",
+                                "ulimit -n " + FILE_LIMIT + "; exec \"$@\"",
                                 "limited");
         var clients = new ArrayList<Socket>();
         try (var node = BrokerProcess.start(launch);
                 var prometheus =
-                        new Prometheus(
-                                folder.resolve("watch"), List.of("127.0.0.1:" + adminPort))) {
-            prometheus.listen();
+                        new PrometheusProcess(
+                                directory.resolve("watch"), List.of("127.0.0.1:" + adminPort))) {
+            prometheus.startTrackingAlerts();
 
-            for (int i = 0; i < FEW_FILES / 2; i++) {
+            for (int i = 0; i < FILE_LIMIT / 2; i++) {
                 clients.add(new Socket(InetAddress.getLoopbackAddress(), node.port()));
             }
 
@@ -106,16 +106,16 @@ class NodeAlertsIT {
     /// A single I/O thread serves all partitions and has to compress the output of a saturating
     /// producer.
     @Test
-    void aNodeWhoseThreadsHaveNoTimeLeftHasItsAlert() throws Exception {
-        int adminPort = Acceptance.freePort();
+    void saturatedThreadsFireAnAlert() throws Exception {
+        int adminPort = AcceptanceSupport.freePort();
         var launch =
-                Acceptance.launch("busy")
+                AcceptanceSupport.launch("busy")
                         .withOverrides("admin.listen=127.0.0.1:" + adminPort, "num.io.threads=1");
         try (var node = BrokerProcess.start(launch);
                 var prometheus =
-                        new Prometheus(
-                                folder.resolve("watch"), List.of("127.0.0.1:" + adminPort))) {
-            Topics.create(
+                        new PrometheusProcess(
+                                directory.resolve("watch"), List.of("127.0.0.1:" + adminPort))) {
+            TopicFixtures.create(
                     node.bootstrap(),
                     new NewTopic(TOPIC, 1, (short) 1)
                             .configs(
@@ -124,14 +124,14 @@ class NodeAlertsIT {
                                             "gzip",
                                             "compression.gzip.level",
                                             "9")));
-            prometheus.listen();
+            prometheus.startTrackingAlerts();
 
-            try (var _ = new Flood(node.bootstrap(), TOPIC)) {
+            try (var _ = new SaturatingProducer(node.bootstrap(), TOPIC)) {
                 prometheus.awaitFiring("MoldauBusy");
             }
 
             prometheus.awaitOnly();
-            prometheus.assertSilentElse();
+            prometheus.assertNoUnexpectedAlerts();
         }
     }
 
@@ -148,7 +148,7 @@ class NodeAlertsIT {
     }
 
     /// Joins a group, commits offset 0 and stops polling.
-    private static KafkaConsumer<byte[], byte[]> member(String bootstrap, String group) {
+    private static KafkaConsumer<byte[], byte[]> joinAndCommitZero(String bootstrap, String group) {
         var settings = Map.<String, Object>of("bootstrap.servers", bootstrap, "group.id", group);
         var member =
                 new KafkaConsumer<>(

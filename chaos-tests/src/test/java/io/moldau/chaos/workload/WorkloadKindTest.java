@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class WorkloadKindTest {
     @Test
-    void kindsAreNamedAsTheCommandLineHasThem() {
+    void parsesCommandLineNames() {
         // when
         var kinds = WorkloadKind.of(List.of("kafka-python", "assign"));
 
@@ -17,7 +17,7 @@ class WorkloadKindTest {
     }
 
     @Test
-    void aWrongNameIsAnsweredWithTheRightOnes() {
+    void errorForAnUnknownNameListsTheValidNames() {
         // when / then
         assertThatThrownBy(() -> WorkloadKind.of(List.of("tnx")))
                 .hasMessage(

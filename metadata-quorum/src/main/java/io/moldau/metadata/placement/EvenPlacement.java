@@ -27,76 +27,76 @@ import org.jspecify.annotations.Nullable;
 public final class EvenPlacement {
     /// The existing load, by node ID.
     ///
-    /// @param ofTopic the number of replicas of this topic
-    /// @param ofAll the number of replicas of all topics
-    /// @param ledOfTopic the number of this topic's partitions for which the node is the preferred
+    /// @param topicReplicas the number of replicas of this topic
+    /// @param totalReplicas the number of replicas of all topics
+    /// @param topicLeaders the number of this topic's partitions for which the node is the preferred
     ///     leader
-    /// @param ledOfAll the same for all topics
+    /// @param totalLeaders the same for all topics
     public record Load(
-            Map<Integer, Integer> ofTopic,
-            Map<Integer, Integer> ofAll,
-            Map<Integer, Integer> ledOfTopic,
-            Map<Integer, Integer> ledOfAll) {}
+            Map<Integer, Integer> topicReplicas,
+            Map<Integer, Integer> totalReplicas,
+            Map<Integer, Integer> topicLeaders,
+            Map<Integer, Integer> totalLeaders) {}
 
     /// With few partitions, an assignment may allow no even distribution of leaders, so other seeds
     /// are tried.
-    private static final int TRIES = 50;
+    private static final int MAX_ATTEMPTS = 50;
 
-    private static final int FEW = 100;
+    private static final int RETRY_PARTITIONS_MAX = 100;
 
     private static final class Node {
         final int id;
         final Rack rack;
-        int ofTopic;
-        int ofAll;
-        int led;
-        int ledOfAll;
-        int toTake;
-        int luck;
+        int topicReplicas;
+        int totalReplicas;
+        int topicLeaders;
+        int totalLeaders;
+        int unassigned;
+        int tieBreaker;
 
         Node(Candidate candidate, Rack rack, Load load) {
             id = candidate.id();
             this.rack = rack;
-            ofTopic = load.ofTopic().getOrDefault(id, 0);
-            ofAll = load.ofAll().getOrDefault(id, 0);
-            led = load.ledOfTopic().getOrDefault(id, 0);
-            ledOfAll = load.ledOfAll().getOrDefault(id, 0);
-            rack.ofTopic += ofTopic;
+            topicReplicas = load.topicReplicas().getOrDefault(id, 0);
+            totalReplicas = load.totalReplicas().getOrDefault(id, 0);
+            topicLeaders = load.topicLeaders().getOrDefault(id, 0);
+            totalLeaders = load.totalLeaders().getOrDefault(id, 0);
+            rack.topicReplicas += topicReplicas;
         }
 
-        void give() {
-            toTake++;
-            ofTopic++;
-            ofAll++;
-            rack.toTake++;
-            rack.ofTopic++;
+        void allotReplica() {
+            unassigned++;
+            topicReplicas++;
+            totalReplicas++;
+            rack.unassigned++;
+            rack.topicReplicas++;
         }
 
-        void take() {
-            toTake--;
-            rack.toTake--;
+        void assignReplica() {
+            unassigned--;
+            rack.unassigned--;
         }
     }
 
     private static final class Rack {
-        int ofTopic;
-        int toTake;
-        int luck;
+        int topicReplicas;
+        int unassigned;
+        int tieBreaker;
     }
 
     /// Prefers the least loaded node, then the least loaded rack. If every partition spans all
     /// racks, a rack's surplus can never be evened out later.
-    private static final Comparator<Node> LEAST =
-            Comparator.comparingInt((Node node) -> node.ofTopic)
-                    .thenComparingInt(node -> node.rack.ofTopic)
-                    .thenComparingInt(node -> node.ofAll)
-                    .thenComparingInt(node -> node.luck);
+    private static final Comparator<Node> LEAST_LOADED =
+            Comparator.comparingInt((Node node) -> node.topicReplicas)
+                    .thenComparingInt(node -> node.rack.topicReplicas)
+                    .thenComparingInt(node -> node.totalReplicas)
+                    .thenComparingInt(node -> node.tieBreaker);
 
     private final List<Node> nodes = new ArrayList<>();
     private final List<Rack> racks;
     private final int partitions;
     private final int replicas;
-    private final Random luck;
+    private final Random random;
 
     private EvenPlacement(
             List<Candidate> candidates, Load load, int partitions, int replicas, long seed) {
@@ -111,7 +111,7 @@ public final class EvenPlacement {
         racks = new ArrayList<>(byName.values());
         this.partitions = partitions;
         this.replicas = replicas;
-        luck = new Random(seed);
+        random = new Random(seed);
     }
 
     /// @param candidates at least `replicationFactor` nodes
@@ -127,16 +127,16 @@ public final class EvenPlacement {
                     replicationFactor + " replicas on " + candidates.size() + " nodes");
         }
         List<List<Integer>> best = List.of();
-        int smallest = Integer.MAX_VALUE;
-        int tries = partitionCount <= FEW ? TRIES : 1;
-        for (int i = 0; i < tries && smallest > 1; i++) {
+        int bestImbalance = Integer.MAX_VALUE;
+        int attempts = partitionCount <= RETRY_PARTITIONS_MAX ? MAX_ATTEMPTS : 1;
+        for (int i = 0; i < attempts && bestImbalance > 1; i++) {
             var placement =
                     new EvenPlacement(
                             candidates, load, partitionCount, replicationFactor, seed + i);
             var placed = placement.place();
-            int difference = placement.differenceOfLeaders();
-            if (difference < smallest) {
-                smallest = difference;
+            int imbalance = placement.leaderImbalance();
+            if (imbalance < bestImbalance) {
+                bestImbalance = imbalance;
                 best = placed;
             }
         }
@@ -144,93 +144,93 @@ public final class EvenPlacement {
     }
 
     private List<List<Integer>> place() {
-        share();
+        allotReplicas();
         var chosen = new ArrayList<List<Node>>(partitions);
         for (int i = 0; i < partitions; i++) {
-            chosen.add(next(partitions - i - 1));
+            chosen.add(selectReplicas(partitions - i - 1));
         }
         return led(chosen);
     }
 
-    private int differenceOfLeaders() {
-        var led = nodes.stream().mapToInt(node -> node.led).summaryStatistics();
-        return led.getMax() - led.getMin();
+    private int leaderImbalance() {
+        var leaderCounts = nodes.stream().mapToInt(node -> node.topicLeaders).summaryStatistics();
+        return leaderCounts.getMax() - leaderCounts.getMin();
     }
 
     /// Determines how many replicas each node receives.
-    private void share() {
-        shuffle();
-        boolean oneOfARack = racks.size() >= replicas;
-        int left = partitions * replicas;
-        if (!oneOfARack) {
+    private void allotReplicas() {
+        randomizeTieBreakers();
+        boolean onePerRack = racks.size() >= replicas;
+        int remaining = partitions * replicas;
+        if (!onePerRack) {
             for (var rack : racks) {
                 for (int i = 0; i < partitions; i++) {
-                    least(rack, Integer.MAX_VALUE).give();
-                    left--;
+                    leastLoaded(rack, Integer.MAX_VALUE).allotReplica();
+                    remaining--;
                 }
             }
         }
-        for (; left > 0; left--) {
-            least(null, oneOfARack ? partitions : Integer.MAX_VALUE).give();
+        for (; remaining > 0; remaining--) {
+            leastLoaded(null, onePerRack ? partitions : Integer.MAX_VALUE).allotReplica();
         }
     }
 
-    private Node least(@Nullable Rack only, int rackMax) {
+    private Node leastLoaded(@Nullable Rack onlyRack, int rackMax) {
         Node least = null;
         for (var node : nodes) {
-            if ((only == null || node.rack.equals(only))
-                    && node.toTake < partitions
-                    && node.rack.toTake < rackMax
-                    && (least == null || LEAST.compare(node, least) < 0)) {
+            if ((onlyRack == null || node.rack.equals(onlyRack))
+                    && node.unassigned < partitions
+                    && node.rack.unassigned < rackMax
+                    && (least == null || LEAST_LOADED.compare(node, least) < 0)) {
                 least = node;
             }
         }
         return Objects.requireNonNull(least, "no node can take another replica");
     }
 
-    private void shuffle() {
-        nodes.forEach(node -> node.luck = luck.nextInt());
-        racks.forEach(rack -> rack.luck = luck.nextInt());
+    private void randomizeTieBreakers() {
+        nodes.forEach(node -> node.tieBreaker = random.nextInt());
+        racks.forEach(rack -> rack.tieBreaker = random.nextInt());
     }
 
     /// Selects the replicas of the next partition. From the racks with the most replicas left to
     /// receive, it takes the node with the most left in each. If there are fewer racks than
     /// replicas, it adds the nodes with the most left overall.
     ///
-    /// @param later the number of partitions that remain after this one
-    private List<Node> next(int later) {
-        shuffle(); // Avoid grouping the same nodes in every partition.
+    /// @param remainingPartitions the number of partitions that remain after this one
+    private List<Node> selectReplicas(int remainingPartitions) {
+        randomizeTieBreakers(); // Avoid grouping the same nodes in every partition.
         var chosen = new ArrayList<Node>(replicas);
-        var byNeed = new ArrayList<>(racks);
-        byNeed.sort(
-                Comparator.comparingInt((Rack rack) -> -rack.toTake)
-                        .thenComparingInt(rack -> rack.luck));
-        for (var rack : byNeed.subList(0, Math.min(racks.size(), replicas))) {
-            chosen.add(neediest(rack, chosen));
+        var byUnassigned = new ArrayList<>(racks);
+        byUnassigned.sort(
+                Comparator.comparingInt((Rack rack) -> -rack.unassigned)
+                        .thenComparingInt(rack -> rack.tieBreaker));
+        for (var rack : byUnassigned.subList(0, Math.min(racks.size(), replicas))) {
+            chosen.add(mostUnassigned(rack, chosen));
         }
         while (chosen.size() < replicas) {
             // Reserve enough of each rack's replicas for it to be part of every remaining
             // partition.
-            var spare = new ArrayList<>(chosen);
+            var excluded = new ArrayList<>(chosen);
             nodes.stream()
                     .filter(node -> {
-                        var here = chosen.stream().filter(other -> other.rack.equals(node.rack));
-                        return node.rack.toTake - here.count() <= later;
+                        var inSameRack = chosen.stream().filter(other -> other.rack.equals(node.rack));
+                        return node.rack.unassigned - inSameRack.count() <= remainingPartitions;
                     })
-                    .forEach(spare::add);
-            chosen.add(neediest(null, spare.containsAll(nodes) ? chosen : spare));
+                    .forEach(excluded::add);
+            chosen.add(mostUnassigned(null, excluded.containsAll(nodes) ? chosen : excluded));
         }
-        chosen.forEach(Node::take);
+        chosen.forEach(Node::assignReplica);
         return chosen;
     }
 
-    private Node neediest(@Nullable Rack only, List<Node> taken) {
+    private Node mostUnassigned(@Nullable Rack onlyRack, List<Node> excluded) {
         return nodes.stream()
-                .filter(node -> only == null || node.rack.equals(only))
-                .filter(node -> !taken.contains(node))
+                .filter(node -> onlyRack == null || node.rack.equals(onlyRack))
+                .filter(node -> !excluded.contains(node))
                 .min(
-                        Comparator.comparingInt((Node node) -> -node.toTake)
-                                .thenComparingInt(node -> node.luck))
+                        Comparator.comparingInt((Node node) -> -node.unassigned)
+                                .thenComparingInt(node -> node.tieBreaker))
                 .orElseThrow();
     }
 
@@ -238,18 +238,18 @@ public final class EvenPlacement {
     /// varies, so that the leaderships of a failed node are spread over several nodes.
     private List<List<Integer>> led(List<List<Node>> chosen) {
         var leaders = new ArrayList<Node>(chosen.size());
-        for (var nodesOfOne : chosen) {
+        for (var replicaNodes : chosen) {
             var leader =
                     Collections.min(
-                            nodesOfOne,
-                            Comparator.comparingInt((Node node) -> node.led)
-                                    .thenComparingInt(node -> node.ledOfAll));
-            leader.led++;
-            leader.ledOfAll++;
+                            replicaNodes,
+                            Comparator.comparingInt((Node node) -> node.topicLeaders)
+                                    .thenComparingInt(node -> node.totalLeaders));
+            leader.topicLeaders++;
+            leader.totalLeaders++;
             leaders.add(leader);
         }
-        while (passOn(chosen, leaders)) {}
-        var successions = new HashMap<List<Integer>, Integer>();
+        while (moveLeadership(chosen, leaders)) {}
+        var successorCounts = new HashMap<List<Integer>, Integer>();
         var assignment = new ArrayList<List<Integer>>(chosen.size());
         for (int i = 0; i < chosen.size(); i++) {
             var leader = leaders.get(i);
@@ -257,9 +257,9 @@ public final class EvenPlacement {
             others.remove(Integer.valueOf(leader.id));
             others.sort(
                     Comparator.comparingInt(
-                            id -> successions.getOrDefault(List.of(leader.id, id), 0)));
+                            id -> successorCounts.getOrDefault(List.of(leader.id, id), 0)));
             if (!others.isEmpty()) {
-                successions.merge(List.of(leader.id, others.getFirst()), 1, Integer::sum);
+                successorCounts.merge(List.of(leader.id, others.getFirst()), 1, Integer::sum);
             }
             others.addFirst(leader.id);
             assignment.add(List.copyOf(others));
@@ -271,36 +271,36 @@ public final class EvenPlacement {
     /// nodes if necessary.
     ///
     /// @return false if no such move exists
-    private boolean passOn(List<List<Node>> chosen, List<Node> leaders) {
-        var byLed = new ArrayList<>(nodes);
-        byLed.sort(Comparator.comparingInt((Node node) -> -node.led));
-        int fewest = byLed.getLast().led;
-        for (var from : byLed) {
-            if (from.led - fewest < 2) {
+    private boolean moveLeadership(List<List<Node>> chosen, List<Node> leaders) {
+        var byLeaderCount = new ArrayList<>(nodes);
+        byLeaderCount.sort(Comparator.comparingInt((Node node) -> -node.topicLeaders));
+        int fewest = byLeaderCount.getLast().topicLeaders;
+        for (var from : byLeaderCount) {
+            if (from.topicLeaders - fewest < 2) {
                 return false;
             }
-            if (passOn(from, chosen, leaders)) {
+            if (moveLeadership(from, chosen, leaders)) {
                 return true;
             }
         }
         return false;
     }
 
-    private static boolean passOn(Node from, List<List<Node>> chosen, List<Node> leaders) {
-        var cameBy = new HashMap<Node, Integer>(); // The partition that would move to the node.
+    private static boolean moveLeadership(Node from, List<List<Node>> chosen, List<Node> leaders) {
+        var viaPartition = new HashMap<Node, Integer>(); // The partition that would move to the node.
         Set<Node> seen = new HashSet<>(Set.of(from));
         var reached = new ArrayList<>(List.of(from));
-        for (int at = 0; at < reached.size(); at++) {
+        for (int head = 0; head < reached.size(); head++) {
             for (int i = 0; i < chosen.size(); i++) {
-                if (!leaders.get(i).equals(reached.get(at))) {
+                if (!leaders.get(i).equals(reached.get(head))) {
                     continue;
                 }
                 for (var to : chosen.get(i)) {
                     if (seen.add(to)) {
-                        cameBy.put(to, i);
+                        viaPartition.put(to, i);
                         reached.add(to);
-                        if (from.led - to.led >= 2) {
-                            follow(from, to, cameBy, leaders);
+                        if (from.topicLeaders - to.topicLeaders >= 2) {
+                            moveAlongPath(from, to, viaPartition, leaders);
                             return true;
                         }
                     }
@@ -310,11 +310,11 @@ public final class EvenPlacement {
         return false;
     }
 
-    private static void follow(Node from, Node to, Map<Node, Integer> cameBy, List<Node> leaders) {
-        to.led++;
-        from.led--;
+    private static void moveAlongPath(Node from, Node to, Map<Node, Integer> viaPartition, List<Node> leaders) {
+        to.topicLeaders++;
+        from.topicLeaders--;
         for (var node = to; !node.equals(from); ) {
-            int partition = cameBy.get(node);
+            int partition = viaPartition.get(node);
             var before = leaders.set(partition, node);
             node = before;
         }

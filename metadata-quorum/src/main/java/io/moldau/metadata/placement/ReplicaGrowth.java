@@ -15,30 +15,30 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicaGrowth {
     private final List<Candidate> candidates;
     private final Map<Integer, @Nullable String> racks = new HashMap<>();
-    private final Map<Integer, Integer> kept = new HashMap<>();
-    private final Map<Integer, Integer> preferred = new HashMap<>();
+    private final Map<Integer, Integer> replicaCounts = new HashMap<>();
+    private final Map<Integer, Integer> leaderCounts = new HashMap<>();
 
     private ReplicaGrowth(List<Candidate> candidates) {
         this.candidates = candidates;
         candidates.forEach(candidate -> racks.put(candidate.id(), candidate.rack()));
     }
 
-    /// @param present the current replicas of each partition
+    /// @param current the current replicas of each partition
     /// @param candidates the nodes that may receive replicas; at least `replicationFactor`
     /// @return the replicas of each partition: `replicationFactor` of them, or the current ones if
     ///     there are already more
-    public static List<List<Integer>> grown(
-            List<List<Integer>> present, List<Candidate> candidates, int replicationFactor) {
+    public static List<List<Integer>> grow(
+            List<List<Integer>> current, List<Candidate> candidates, int replicationFactor) {
         var growth = new ReplicaGrowth(candidates);
-        present.forEach(replicas -> replicas.forEach(id -> growth.kept.merge(id, 1, Integer::sum)));
-        var grown = new ArrayList<List<Integer>>(present.size());
-        for (var replicas : present) {
-            grown.add(growth.ledInTurn(growth.enlarged(replicas, replicationFactor)));
+        current.forEach(replicas -> replicas.forEach(id -> growth.replicaCounts.merge(id, 1, Integer::sum)));
+        var grown = new ArrayList<List<Integer>>(current.size());
+        for (var replicas : current) {
+            grown.add(growth.withBalancedLeader(growth.addReplicas(replicas, replicationFactor)));
         }
         return List.copyOf(grown);
     }
 
-    private List<Integer> enlarged(List<Integer> replicas, int replicationFactor) {
+    private List<Integer> addReplicas(List<Integer> replicas, int replicationFactor) {
         var all = new ArrayList<>(replicas);
         while (all.size() < replicationFactor) {
             var next =
@@ -47,13 +47,13 @@ public final class ReplicaGrowth {
                             .min(
                                     Comparator.comparing((Candidate candidate) ->
                                                     usesRack(all, candidate.rack()))
-                                            .thenComparing(c -> kept.getOrDefault(c.id(), 0))
+                                            .thenComparing(c -> replicaCounts.getOrDefault(c.id(), 0))
                                             .thenComparingInt(Candidate::id));
             if (next.isEmpty()) {
                 break;
             }
             all.add(next.get().id());
-            kept.merge(next.get().id(), 1, Integer::sum);
+            replicaCounts.merge(next.get().id(), 1, Integer::sum);
         }
         return all;
     }
@@ -65,14 +65,14 @@ public final class ReplicaGrowth {
     }
 
     /// Moves the replica that has been the preferred leader least often to the front.
-    private List<Integer> ledInTurn(List<Integer> replicas) {
+    private List<Integer> withBalancedLeader(List<Integer> replicas) {
         int first =
                 replicas.stream()
                         .min(
-                                Comparator.comparing((Integer id) -> preferred.getOrDefault(id, 0))
+                                Comparator.comparing((Integer id) -> leaderCounts.getOrDefault(id, 0))
                                         .thenComparingInt(replicas::indexOf))
                         .orElseThrow();
-        preferred.merge(first, 1, Integer::sum);
+        leaderCounts.merge(first, 1, Integer::sum);
         var ordered = new ArrayList<>(replicas);
         ordered.remove(Integer.valueOf(first));
         ordered.addFirst(first);

@@ -46,9 +46,9 @@ public final class ReplicaPlacement {
             throw new IllegalArgumentException(
                     replicationFactor + " replicas on " + candidates.size() + " nodes");
         }
-        var luck = new Random(seed); // The algorithm is specified, so it is the same on every JVM.
-        var placement = new ReplicaPlacement(ringOf(candidates, luck));
-        int start = luck.nextInt(candidates.size());
+        var random = new Random(seed); // The algorithm is specified, so it is the same on every JVM.
+        var placement = new ReplicaPlacement(ringOf(candidates, random));
+        int start = random.nextInt(candidates.size());
 
         var assignment = new ArrayList<List<Integer>>(partitionCount);
         for (int i = 0; i < partitionCount; i++) {
@@ -58,7 +58,7 @@ public final class ReplicaPlacement {
     }
 
     /// Builds the ring by taking one node from each rack in turn.
-    private static List<Candidate> ringOf(List<Candidate> candidates, Random luck) {
+    private static List<Candidate> ringOf(List<Candidate> candidates, Random random) {
         var byId = new TreeMap<Integer, Candidate>();
         candidates.forEach(candidate -> byId.put(candidate.id(), candidate));
         var racks = new TreeMap<String, List<Candidate>>();
@@ -66,8 +66,8 @@ public final class ReplicaPlacement {
             racks.computeIfAbsent(rackOf(candidate), _ -> new ArrayList<>()).add(candidate);
         }
         var queues = new ArrayList<>(racks.values());
-        Collections.shuffle(queues, luck);
-        queues.forEach(nodes -> Collections.shuffle(nodes, luck));
+        Collections.shuffle(queues, random);
+        queues.forEach(nodes -> Collections.shuffle(nodes, random));
 
         var ring = new ArrayList<Candidate>(candidates.size());
         for (int round = 0; ring.size() < byId.size(); round++) {
@@ -91,17 +91,17 @@ public final class ReplicaPlacement {
         var racks = new HashSet<String>();
         chosen.add(ring.get(first).id());
         racks.add(rackOf(ring.get(first)));
-        take(first, shift, replicationFactor, chosen, racks);
-        take(first, shift, replicationFactor, chosen, null);
+        addReplicas(first, shift, replicationFactor, chosen, racks);
+        addReplicas(first, shift, replicationFactor, chosen, null);
         return List.copyOf(chosen);
     }
 
     /// Adds replicas in one pass around the ring, skipping the racks in `racks`. If that is `null`,
     /// any rack may be used.
-    private void take(
-            int first, int shift, int wanted, List<Integer> chosen, @Nullable Set<String> racks) {
+    private void addReplicas(
+            int first, int shift, int replicationFactor, List<Integer> chosen, @Nullable Set<String> racks) {
         int others = ring.size() - 1;
-        for (int i = 0; i < others && chosen.size() < wanted; i++) {
+        for (int i = 0; i < others && chosen.size() < replicationFactor; i++) {
             var next = ring.get((first + 1 + (shift - 1 + i) % others) % ring.size());
             if (!chosen.contains(next.id()) && (racks == null || racks.add(rackOf(next)))) {
                 chosen.add(next.id());

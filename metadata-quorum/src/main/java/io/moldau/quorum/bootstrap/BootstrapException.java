@@ -5,8 +5,8 @@ package io.moldau.quorum.bootstrap;
 public final class BootstrapException extends RuntimeException {
     private final boolean otherCluster;
 
-    BootstrapException(boolean otherCluster, String sentence) {
-        super(sentence);
+    BootstrapException(boolean otherCluster, String message) {
+        super(message);
         this.otherCluster = otherCluster;
     }
 

@@ -1,8 +1,8 @@
 package io.moldau.quorum.bootstrap;
 
 import io.moldau.peer.PeerAddress;
-import io.moldau.quorum.bootstrap.Greeting.Formed;
-import io.moldau.quorum.bootstrap.Greeting.Waiting;
+import io.moldau.quorum.bootstrap.DiscoveryResponse.Formed;
+import io.moldau.quorum.bootstrap.DiscoveryResponse.Waiting;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -30,7 +30,7 @@ import org.apache.kafka.common.Uuid;
 /// spelling of an address does not matter.
 ///
 /// A broker-only node waits for a cluster and joins it; the other nodes exclude it from the set.
-/// With a partial list ([FoundingRules#partialList]) the set also includes the nodes that the
+/// With a partial list ([BootstrapRules#partialList]) the set also includes the nodes that the
 /// listed nodes list, transitively, so overlapping lists agree on one set.
 public final class ClusterDiscovery {
     /// The maximum number of initial voters. Further nodes are observers until they are needed as
@@ -42,14 +42,14 @@ public final class ClusterDiscovery {
 
     private final Self self;
     private final List<PeerAddress> configured;
-    private final FoundingRules rules;
+    private final BootstrapRules rules;
 
     /// The configured addresses, followed by those learned from other nodes' partial lists.
-    private List<PeerAddress> named;
+    private List<PeerAddress> addresses;
 
-    private final Map<PeerAddress, Greeting> answers = new LinkedHashMap<>();
-    private final Map<PeerAddress, String> silent = new LinkedHashMap<>();
-    private Optional<PeerAddress> calledAs = Optional.empty();
+    private final Map<PeerAddress, DiscoveryResponse> responses = new LinkedHashMap<>();
+    private final Map<PeerAddress, String> unreachable = new LinkedHashMap<>();
+    private Optional<PeerAddress> contactedAs = Optional.empty();
 
     /// The node that runs the discovery.
     ///
@@ -64,18 +64,18 @@ public final class ClusterDiscovery {
             Optional<PeerAddress> address,
             String newClusterId) {}
 
-    /// @param named the configured addresses, which may include this node's own
-    public ClusterDiscovery(Self self, List<PeerAddress> named, FoundingRules rules) {
+    /// @param addresses the configured addresses, which may include this node's own
+    public ClusterDiscovery(Self self, List<PeerAddress> addresses, BootstrapRules rules) {
         this.self = self;
-        this.configured = List.copyOf(named);
+        this.configured = List.copyOf(addresses);
         this.rules = rules;
-        this.named = configured;
+        this.addresses = configured;
         updateAddresses();
     }
 
     /// Returns the addresses to poll. They may change with every response.
     public List<PeerAddress> addresses() {
-        return named;
+        return addresses;
     }
 
     /// Computed from the current responses only, so an address is dropped when the node that listed
@@ -83,51 +83,51 @@ public final class ClusterDiscovery {
     private void updateAddresses() {
         var all = new ArrayList<>(configured);
         for (int i = 0; rules.partialList() && i < all.size(); i++) {
-            var response = answers.get(all.get(i));
-            if (response != null && response.standing() instanceof Waiting(_, var theirs, _)) {
+            var response = responses.get(all.get(i));
+            if (response != null && response.state() instanceof Waiting(_, var theirs, _)) {
                 theirs.stream().filter(address -> !all.contains(address)).forEach(all::add);
             }
         }
-        named = List.copyOf(all);
-        answers.keySet().retainAll(named);
-        silent.keySet().retainAll(named);
-        named.stream()
-                .filter(address -> !answers.containsKey(address))
-                .forEach(address -> silent.putIfAbsent(address, "not contacted yet"));
+        addresses = List.copyOf(all);
+        responses.keySet().retainAll(addresses);
+        unreachable.keySet().retainAll(addresses);
+        addresses.stream()
+                .filter(address -> !responses.containsKey(address))
+                .forEach(address -> unreachable.putIfAbsent(address, "not contacted yet"));
     }
 
     /// Handles the response of the node at `at`.
-    public Verdict answered(PeerAddress at, Greeting greeting) {
-        silent.remove(at);
-        answers.put(at, greeting);
+    public DiscoveryResult onResponse(PeerAddress at, DiscoveryResponse response) {
+        unreachable.remove(at);
+        responses.put(at, response);
         updateAddresses();
-        return verdict();
+        return result();
     }
 
     /// Handles a failed request to `at`, and discards the previous response from that address.
     ///
-    /// @param why a short description of the failure
-    public Verdict unanswered(PeerAddress at, String why) {
-        answers.remove(at);
-        silent.put(at, why);
+    /// @param reason a short description of the failure
+    public DiscoveryResult onNoResponse(PeerAddress at, String reason) {
+        responses.remove(at);
+        unreachable.put(at, reason);
         updateAddresses();
-        return verdict();
+        return result();
     }
 
     /// Records the address that another node used to reach this one.
-    public void called(PeerAddress name) {
-        calledAs = Optional.of(name);
+    public void onContacted(PeerAddress name) {
+        contactedAs = Optional.of(name);
     }
 
     /// Returns this node's discovery response while it has no cluster.
-    public Greeting greeting() {
-        return new Greeting(
+    public DiscoveryResponse discoveryResponse() {
+        return new DiscoveryResponse(
                 self.directoryId(),
                 self.nodeId(),
                 self.clusterId(),
                 ownAddress(),
                 new Waiting(
-                        silent.isEmpty() && !rules.brokerOnly() ? seen() : Set.of(),
+                        unreachable.isEmpty() && !rules.brokerOnly() ? seen() : Set.of(),
                         configured,
                         rules.brokerOnly()));
     }
@@ -135,249 +135,249 @@ public final class ClusterDiscovery {
     /// Returns the listed address that leads to this node, or else the configured address, or else
     /// the address that another node used.
     public Optional<PeerAddress> ownAddress() {
-        return named.stream().filter(this::isSelf).findFirst().or(self::address).or(() -> calledAs);
+        return addresses.stream().filter(this::isSelf).findFirst().or(self::address).or(() -> contactedAs);
     }
 
     private boolean isSelf(PeerAddress address) {
-        var answer = answers.get(address);
-        return answer != null && answer.directoryId().equals(self.directoryId());
+        var response = responses.get(address);
+        return response != null && response.directoryId().equals(self.directoryId());
     }
 
     private Set<Uuid> seen() {
         var seen =
-                answers.values().stream()
+                responses.values().stream()
                         .filter(node -> !isBrokerOnly(node))
-                        .map(Greeting::directoryId)
+                        .map(DiscoveryResponse::directoryId)
                         .collect(Collectors.toSet());
         seen.add(self.directoryId());
         return seen;
     }
 
-    private static boolean isBrokerOnly(Greeting node) {
-        return node.standing() instanceof Waiting(_, _, var brokerOnly) && brokerOnly;
+    private static boolean isBrokerOnly(DiscoveryResponse node) {
+        return node.state() instanceof Waiting(_, _, var brokerOnly) && brokerOnly;
     }
 
-    private Verdict verdict() {
-        return stranger()
+    private DiscoveryResult result() {
+        return clusterIdMismatch()
                 .or(this::separateClusters)
-                .or(this::cluster)
-                .or(this::sameNumber)
-                .orElseGet(() -> silent.isEmpty() ? complete() : new Verdict.KeepAsking(missing()));
+                .or(this::existingCluster)
+                .or(this::duplicateNodeId)
+                .orElseGet(() -> unreachable.isEmpty() ? checkAgreement() : new DiscoveryResult.Pending(describeUnreachable()));
     }
 
     /// Rejects the configuration if any two nodes, including this one, have different cluster ids.
-    private Optional<Verdict> stranger() {
+    private Optional<DiscoveryResult> clusterIdMismatch() {
         var mine = self.clusterId();
-        var where = "this node";
-        for (var answer : answers.entrySet()) {
-            var theirs = answer.getValue().clusterId();
+        var owner = "this node";
+        for (var response : responses.entrySet()) {
+            var theirs = response.getValue().clusterId();
             if (mine.isPresent() && theirs.isPresent() && !mine.equals(theirs)) {
                 return Optional.of(
-                        new Verdict.Refuse(
+                        new DiscoveryResult.Reject(
                                 true,
                                 ("%s belongs to cluster %s, but the node at %s belongs to cluster %s: correct %s, or restart the node from the wrong cluster with an empty data directory")
                                         .formatted(
-                                                where,
+                                                owner,
                                                 mine.get(),
-                                                answer.getKey(),
+                                                response.getKey(),
                                                 theirs.get(),
                                                 rules.setting())));
             }
             if (mine.isEmpty() && theirs.isPresent()) {
                 mine = theirs;
-                where = "the node at " + answer.getKey();
+                owner = "the node at " + response.getKey();
             }
         }
         return Optional.empty();
     }
 
     /// Clusters that were bootstrapped separately can have the same configured cluster id.
-    private Optional<Verdict> separateClusters() {
-        var founders = new LinkedHashMap<Set<Uuid>, PeerAddress>();
-        answers.forEach((address, response) -> {
-            if (response.standing() instanceof Formed(var formation, _, _)) {
-                var ids = formation.voters().stream().map(Peer::directoryId);
-                founders.putIfAbsent(ids.collect(Collectors.toSet()), address);
+    private Optional<DiscoveryResult> separateClusters() {
+        var clusters = new LinkedHashMap<Set<Uuid>, PeerAddress>();
+        responses.forEach((address, response) -> {
+            if (response.state() instanceof Formed(var initialMembership, _, _)) {
+                var ids = initialMembership.voters().stream().map(ClusterPeer::directoryId);
+                clusters.putIfAbsent(ids.collect(Collectors.toSet()), address);
             }
         });
-        return founders.size() < 2
+        return clusters.size() < 2
                 ? Optional.empty()
                 : Optional.of(
-                        new Verdict.Refuse(
+                        new DiscoveryResult.Reject(
                                 true,
                                 ("the nodes at %s belong to separately bootstrapped clusters with the same id: list the nodes of only one of them in %s")
                                         .formatted(
-                                                text(List.copyOf(founders.values())),
+                                                text(List.copyOf(clusters.values())),
                                                 rules.setting())));
     }
 
-    private Optional<Verdict> cluster() {
-        for (var answer : answers.entrySet()) {
-            if (answer.getValue().standing() instanceof Formed(var formation, var members, _)) {
-                var place = formation.voter(self.directoryId());
-                boolean stillThere = members.isEmpty() || members.stream().anyMatch(this::isSelf);
+    private Optional<DiscoveryResult> existingCluster() {
+        for (var response : responses.entrySet()) {
+            if (response.getValue().state() instanceof Formed(var initialMembership, var members, _)) {
+                var voter = initialMembership.voter(self.directoryId());
+                boolean stillMember = members.isEmpty() || members.stream().anyMatch(this::isSelf);
                 return Optional.of(
-                        place.isPresent() && stillThere
-                                ? new Verdict.Belong(formation, place.get())
-                                : new Verdict.Join(formation.clusterId(), answer.getKey()));
+                        voter.isPresent() && stillMember
+                                ? new DiscoveryResult.InitialVoter(initialMembership, voter.get())
+                                : new DiscoveryResult.Join(initialMembership.clusterId(), response.getKey()));
             }
         }
         return Optional.empty();
     }
 
-    private boolean isSelf(Peer member) {
+    private boolean isSelf(ClusterPeer member) {
         return member.directoryId().equals(self.directoryId());
     }
 
     /// Rejects the configuration if two nodes have the same node id.
-    private Optional<Verdict> sameNumber() {
-        Map<Integer, Uuid> byNumber = new HashMap<>();
-        self.nodeId().ifPresent(id -> byNumber.put(id, self.directoryId()));
-        for (var answer : answers.entrySet()) {
-            var node = answer.getValue();
+    private Optional<DiscoveryResult> duplicateNodeId() {
+        Map<Integer, Uuid> byNodeId = new HashMap<>();
+        self.nodeId().ifPresent(id -> byNodeId.put(id, self.directoryId()));
+        for (var response : responses.entrySet()) {
+            var node = response.getValue();
             if (node.nodeId().isEmpty()) {
                 continue;
             }
             int id = node.nodeId().getAsInt();
-            var other = byNumber.putIfAbsent(id, node.directoryId());
+            var other = byNodeId.putIfAbsent(id, node.directoryId());
             if (other != null && !other.equals(node.directoryId())) {
                 return Optional.of(
-                        new Verdict.Refuse(
+                        new DiscoveryResult.Reject(
                                 false,
                                 "node.id=%s is set on two nodes, one of them at %s: set a unique node.id on each node, or leave it unset"
-                                        .formatted(id, answer.getKey())));
+                                        .formatted(id, response.getKey())));
             }
         }
         return Optional.empty();
     }
 
     /// Called when all addresses have responded. Checks that every node sees the same set of nodes.
-    private Verdict complete() {
+    private DiscoveryResult checkAgreement() {
         if (rules.brokerOnly()) {
-            return new Verdict.KeepAsking(
+            return new DiscoveryResult.Pending(
                     ("process.roles=broker never bootstraps a cluster, and none of %s has bootstrapped one yet: at least one of them needs the controller role")
-                            .formatted(text(named)));
+                            .formatted(text(addresses)));
         }
         var seen = seen();
-        if (seen.size() < rules.foundersMin()) {
-            return new Verdict.KeepAsking(
+        if (seen.size() < rules.initialNodesMin()) {
+            return new DiscoveryResult.Pending(
                     "%s lists %s voters, but its addresses lead to %s: give each voter its own address and the controller role"
-                            .formatted(rules.setting(), rules.foundersMin(), seen.size()));
+                            .formatted(rules.setting(), rules.initialNodesMin(), seen.size()));
         }
-        for (var answer : answers.entrySet()) {
-            var node = answer.getValue();
+        for (var response : responses.entrySet()) {
+            var node = response.getValue();
             if (node.directoryId().equals(self.directoryId())
                     || isBrokerOnly(node)
-                    || !(node.standing() instanceof Waiting(var theirs, var theirNames, _))) {
+                    || !(node.state() instanceof Waiting(var theirs, var theirAddresses, _))) {
                 continue;
             }
             if (theirs.isEmpty()) {
-                return new Verdict.KeepAsking(
+                return new DiscoveryResult.Pending(
                         "the node at %s has not reached all of its configured addresses: %s"
-                                .formatted(answer.getKey(), text(theirNames)));
+                                .formatted(response.getKey(), text(theirAddresses)));
             }
             if (!theirs.equals(seen)) {
-                return new Verdict.KeepAsking(
+                return new DiscoveryResult.Pending(
                         "the node at %s lists %s and this node lists %s, which are not the same nodes: give all of them the same %s"
                                 .formatted(
-                                        answer.getKey(),
-                                        text(theirNames),
+                                        response.getKey(),
+                                        text(theirAddresses),
                                         text(configured),
                                         rules.setting()));
             }
         }
-        var founder = seen.stream().min(Comparator.naturalOrder()).orElseThrow();
-        if (founder.equals(self.directoryId()) && ownAddress().isEmpty()) {
-            return new Verdict.KeepAsking(
+        var bootstrapNode = seen.stream().min(Comparator.naturalOrder()).orElseThrow();
+        if (bootstrapNode.equals(self.directoryId()) && ownAddress().isEmpty()) {
+            return new DiscoveryResult.Pending(
                     "this node does not know its own address: add it to " + rules.setting());
         }
-        return founder.equals(self.directoryId())
-                ? new Verdict.Found(formation(seen))
-                : new Verdict.KeepAsking(
-                        "the node at %s bootstraps the cluster".formatted(addressOf(founder)));
+        return bootstrapNode.equals(self.directoryId())
+                ? new DiscoveryResult.CreateCluster(initialMembership(seen))
+                : new DiscoveryResult.Pending(
+                        "the node at %s bootstraps the cluster".formatted(addressOf(bootstrapNode)));
     }
 
     private PeerAddress addressOf(Uuid directoryId) {
-        return answers.entrySet().stream()
-                .filter(answer -> answer.getValue().directoryId().equals(directoryId))
+        return responses.entrySet().stream()
+                .filter(response -> response.getValue().directoryId().equals(directoryId))
                 .map(Map.Entry::getKey)
                 .findFirst()
                 .orElseThrow();
     }
 
-    private String missing() {
-        var who =
-                silent.entrySet().stream()
+    private String describeUnreachable() {
+        var details =
+                unreachable.entrySet().stream()
                         .map(address -> "%s (%s)".formatted(address.getKey(), address.getValue()))
                         .collect(Collectors.joining(", "));
         return "%s of the %s addresses in %s %s not responded: %s"
                 .formatted(
-                        silent.size(),
-                        named.size(),
+                        unreachable.size(),
+                        addresses.size(),
                         rules.setting(),
-                        silent.size() == 1 ? "has" : "have",
-                        who);
+                        unreachable.size() == 1 ? "has" : "have",
+                        details);
     }
 
-    private static String text(List<PeerAddress> addresses) {
-        return addresses.stream().map(PeerAddress::toString).collect(Collectors.joining(","));
+    private static String text(List<PeerAddress> list) {
+        return list.stream().map(PeerAddress::toString).collect(Collectors.joining(","));
     }
 
-    private Formation formation(Set<Uuid> seen) {
-        var all = members(seen);
+    private InitialMembership initialMembership(Set<Uuid> seen) {
+        var all = assignNodeIds(seen);
         var clusterId =
                 self.clusterId()
                         .or(() ->
-                                answers.values().stream()
-                                        .flatMap(answer -> answer.clusterId().stream())
+                                responses.values().stream()
+                                        .flatMap(response -> response.clusterId().stream())
                                         .findFirst())
                         .orElse(self.newClusterId());
         var voters =
                 all.stream()
-                        .sorted(Comparator.comparing(Peer::directoryId))
+                        .sorted(Comparator.comparing(ClusterPeer::directoryId))
                         .limit(VOTERS_MAX)
                         .toList();
-        return new Formation(clusterId, voters);
+        return new InitialMembership(clusterId, voters);
     }
 
     /// Assigns node ids. A node keeps its configured id, and the others get the next free id in
     /// list order, or in address order if the list omits this node.
-    private List<Peer> members(Set<Uuid> seen) {
+    private List<ClusterPeer> assignNodeIds(Set<Uuid> seen) {
         var taken = new HashSet<Integer>();
         self.nodeId().ifPresent(taken::add);
-        answers.values().forEach(answer -> answer.nodeId().ifPresent(taken::add));
-        var members = new ArrayList<Peer>();
+        responses.values().forEach(response -> response.nodeId().ifPresent(taken::add));
+        var members = new ArrayList<ClusterPeer>();
         int next = 1;
         for (var node : inOrder(seen).entrySet()) {
-            var asked = askedBy(node.getKey());
-            while (asked.isEmpty() && taken.contains(next)) {
+            var configuredId = configuredNodeId(node.getKey());
+            while (configuredId.isEmpty() && taken.contains(next)) {
                 next++;
             }
-            members.add(new Peer(asked.orElse(next), node.getKey(), node.getValue()));
-            if (asked.isEmpty()) {
+            members.add(new ClusterPeer(configuredId.orElse(next), node.getKey(), node.getValue()));
+            if (configuredId.isEmpty()) {
                 next++;
             }
         }
         return members;
     }
 
-    private OptionalInt askedBy(Uuid directoryId) {
+    private OptionalInt configuredNodeId(Uuid directoryId) {
         return directoryId.equals(self.directoryId())
                 ? self.nodeId()
-                : answers.get(addressOf(directoryId)).nodeId();
+                : responses.get(addressOf(directoryId)).nodeId();
     }
 
     private Map<Uuid, PeerAddress> inOrder(Set<Uuid> seen) {
         var order = new LinkedHashMap<Uuid, PeerAddress>();
-        for (var address : named) {
-            var answer = answers.get(address);
-            if (!isBrokerOnly(answer)) {
-                order.putIfAbsent(answer.directoryId(), answer.address().orElse(address));
+        for (var address : addresses) {
+            var response = responses.get(address);
+            if (!isBrokerOnly(response)) {
+                order.putIfAbsent(response.directoryId(), response.address().orElse(address));
             }
         }
-        boolean selfIsNamed = order.keySet().containsAll(seen);
+        boolean selfIsListed = order.keySet().containsAll(seen);
         order.put(self.directoryId(), ownAddress().orElseThrow());
-        if (selfIsNamed) {
+        if (selfIsListed) {
             return order;
         }
         var sorted = new LinkedHashMap<Uuid, PeerAddress>();

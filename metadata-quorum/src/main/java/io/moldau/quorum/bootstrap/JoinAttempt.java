@@ -18,66 +18,66 @@ import org.slf4j.LoggerFactory;
 /// because the node's quorum replica cannot catch up until the node is a member.
 public final class JoinAttempt implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(JoinAttempt.class);
-    private static final long ANSWER_TIMEOUT_MS = 20_000;
-    private static final long PAUSE_MS = 100;
+    private static final long RESPONSE_TIMEOUT_MS = 20_000;
+    private static final long RETRY_BACKOFF_MS = 100;
 
-    private final Peer self;
+    private final ClusterPeer self;
     private final boolean brokerOnly;
     private final String clusterId;
     private final List<PeerAddress> members;
     private final PeerChannels channels;
-    private final Consumer<String> refused;
+    private final Consumer<String> onRejected;
     private final Thread thread;
 
     private JoinAttempt(
-            Peer self,
+            ClusterPeer self,
             boolean brokerOnly,
             String clusterId,
             List<PeerAddress> members,
             PeerChannels channels,
-            Consumer<String> refused) {
+            Consumer<String> onRejected) {
         this.self = self;
         this.brokerOnly = brokerOnly;
         this.clusterId = clusterId;
         this.members = members;
         this.channels = channels;
-        this.refused = refused;
-        this.thread = Thread.ofVirtual().name("arrival").unstarted(this::arrive);
+        this.onRejected = onRejected;
+        this.thread = Thread.ofVirtual().name("arrival").unstarted(this::run);
     }
 
-    /// @param named the addresses in `cluster.join`, which are tried in addition to the voters at
+    /// @param joinAddresses the addresses in `cluster.join`, which are tried in addition to the voters at
     ///     the time of the reservation
-    /// @param refused receives a one-sentence message if the cluster rejects the node
-    public static JoinAttempt of(
-            Peer self,
+    /// @param onRejected receives a one-sentence message if the cluster rejects the node
+    public static JoinAttempt start(
+            ClusterPeer self,
             boolean brokerOnly,
-            StoredMembership.Place place,
-            List<PeerAddress> named,
+            StoredMembership.NodeMembership membership,
+            List<PeerAddress> joinAddresses,
             PeerChannels channels,
-            Consumer<String> refused) {
+            Consumer<String> onRejected) {
         var members = new LinkedHashSet<PeerAddress>();
-        place.voters().forEach(voter -> members.add(voter.address()));
-        members.addAll(named);
+        membership.voters().forEach(voter -> members.add(voter.address()));
+        members.addAll(joinAddresses);
         members.remove(self.address());
-        var arrival =
+        var attempt =
                 new JoinAttempt(
                         self,
                         brokerOnly,
-                        place.clusterId(),
+                        membership.clusterId(),
                         List.copyOf(members),
                         channels,
-                        refused);
-        arrival.thread.start();
-        return arrival;
+                        onRejected);
+        attempt.thread.start();
+        return attempt;
     }
 
-    private void arrive() {
+    private void run() {
         var request =
                 JoinRequest.newBuilder()
                         .setClusterId(clusterId)
-                        .setDirectoryId(Wire.of(self.directoryId()))
+                        .setDirectoryId(MembershipCodec.of(self.directoryId()))
                         .setNodeId(self.nodeId())
-                        .setAddress(Wire.of(self.address()))
+                        .setAddress(MembershipCodec.of(self.address()))
                         .setReady(true)
                         .setBrokerOnly(brokerOnly)
                         .setFeatureLevel(ClusterImage.FEATURE_LEVEL)
@@ -85,13 +85,13 @@ public final class JoinAttempt implements AutoCloseable {
         try {
             // The quorum replica is starting concurrently, and the leader cannot reach it until it
             // runs.
-            TimeUnit.MILLISECONDS.sleep(PAUSE_MS);
+            TimeUnit.MILLISECONDS.sleep(RETRY_BACKOFF_MS);
             while (!members.isEmpty()) {
                 for (var member : members) {
-                    if (isDone(request, member)) {
+                    if (tryJoin(request, member)) {
                         return;
                     }
-                    TimeUnit.MILLISECONDS.sleep(PAUSE_MS);
+                    TimeUnit.MILLISECONDS.sleep(RETRY_BACKOFF_MS);
                 }
             }
         } catch (InterruptedException closed) {
@@ -99,16 +99,16 @@ public final class JoinAttempt implements AutoCloseable {
         }
     }
 
-    private boolean isDone(JoinRequest request, PeerAddress member) {
+    private boolean tryJoin(JoinRequest request, PeerAddress member) {
         try {
             var response =
                     MembershipGrpc.newBlockingStub(channels.to(member))
-                            .withDeadlineAfter(ANSWER_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                            .withDeadlineAfter(RESPONSE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                             .joinCluster(request);
             return switch (response.getResultCase()) {
                 case ADMITTED -> true;
                 case REFUSED -> {
-                    refused.accept(response.getRefused());
+                    onRejected.accept(response.getRefused());
                     yield true;
                 }
                 case NOT_NOW, RESULT_NOT_SET -> {
@@ -116,8 +116,8 @@ public final class JoinAttempt implements AutoCloseable {
                     yield false;
                 }
             };
-        } catch (StatusRuntimeException silent) {
-            LOGGER.atDebug().addKeyValue("member", member).setCause(silent).log("no response to the join request");
+        } catch (StatusRuntimeException unreachable) {
+            LOGGER.atDebug().addKeyValue("member", member).setCause(unreachable).log("no response to the join request");
             return false;
         }
     }

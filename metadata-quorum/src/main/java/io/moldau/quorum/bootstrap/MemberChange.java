@@ -18,8 +18,8 @@ import org.apache.kafka.common.protocol.Errors;
 final class MemberChange {
     private MemberChange() {}
 
-    static ChangeMemberResponse carryOut(
-            ChangeMemberRequest request, Members members, long timeoutMs) {
+    static ChangeMemberResponse execute(
+            ChangeMemberRequest request, ClusterMembers members, long timeoutMs) {
         return switch (request.getChange()) {
             case PROMOTE -> promote(request, members, timeoutMs);
             case DEMOTE -> demote(request, members, timeoutMs);
@@ -29,13 +29,13 @@ final class MemberChange {
     }
 
     private static ChangeMemberResponse promote(
-            ChangeMemberRequest request, Members members, long timeoutMs) {
+            ChangeMemberRequest request, ClusterMembers members, long timeoutMs) {
         if (find(request, members.voters()).isPresent()) {
             return failed(
                     Errors.DUPLICATE_VOTER,
                     "Node %s is already a voter.".formatted(request.getNodeId()));
         }
-        return find(request, members.listeners())
+        return find(request, members.observers())
                 .map(peer -> await(members.promote(peer), timeoutMs))
                 .orElseGet(() ->
                         failed(
@@ -45,11 +45,11 @@ final class MemberChange {
     }
 
     private static ChangeMemberResponse demote(
-            ChangeMemberRequest request, Members members, long timeoutMs) {
+            ChangeMemberRequest request, ClusterMembers members, long timeoutMs) {
         var voters = members.voters();
         var peer = find(request, voters);
         if (peer.isEmpty()) {
-            return noVoter(request);
+            return voterNotFound(request);
         }
         return voters.size() == 1
                 ? failed(
@@ -59,10 +59,10 @@ final class MemberChange {
     }
 
     private static ChangeMemberResponse remove(
-            ChangeMemberRequest request, Members members, long timeoutMs) {
+            ChangeMemberRequest request, ClusterMembers members, long timeoutMs) {
         var peer = find(request, members.all());
         if (peer.isEmpty()) {
-            return noVoter(request);
+            return voterNotFound(request);
         }
         return members.voters().size() == 1 && members.voters().contains(peer.get())
                 ? failed(
@@ -71,17 +71,17 @@ final class MemberChange {
                 : await(members.remove(peer.get()), timeoutMs);
     }
 
-    private static ChangeMemberResponse noVoter(ChangeMemberRequest request) {
+    private static ChangeMemberResponse voterNotFound(ChangeMemberRequest request) {
         return failed(
                 Errors.VOTER_NOT_FOUND, "Node %s is not a voter.".formatted(request.getNodeId()));
     }
 
-    private static Optional<Peer> find(ChangeMemberRequest request, List<Peer> peers) {
+    private static Optional<ClusterPeer> find(ChangeMemberRequest request, List<ClusterPeer> peers) {
         return peers.stream()
                 .filter(peer -> peer.nodeId() == request.getNodeId())
                 .filter(peer ->
                         !request.hasDirectoryId()
-                                || peer.directoryId().equals(Wire.from(request.getDirectoryId())))
+                                || peer.directoryId().equals(MembershipCodec.from(request.getDirectoryId())))
                 .findFirst();
     }
 
@@ -89,7 +89,7 @@ final class MemberChange {
         try {
             change.get(timeoutMs, TimeUnit.MILLISECONDS);
             return ChangeMemberResponse.getDefaultInstance();
-        } catch (TimeoutException slow) {
+        } catch (TimeoutException timeout) {
             return failed(
                     Errors.REQUEST_TIMED_OUT,
                     "The membership change did not complete within %s s; it may still complete."
@@ -100,7 +100,7 @@ final class MemberChange {
                             ? Errors.NOT_CONTROLLER
                             : Errors.REQUEST_TIMED_OUT, // Another change may be in progress.
                     "The membership change failed: %s.".formatted(failure.getCause().getMessage()));
-        } catch (InterruptedException stopping) {
+        } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             return failed(Errors.NOT_CONTROLLER, "The leader is stopping.");
         }

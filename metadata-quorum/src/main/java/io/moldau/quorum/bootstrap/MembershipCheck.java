@@ -19,60 +19,60 @@ import org.slf4j.LoggerFactory;
 /// does not wait for unresponsive nodes either.
 public final class MembershipCheck {
     private static final Logger LOGGER = LoggerFactory.getLogger(MembershipCheck.class);
-    private static final long PATIENCE_MS = 5_000;
+    private static final long RESPONSE_TIMEOUT_MS = 5_000;
 
     private MembershipCheck() {}
 
     /// @throws BootstrapException if the node belongs to another cluster or has been removed
     public static void check(
-            String clusterId, Uuid directoryId, List<PeerAddress> named, PeerChannels channels) {
-        var greeter = new Greeter(channels);
-        var decided = new CompletableFuture<Void>();
+            String clusterId, Uuid directoryId, List<PeerAddress> addresses, PeerChannels channels) {
+        var client = new DiscoveryClient(channels);
+        var result = new CompletableFuture<Void>();
         var checks =
-                named.stream()
+                addresses.stream()
                         .map(address ->
-                                greeter.ask(address, PATIENCE_MS)
+                                client.discover(address, RESPONSE_TIMEOUT_MS)
                                         .thenAccept(reply -> {
                                             check(clusterId, directoryId, address, reply);
-                                            if (knows(reply, directoryId)) {
-                                                decided.complete(null);
+                                            if (confirmsMembership(reply, directoryId)) {
+                                                result.complete(null);
                                             }
                                         })
-                                        .whenComplete((_, refusal) -> fail(decided, refusal)))
+                                        .whenComplete((_, rejection) -> fail(result, rejection)))
                         .toArray(CompletableFuture[]::new);
-        var _ = CompletableFuture.allOf(checks).thenRun(() -> decided.complete(null));
+        var _ = CompletableFuture.allOf(checks).thenRun(() -> result.complete(null));
         try {
-            decided.get(2 * PATIENCE_MS, TimeUnit.MILLISECONDS);
-        } catch (ExecutionException refused) {
-            if (refused.getCause() instanceof BootstrapException refusal) {
-                throw refusal;
+            result.get(2 * RESPONSE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException failed) {
+            if (failed.getCause() instanceof BootstrapException rejection) {
+                throw rejection;
             }
-            throw new IllegalStateException("failed to send discovery requests to the other nodes", refused);
-        } catch (TimeoutException silent) {
-            LOGGER.atDebug().setCause(silent).log("some nodes did not respond to the membership check");
-        } catch (InterruptedException stopping) {
+            throw new IllegalStateException("failed to send discovery requests to the other nodes", failed);
+        } catch (TimeoutException timeout) {
+            LOGGER.atDebug().setCause(timeout).log("some nodes did not respond to the membership check");
+        } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private static void fail(CompletableFuture<Void> decided, @Nullable Throwable refusal) {
-        if (refusal != null) {
-            decided.completeExceptionally(
-                    refusal instanceof CompletionException wrapped ? wrapped.getCause() : refusal);
+    private static void fail(CompletableFuture<Void> result, @Nullable Throwable rejection) {
+        if (rejection != null) {
+            result.completeExceptionally(
+                    rejection instanceof CompletionException wrapped ? wrapped.getCause() : rejection);
         }
     }
 
     /// Returns true if the response comes from another node and lists this node as a member.
-    private static boolean knows(Greeter.Reply reply, Uuid directoryId) {
-        return reply instanceof Greeter.Reply.Answered(var other)
+    private static boolean confirmsMembership(DiscoveryClient.Reply reply, Uuid directoryId) {
+        return reply instanceof DiscoveryClient.Reply.Received(var other)
                 && !other.directoryId().equals(directoryId)
-                && other.standing() instanceof Greeting.Formed(_, var members, _)
+                && other.state() instanceof DiscoveryResponse.Formed(_, var members, _)
                 && members.stream().anyMatch(member -> member.directoryId().equals(directoryId));
     }
 
     static void check(
-            String clusterId, Uuid directoryId, PeerAddress address, Greeter.Reply reply) {
-        if (!(reply instanceof Greeter.Reply.Answered(var other))) {
+            String clusterId, Uuid directoryId, PeerAddress address, DiscoveryClient.Reply reply) {
+        if (!(reply instanceof DiscoveryClient.Reply.Received(var other))) {
             return;
         }
         if (other.clusterId().isPresent() && !other.clusterId().get().equals(clusterId)) {
@@ -83,8 +83,8 @@ public final class MembershipCheck {
         }
         // Only the leader's list is authoritative: a follower may not have applied this node's
         // admission yet.
-        if (other.standing() instanceof Greeting.Formed(_, var members, var leads)
-                && leads
+        if (other.state() instanceof DiscoveryResponse.Formed(_, var members, var isLeader)
+                && isLeader
                 && !members.isEmpty()
                 && members.stream().noneMatch(member -> member.directoryId().equals(directoryId))) {
             throw new BootstrapException(

@@ -3,7 +3,7 @@ package io.moldau.quorum.bootstrap;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
-import io.moldau.metadata.FeatureDecisions;
+import io.moldau.metadata.decision.FeatureDecisions;
 import io.moldau.peer.PeerAddress;
 import io.moldau.peer.PeerChannels;
 import io.moldau.proto.membership.Admitted;
@@ -35,203 +35,203 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     private static final long CHANGE_TIMEOUT_MS = 15_000;
 
     private final PeerChannels channels;
-    private final ReentrantLock oneChange = new ReentrantLock();
-    private final Reservations reservations = new Reservations();
-    private volatile Function<Optional<PeerAddress>, Greeting> greeter;
-    private volatile @Nullable Belonging belonging;
+    private final ReentrantLock changeLock = new ReentrantLock();
+    private final NodeIdReservations reservations = new NodeIdReservations();
+    private volatile Function<Optional<PeerAddress>, DiscoveryResponse> discoveryResponder;
+    private volatile @Nullable ClusterContext context;
 
     /// The state that the service needs once the node's quorum replica is running.
     ///
-    /// @param onFirstGuest runs before another node is admitted, so that a single-node cluster
+    /// @param beforeAdmission runs before another node is admitted, so that a single-node cluster
     ///     first persists its membership
-    public record Belonging(Formation formation, Members members, Runnable onFirstGuest) {}
+    public record ClusterContext(InitialMembership initialMembership, ClusterMembers members, Runnable beforeAdmission) {}
 
-    /// @param greeter returns the node's discovery response, given the address that the client used
+    /// @param discoveryResponder returns the node's discovery response, given the address that the client used
     public MembershipService(
-            PeerChannels channels, Function<Optional<PeerAddress>, Greeting> greeter) {
+            PeerChannels channels, Function<Optional<PeerAddress>, DiscoveryResponse> discoveryResponder) {
         this.channels = channels;
-        this.greeter = greeter;
+        this.discoveryResponder = discoveryResponder;
     }
 
     /// Replaces the source of the node's discovery response.
-    public void greetWith(Function<Optional<PeerAddress>, Greeting> newGreeter) {
-        greeter = newGreeter;
+    public void setDiscoveryResponder(Function<Optional<PeerAddress>, DiscoveryResponse> newResponder) {
+        discoveryResponder = newResponder;
     }
 
     /// Starts accepting join requests.
-    public void open(Belonging to) {
-        belonging = to;
+    public void open(ClusterContext clusterContext) {
+        context = clusterContext;
     }
 
     @Override
     public void greet(
-            GreetRequest request, StreamObserver<io.moldau.proto.membership.Greeting> answer) {
-        var dialled =
+            GreetRequest request, StreamObserver<io.moldau.proto.membership.Greeting> responseObserver) {
+        var contactedAs =
                 request.hasDialled()
-                        ? Optional.of(Wire.from(request.getDialled()))
+                        ? Optional.of(MembershipCodec.from(request.getDialled()))
                         : Optional.<PeerAddress>empty();
-        answer.onNext(Wire.of(greeter.apply(dialled)));
-        answer.onCompleted();
+        responseObserver.onNext(MembershipCodec.of(discoveryResponder.apply(contactedAs)));
+        responseObserver.onCompleted();
     }
 
     @Override
-    public void joinCluster(JoinRequest request, StreamObserver<JoinResponse> answer) {
-        var here = belonging;
+    public void joinCluster(JoinRequest request, StreamObserver<JoinResponse> responseObserver) {
+        var cluster = context;
         var response =
-                here == null
-                        ? notNow("the node is still starting")
-                        : here.members().leads()
-                                ? admitOneByOne(request, here)
-                                : passOn(request, here.members());
-        answer.onNext(response);
-        answer.onCompleted();
+                cluster == null
+                        ? retryLater("the node is still starting")
+                        : cluster.members().isLeader()
+                                ? admitSerially(request, cluster)
+                                : forwardToLeader(request, cluster.members());
+        responseObserver.onNext(response);
+        responseObserver.onCompleted();
     }
 
-    private JoinResponse passOn(JoinRequest request, Members members) {
+    private JoinResponse forwardToLeader(JoinRequest request, ClusterMembers members) {
         var leader = members.leader();
         if (request.getPassedOn() || leader.isEmpty()) {
-            return notNow("a quorum leader election is in progress");
+            return retryLater("a quorum leader election is in progress");
         }
         try {
             return MembershipGrpc.newBlockingStub(channels.to(leader.get()))
                     .withDeadlineAfter(CHANGE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                     .joinCluster(request.toBuilder().setPassedOn(true).build());
-        } catch (StatusRuntimeException gone) {
-            LOGGER.atDebug().setCause(gone).log("quorum leader did not respond");
-            return notNow("the quorum leader at %s did not respond".formatted(leader.get()));
+        } catch (StatusRuntimeException unreachable) {
+            LOGGER.atDebug().setCause(unreachable).log("quorum leader did not respond");
+            return retryLater("the quorum leader at %s did not respond".formatted(leader.get()));
         }
     }
 
-    private JoinResponse admitOneByOne(JoinRequest request, Belonging here) {
-        oneChange.lock();
+    private JoinResponse admitSerially(JoinRequest request, ClusterContext cluster) {
+        changeLock.lock();
         try {
-            return admit(request, here);
+            return admit(request, cluster);
         } finally {
-            oneChange.unlock();
+            changeLock.unlock();
         }
     }
 
-    private JoinResponse admit(JoinRequest request, Belonging here) {
-        var clusterId = here.formation().clusterId();
+    private JoinResponse admit(JoinRequest request, ClusterContext cluster) {
+        var clusterId = cluster.initialMembership().clusterId();
         if (!request.getClusterId().isEmpty() && !request.getClusterId().equals(clusterId)) {
-            return refused(
+            return rejected(
                     "this node belongs to cluster %s, but the node that it contacted belongs to cluster %s: correct cluster.join, or give this node an empty data directory"
                             .formatted(request.getClusterId(), clusterId));
         }
-        int known = Math.max(1, request.getFeatureLevel());
-        if (known < here.members().featureLevel()) {
-            return refused(
-                    FeatureDecisions.tooOld("this node", known, here.members().featureLevel()));
+        int supportedLevel = Math.max(1, request.getFeatureLevel());
+        if (supportedLevel < cluster.members().featureLevel()) {
+            return rejected(
+                    FeatureDecisions.unsupportedLevelMessage("this node", supportedLevel, cluster.members().featureLevel()));
         }
-        var applicant =
-                new Admission.Applicant(
-                        Wire.from(request.getDirectoryId()),
+        var joiningNode =
+                new NodeAdmission.JoiningNode(
+                        MembershipCodec.from(request.getDirectoryId()),
                         request.hasNodeId()
                                 ? OptionalInt.of(request.getNodeId())
                                 : OptionalInt.empty(),
-                        Wire.from(request.getAddress()),
+                        MembershipCodec.from(request.getAddress()),
                         request.getBrokerOnly());
-        here.onFirstGuest().run();
-        var decision = Admission.decide(applicant, here.members(), reservations);
-        if (request.getReady() && decision instanceof Admission.Decision.Known(var member)) {
-            here.members()
+        cluster.beforeAdmission().run();
+        var decision = NodeAdmission.decide(joiningNode, cluster.members(), reservations);
+        if (request.getReady() && decision instanceof NodeAdmission.Decision.AlreadyMember(var member)) {
+            cluster.members()
                     .restartedAt(
-                            new Peer(member.nodeId(), member.directoryId(), applicant.address()));
+                            new ClusterPeer(member.nodeId(), member.directoryId(), joiningNode.address()));
         }
-        return request.getReady() ? carryOut(decision, here) : promise(decision, here);
+        return request.getReady() ? execute(decision, cluster) : reserve(decision, cluster);
     }
 
-    private JoinResponse promise(Admission.Decision decision, Belonging here) {
+    private JoinResponse reserve(NodeAdmission.Decision decision, ClusterContext cluster) {
         return switch (decision) {
-            case Admission.Decision.Known(var peer) -> admitted(peer, here);
-            case Admission.Decision.Admit(var peer) -> admitted(reservations.keep(peer), here);
-            case Admission.Decision.Replace(_, var peer) -> admitted(reservations.keep(peer), here);
-            case Admission.Decision.Refuse(var sentence) -> refused(sentence);
+            case NodeAdmission.Decision.AlreadyMember(var peer) -> admitted(peer, cluster);
+            case NodeAdmission.Decision.Admit(var peer) -> admitted(reservations.reserve(peer), cluster);
+            case NodeAdmission.Decision.Replace(_, var peer) -> admitted(reservations.reserve(peer), cluster);
+            case NodeAdmission.Decision.Reject(var message) -> rejected(message);
         };
     }
 
-    private JoinResponse carryOut(Admission.Decision decision, Belonging here) {
-        var members = here.members();
+    private JoinResponse execute(NodeAdmission.Decision decision, ClusterContext cluster) {
+        var members = cluster.members();
         return switch (decision) {
-            case Admission.Decision.Known(var peer) -> {
-                reservations.redeem(peer.directoryId());
-                yield admitted(peer, here);
+            case NodeAdmission.Decision.AlreadyMember(var peer) -> {
+                reservations.release(peer.directoryId());
+                yield admitted(peer, cluster);
             }
-            case Admission.Decision.Admit(var peer) ->
-                    done(members.addListener(peer), "admit", peer, here);
-            case Admission.Decision.Replace(var gone, var peer) -> {
+            case NodeAdmission.Decision.Admit(var peer) ->
+                    awaitChange(members.addObserver(peer), "admit", peer, cluster);
+            case NodeAdmission.Decision.Replace(var replaced, var peer) -> {
                 LOGGER.atWarn()
                         .addKeyValue("nodeId", peer.nodeId())
-                        .addKeyValue("goneDirectory", gone.directoryId())
+                        .addKeyValue("goneDirectory", replaced.directoryId())
                         .addKeyValue("directory", peer.directoryId())
                         .log("node is rejoining with a new metadata directory");
-                yield done(members.replace(gone, peer), "replace", peer, here);
+                yield awaitChange(members.replace(replaced, peer), "replace", peer, cluster);
             }
-            case Admission.Decision.Refuse(var sentence) -> refused(sentence);
+            case NodeAdmission.Decision.Reject(var message) -> rejected(message);
         };
     }
 
-    private JoinResponse done(
-            CompletableFuture<Void> change, String what, Peer peer, Belonging here) {
+    private JoinResponse awaitChange(
+            CompletableFuture<Void> change, String action, ClusterPeer peer, ClusterContext cluster) {
         try {
             change.get(CHANGE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
-            reservations.redeem(peer.directoryId());
+            reservations.release(peer.directoryId());
             LOGGER.atInfo()
                     .addKeyValue("nodeId", peer.nodeId())
                     .addKeyValue("address", peer.address())
                     .addKeyValue("directory", peer.directoryId())
-                    .log("membership change completed: " + what + " node");
-            return admitted(peer, here);
+                    .log("membership change completed: " + action + " node");
+            return admitted(peer, cluster);
         } catch (ExecutionException | TimeoutException failed) {
             // The node retries, so this is not a failure yet.
             LOGGER.atInfo()
                     .addKeyValue("nodeId", peer.nodeId())
                     .addKeyValue("address", peer.address())
-                    .addKeyValue("reason", String.valueOf(rootOf(failed).getMessage()))
+                    .addKeyValue("reason", String.valueOf(rootCause(failed).getMessage()))
                     .log("node not admitted yet");
-            return notNow("the cluster could not " + what + " this node yet");
-        } catch (InterruptedException stopping) {
+            return retryLater("the cluster could not " + action + " this node yet");
+        } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            return notNow("the leader is stopping");
+            return retryLater("the leader is stopping");
         }
     }
 
-    private static Throwable rootOf(Throwable failure) {
-        return failure.getCause() == null ? failure : rootOf(failure.getCause());
+    private static Throwable rootCause(Throwable failure) {
+        return failure.getCause() == null ? failure : rootCause(failure.getCause());
     }
 
-    private static JoinResponse admitted(Peer peer, Belonging here) {
+    private static JoinResponse admitted(ClusterPeer peer, ClusterContext cluster) {
         return JoinResponse.newBuilder()
                 .setAdmitted(
                         Admitted.newBuilder()
                                 .setNodeId(peer.nodeId())
-                                .setFormation(Wire.of(here.formation()))
+                                .setFormation(MembershipCodec.of(cluster.initialMembership()))
                                 .addAllVoters(
-                                        here.members().voters().stream().map(Wire::of).toList()))
+                                        cluster.members().voters().stream().map(MembershipCodec::of).toList()))
                 .build();
     }
 
-    private static JoinResponse refused(String sentence) {
-        return JoinResponse.newBuilder().setRefused(sentence).build();
+    private static JoinResponse rejected(String message) {
+        return JoinResponse.newBuilder().setRefused(message).build();
     }
 
-    private static JoinResponse notNow(String sentence) {
-        return JoinResponse.newBuilder().setNotNow(sentence).build();
+    private static JoinResponse retryLater(String message) {
+        return JoinResponse.newBuilder().setNotNow(message).build();
     }
 
     @Override
     public void changeMember(
-            ChangeMemberRequest request, StreamObserver<ChangeMemberResponse> answer) {
-        var here = belonging;
-        if (here == null) {
-            answer.onError(
+            ChangeMemberRequest request, StreamObserver<ChangeMemberResponse> responseObserver) {
+        var cluster = context;
+        if (cluster == null) {
+            responseObserver.onError(
                     Status.UNAVAILABLE
                             .withDescription("the node is still starting")
                             .asRuntimeException());
             return;
         }
-        answer.onNext(change(request, here));
-        answer.onCompleted();
+        responseObserver.onNext(change(request, cluster));
+        responseObserver.onCompleted();
     }
 
     /// A change of one member's role.
@@ -248,13 +248,13 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     ///
     /// @param directoryId empty to match the node regardless of its directory id
     public ChangeMemberResponse change(Change change, int nodeId, Optional<Uuid> directoryId) {
-        var here = belonging;
-        if (here == null) {
+        var cluster = context;
+        if (cluster == null) {
             return failed(Errors.NOT_CONTROLLER, "The node is still starting.");
         }
         var request =
                 ChangeMemberRequest.newBuilder()
-                        .setClusterId(here.formation().clusterId())
+                        .setClusterId(cluster.initialMembership().clusterId())
                         .setNodeId(nodeId)
                         .setChange(
                                 switch (change) {
@@ -262,31 +262,31 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
                                     case DEMOTE -> ChangeMemberRequest.Change.DEMOTE;
                                     case REMOVE -> ChangeMemberRequest.Change.REMOVE;
                                 });
-        directoryId.ifPresent(id -> request.setDirectoryId(Wire.of(id)));
-        return change(request.build(), here);
+        directoryId.ifPresent(id -> request.setDirectoryId(MembershipCodec.of(id)));
+        return change(request.build(), cluster);
     }
 
-    private ChangeMemberResponse change(ChangeMemberRequest request, Belonging here) {
-        var members = here.members();
-        if (!members.leads()) {
-            return passOn(request, members);
+    private ChangeMemberResponse change(ChangeMemberRequest request, ClusterContext cluster) {
+        var members = cluster.members();
+        if (!members.isLeader()) {
+            return forwardToLeader(request, members);
         }
         if (!request.getClusterId().isEmpty()
-                && !request.getClusterId().equals(here.formation().clusterId())) {
+                && !request.getClusterId().equals(cluster.initialMembership().clusterId())) {
             return failed(
                     Errors.INCONSISTENT_CLUSTER_ID,
                     "This is cluster %s, not %s."
-                            .formatted(here.formation().clusterId(), request.getClusterId()));
+                            .formatted(cluster.initialMembership().clusterId(), request.getClusterId()));
         }
-        oneChange.lock();
+        changeLock.lock();
         try {
-            return MemberChange.carryOut(request, members, CHANGE_TIMEOUT_MS);
+            return MemberChange.execute(request, members, CHANGE_TIMEOUT_MS);
         } finally {
-            oneChange.unlock();
+            changeLock.unlock();
         }
     }
 
-    private ChangeMemberResponse passOn(ChangeMemberRequest request, Members members) {
+    private ChangeMemberResponse forwardToLeader(ChangeMemberRequest request, ClusterMembers members) {
         var leader = members.leader();
         if (request.getPassedOn() || leader.isEmpty()) {
             return failed(Errors.NOT_CONTROLLER, "A quorum leader election is in progress; retry the request.");
@@ -295,18 +295,18 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
             return MembershipGrpc.newBlockingStub(channels.to(leader.get()))
                     .withDeadlineAfter(CHANGE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                     .changeMember(request.toBuilder().setPassedOn(true).build());
-        } catch (StatusRuntimeException gone) {
+        } catch (StatusRuntimeException unreachable) {
             return failed(
                     Errors.NOT_CONTROLLER,
                     "The quorum leader at %s did not respond (%s)."
-                            .formatted(leader.get(), gone.getStatus().getCode()));
+                            .formatted(leader.get(), unreachable.getStatus().getCode()));
         }
     }
 
-    static ChangeMemberResponse failed(Errors error, String sentence) {
+    static ChangeMemberResponse failed(Errors error, String message) {
         return ChangeMemberResponse.newBuilder()
                 .setError(error.code())
-                .setMessage(sentence)
+                .setMessage(message)
                 .build();
     }
 }

@@ -26,25 +26,25 @@ import org.jspecify.annotations.Nullable;
 /// A single-node cluster that no node has joined needs no such file: `quorum.properties` is
 /// sufficient.
 ///
-/// @param place empty until the node belongs to a cluster
-public record StoredMembership(Uuid directoryId, Optional<Place> place) {
+/// @param membership empty until the node belongs to a cluster
+public record StoredMembership(Uuid directoryId, Optional<NodeMembership> membership) {
     private static final String FILE = "membership.properties";
     private static final int PEER_PARTS = 3;
     private static final int PEER_PORT = 9094;
 
     /// The node's membership in its cluster.
     ///
-    /// @param formation the cluster id and the initial voters
+    /// @param initialMembership the cluster id and the initial voters
     /// @param voters the voters when this node joined; used only until the quorum's log has a
     ///     configuration
     /// @param address this node's advertised address
-    public record Place(int nodeId, Formation formation, List<Peer> voters, PeerAddress address) {
-        public Place {
+    public record NodeMembership(int nodeId, InitialMembership initialMembership, List<ClusterPeer> voters, PeerAddress address) {
+        public NodeMembership {
             voters = List.copyOf(voters);
         }
 
         public String clusterId() {
-            return formation.clusterId();
+            return initialMembership.clusterId();
         }
     }
 
@@ -59,14 +59,14 @@ public record StoredMembership(Uuid directoryId, Optional<Place> place) {
             }
             var properties = new Properties();
             properties.load(new StringReader(Files.readString(file)));
-            return Optional.of(parsed(properties));
+            return Optional.of(parse(properties));
         } catch (IOException unreadable) {
             throw new UncheckedIOException(file + " cannot be read", unreadable);
-        } catch (IllegalArgumentException damaged) {
+        } catch (IllegalArgumentException corrupt) {
             throw new IllegalStateException(
                     "%s is corrupt (%s): restore it, or give the node an empty data directory"
-                            .formatted(file, damaged.getMessage()),
-                    damaged);
+                            .formatted(file, corrupt.getMessage()),
+                    corrupt);
         }
     }
 
@@ -75,17 +75,17 @@ public record StoredMembership(Uuid directoryId, Optional<Place> place) {
     /// @param directoryId the id that the quorum generated for this directory
     /// @throws IllegalStateException if the file is corrupt or belongs to another directory
     public static StoredMembership of(Path directory, Uuid directoryId) {
-        var known = read(directory);
-        if (known.isPresent() && !known.get().directoryId().equals(directoryId)) {
+        var stored = read(directory);
+        if (stored.isPresent() && !stored.get().directoryId().equals(directoryId)) {
             throw new IllegalStateException(
                     "%s was copied from another directory: give the node an empty data directory"
                             .formatted(directory.resolve(FILE)));
         }
-        return known.orElseGet(() -> new StoredMembership(directoryId, Optional.empty()));
+        return stored.orElseGet(() -> new StoredMembership(directoryId, Optional.empty()));
     }
 
-    public StoredMembership with(Place place) {
-        return new StoredMembership(directoryId, Optional.of(place));
+    public StoredMembership with(NodeMembership membership) {
+        return new StoredMembership(directoryId, Optional.of(membership));
     }
 
     /// Writes the file atomically and durably.
@@ -106,8 +106,8 @@ public record StoredMembership(Uuid directoryId, Optional<Place> place) {
                 channel.force(true);
             }
             Files.move(temporary, directory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
-            try (var folder = FileChannel.open(directory, StandardOpenOption.READ)) {
-                folder.force(true);
+            try (var directoryChannel = FileChannel.open(directory, StandardOpenOption.READ)) {
+                directoryChannel.force(true);
             }
         } catch (IOException failed) {
             throw new UncheckedIOException(
@@ -118,56 +118,56 @@ public record StoredMembership(Uuid directoryId, Optional<Place> place) {
 
     private String text() {
         var text = new StringBuilder("version=1\ndirectory.id=").append(directoryId).append('\n');
-        place.ifPresent(known ->
+        membership.ifPresent(stored ->
                 text.append("node.id=")
-                        .append(known.nodeId())
+                        .append(stored.nodeId())
                         .append("\ncluster.id=")
-                        .append(known.clusterId())
+                        .append(stored.clusterId())
                         .append("\nfirst.voters=")
-                        .append(text(known.formation().voters()))
+                        .append(text(stored.initialMembership().voters()))
                         .append("\nvoters=")
-                        .append(text(known.voters()))
+                        .append(text(stored.voters()))
                         .append("\naddress=")
-                        .append(known.address())
+                        .append(stored.address())
                         .append('\n'));
         return text.toString();
     }
 
-    private static String text(List<Peer> peers) {
+    private static String text(List<ClusterPeer> peers) {
         return peers.stream()
                 .map(peer ->
                         "%s@%s@%s".formatted(peer.nodeId(), peer.directoryId(), peer.address()))
                 .collect(Collectors.joining(","));
     }
 
-    private static StoredMembership parsed(Properties properties) {
+    private static StoredMembership parse(Properties properties) {
         var directoryId = Uuid.fromString(required(properties, "directory.id"));
         if (properties.getProperty("cluster.id") == null) {
             return new StoredMembership(directoryId, Optional.empty());
         }
-        var formation =
-                new Formation(
+        var initialMembership =
+                new InitialMembership(
                         required(properties, "cluster.id"),
                         peers(required(properties, "first.voters")));
-        var place =
-                new Place(
+        var membership =
+                new NodeMembership(
                         Integer.parseInt(required(properties, "node.id")),
-                        formation,
+                        initialMembership,
                         peers(required(properties, "voters")),
                         PeerAddress.parse(required(properties, "address"), PEER_PORT));
-        return new StoredMembership(directoryId, Optional.of(place));
+        return new StoredMembership(directoryId, Optional.of(membership));
     }
 
-    private static List<Peer> peers(String text) {
+    private static List<ClusterPeer> peers(String text) {
         return Stream.of(text.split(",", -1)).map(StoredMembership::peer).toList();
     }
 
-    private static Peer peer(String text) {
+    private static ClusterPeer peer(String text) {
         var parts = text.split("@", PEER_PARTS);
         if (parts.length != PEER_PARTS) {
             throw new IllegalArgumentException(text + " is not a valid member");
         }
-        return new Peer(
+        return new ClusterPeer(
                 Integer.parseInt(parts[0]),
                 Uuid.fromString(parts[1]),
                 PeerAddress.parse(parts[2], PEER_PORT));

@@ -1,12 +1,12 @@
 package io.moldau.quorum.controller;
 
 import io.moldau.metadata.ClusterImage;
-import io.moldau.quorum.controller.ControllerEvent.Beat;
-import io.moldau.quorum.controller.ControllerEvent.Decided;
+import io.moldau.quorum.controller.ControllerEvent.CommandCompleted;
 import io.moldau.quorum.controller.ControllerEvent.Elected;
+import io.moldau.quorum.controller.ControllerEvent.Heartbeat;
 import io.moldau.quorum.controller.ControllerEvent.ImageChanged;
 import io.moldau.quorum.controller.ControllerEvent.MembershipChanged;
-import io.moldau.quorum.controller.ControllerEvent.Probed;
+import io.moldau.quorum.controller.ControllerEvent.ProbeCompleted;
 import io.moldau.quorum.controller.ControllerEvent.SessionBroken;
 import io.moldau.quorum.controller.ControllerEvent.SessionOpened;
 import io.moldau.quorum.controller.ControllerEvent.SettingsChanged;
@@ -23,21 +23,21 @@ import java.util.List;
 ///
 /// Not thread-safe.
 public final class ControllerCore {
-    private final Requests requests = new Requests();
-    private final Liveness liveness;
-    private final LeaderBalance balance;
-    private final VoterKeeping voters;
-    private final InternalTopics internalTopics;
-    private final FeatureKeeping features;
+    private final ControllerRequestTracker requests = new ControllerRequestTracker();
+    private final NodeLivenessTracker liveness;
+    private final PreferredLeaderBalancer balance;
+    private final VoterSetManager voters;
+    private final InternalTopicExpander internalTopics;
+    private final FeatureFinalizer features;
     private ClusterImage image = ClusterImage.empty();
 
     /// @param nodeId the controller's own node id; it never fences itself
     public ControllerCore(int nodeId, ControllerSettings settings) {
-        liveness = new Liveness(nodeId, settings, requests);
-        balance = new LeaderBalance(nodeId, settings, requests);
-        voters = new VoterKeeping(nodeId, settings);
-        internalTopics = new InternalTopics(settings, requests);
-        features = new FeatureKeeping(settings, requests);
+        liveness = new NodeLivenessTracker(nodeId, settings, requests);
+        balance = new PreferredLeaderBalancer(nodeId, settings, requests);
+        voters = new VoterSetManager(nodeId, settings);
+        internalTopics = new InternalTopicExpander(settings, requests);
+        features = new FeatureFinalizer(settings, requests);
     }
 
     /// Handles one event. The caller performs the effects in order.
@@ -46,29 +46,29 @@ public final class ControllerCore {
         switch (event) {
             case Elected(var first, var membership) -> {
                 image = first;
-                voters.membership(membership, image);
-                features.membership(membership);
-                balance.begin(image, nowMs);
-                liveness.elected(image, nowMs, effects);
+                voters.onMembershipChanged(membership, image);
+                features.onMembershipChanged(membership);
+                balance.onElected(image, nowMs);
+                liveness.onElected(image, nowMs, effects);
             }
             case ImageChanged(var newer) -> {
                 image = newer;
-                liveness.imageChanged(image, nowMs, effects);
+                liveness.onImageChanged(image, nowMs, effects);
             }
-            case SessionOpened opened -> liveness.opened(opened, nowMs, effects);
-            case SessionBroken(long session) -> liveness.broken(session, nowMs, effects);
-            case Beat beat -> liveness.beat(beat, nowMs, effects);
-            case Probed(long id, var answer) -> liveness.probed(id, answer, nowMs, effects);
-            case Decided(long id, var outcome) -> liveness.decided(id, outcome, effects);
+            case SessionOpened opened -> liveness.onSessionOpened(opened, nowMs, effects);
+            case SessionBroken(long session) -> liveness.onSessionBroken(session, nowMs, effects);
+            case Heartbeat heartbeat -> liveness.onHeartbeat(heartbeat, nowMs, effects);
+            case ProbeCompleted(long id, var result) -> liveness.onProbeCompleted(id, result, nowMs, effects);
+            case CommandCompleted(long id, var outcome) -> liveness.onCommandCompleted(id, outcome, effects);
             case MembershipChanged(var membership) -> {
-                voters.membership(membership, image);
-                features.membership(membership);
+                voters.onMembershipChanged(membership, image);
+                features.onMembershipChanged(membership);
             }
             case SettingsChanged(var settings) -> internalTopics.onSettingsChanged(settings);
             case Tick() -> {
                 liveness.tick(nowMs, effects);
-                balance.tick(image, liveness::lives, nowMs, effects);
-                voters.tick(image, liveness::lives, nowMs, effects);
+                balance.tick(image, liveness::hasSession, nowMs, effects);
+                voters.tick(image, liveness::hasSession, nowMs, effects);
                 internalTopics.tick(image, nowMs, effects);
                 features.tick(image, nowMs, effects);
             }
@@ -84,7 +84,7 @@ public final class ControllerCore {
     }
 
     /// Returns true if the node has a session for the incarnation that is registered in the image.
-    public boolean lives(int nodeId) {
-        return liveness.lives(nodeId);
+    public boolean hasSession(int nodeId) {
+        return liveness.hasSession(nodeId);
     }
 }

@@ -7,12 +7,12 @@ import io.moldau.quorum.controller.ControllerEvent.Member;
 /// An action that the controller requests. The caller performs the actions in order, without
 /// blocking.
 public sealed interface ControllerEffect {
-    /// Submit `command`, only while this node is the leader, and report [ControllerEvent.Decided]
+    /// Submit `command`, only while this node is the leader, and report [ControllerEvent.CommandCompleted]
     /// with the same id.
     record Submit(long id, MetadataCommand command) implements ControllerEffect {}
 
-    /// Probe the node's port after `afterMs`, and report [ControllerEvent.Probed] with the same id.
-    record Probe(long id, int nodeId, NodeAddress address, long afterMs)
+    /// Probe the node's port after `delayMs`, and report [ControllerEvent.ProbeCompleted] with the same id.
+    record Probe(long id, int nodeId, NodeAddress address, long delayMs)
             implements ControllerEffect {}
 
     /// Close a session from the controller's side.

@@ -31,14 +31,14 @@ public sealed interface ControllerEvent {
     /// @param appliedIndex the index up to which the node has applied the log
     /// @param visibleIndex the index up to which the node's clients see the metadata; it equals
     ///     `appliedIndex` once the node's partitions have applied all changes
-    record Beat(long session, long appliedIndex, long visibleIndex, boolean wantsShutdown)
+    record Heartbeat(long session, long appliedIndex, long visibleIndex, boolean wantsShutdown)
             implements ControllerEvent {}
 
     /// The result of a [ControllerEffect.Probe].
-    record Probed(long id, Answer answer) implements ControllerEvent {}
+    record ProbeCompleted(long id, Reachability result) implements ControllerEvent {}
 
     /// The result of a [ControllerEffect.Submit]. The outcome is `null` if it is unknown.
-    record Decided(long id, @Nullable Outcome outcome) implements ControllerEvent {}
+    record CommandCompleted(long id, @Nullable Outcome outcome) implements ControllerEvent {}
 
     /// The quorum membership has changed, or a requested change has succeeded or failed.
     record MembershipChanged(Membership membership) implements ControllerEvent {}
@@ -50,17 +50,17 @@ public sealed interface ControllerEvent {
     record Tick() implements ControllerEvent {}
 
     /// The result of a connection attempt to a node's inter-node port.
-    enum Answer {
+    enum Reachability {
         /// A process is listening on the port.
-        ANSWERED,
+        CONNECTED,
         /// The host refused the connection: the process has terminated.
         REFUSED,
         /// No response within the timeout.
-        SILENT
+        TIMED_OUT
     }
 
     /// The voters and observers of the quorum.
-    record Membership(List<Member> voters, List<Member> listeners) {
+    record Membership(List<Member> voters, List<Member> observers) {
         public static final Membership NONE = new Membership(List.of(), List.of());
     }
 

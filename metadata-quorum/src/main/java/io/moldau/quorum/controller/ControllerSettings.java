@@ -4,7 +4,7 @@ package io.moldau.quorum.controller;
 ///
 /// @param sessionTimeoutMs `broker.session.timeout.ms`: the time without heartbeats after which a
 ///     node is fenced
-/// @param breakGraceMs how long a node may take to open a new session after its session has failed,
+/// @param reconnectGraceMs how long a node may take to open a new session after its session has failed,
 ///     if its port still accepts connections
 /// @param replaceVoterAfterMs `quorum.voter.replace.after.ms`: how long a voter may be offline
 ///     before it is replaced
@@ -18,7 +18,7 @@ package io.moldau.quorum.controller;
 ///     supported a feature level before it is finalized; -1 leaves finalization to an operator
 public record ControllerSettings(
         long sessionTimeoutMs,
-        long breakGraceMs,
+        long reconnectGraceMs,
         long replaceVoterAfterMs,
         boolean autoRebalance,
         long rebalanceIntervalMs,

@@ -6,9 +6,9 @@ import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.Outcome;
 import io.moldau.peer.PeerChannels;
 import io.moldau.quorum.MetadataQuorum;
-import io.moldau.quorum.session.SessionHost.Answer;
-import io.moldau.quorum.session.SessionHost.Beat;
 import io.moldau.quorum.session.SessionHost.Handle;
+import io.moldau.quorum.session.SessionHost.Heartbeat;
+import io.moldau.quorum.session.SessionHost.HeartbeatResponse;
 import io.moldau.quorum.session.SessionHost.Hello;
 import io.moldau.quorum.session.SessionHost.SessionClient;
 import io.moldau.quorum.session.SessionHost.SessionEnd;
@@ -30,46 +30,46 @@ import org.slf4j.LoggerFactory;
 /// runs, like Kafka's `BrokerLifecycleManager`.
 ///
 /// A failed session indicates to each side that the other may have crashed. This side then probes
-/// the controller's port, and starts an election if the connection is refused ([Suspicion]).
+/// the controller's port, and starts an election if the connection is refused ([LeaderFailureDetector]).
 ///
 /// All state is confined to one thread; the public methods may be called from any thread.
 public final class NodeSession implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(NodeSession.class);
-    private static final long BEAT_MS = 250;
+    private static final long HEARTBEAT_INTERVAL_MS = 250;
     private static final long RETRY_MS = 50;
-    private static final long RETRY_MS_LATER = 400;
+    private static final long SLOW_RETRY_MS = 400;
     private static final int QUICK_RETRIES = 10;
 
     private final MetadataQuorum quorum;
     private final Supplier<PeerChannels> channels;
-    private final SessionHost self;
-    private final Registration registration;
+    private final SessionHost localHost;
+    private final NodeRegistration registration;
     private final LongSupplier visibleIndex;
     private final long timeoutNanos;
-    private final Consumer<String> expelled;
+    private final Consumer<String> onRejected;
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(
                     Thread.ofPlatform().name("node-session").daemon(true).factory());
     private final CompletableFuture<Long> registered = new CompletableFuture<>();
-    private final CompletableFuture<Void> handedOver = new CompletableFuture<>();
-    private final AtomicBoolean beatWanted = new AtomicBoolean();
-    private final Suspicion suspicion;
+    private final CompletableFuture<Void> shutdownCompleted = new CompletableFuture<>();
+    private final AtomicBoolean heartbeatQueued = new AtomicBoolean();
+    private final LeaderFailureDetector failureDetector;
 
     private volatile long nodeEpoch = -1;
     private volatile int controllerId = -1;
-    private @Nullable Link link;
-    private boolean connectWaits;
+    private @Nullable SessionAttempt attempt;
+    private boolean connectScheduled;
     private int retries;
     private boolean wantsShutdown;
 
     /// One session attempt. Events that arrive after it has ended are ignored.
-    private final class Link implements SessionClient {
+    private final class SessionAttempt implements SessionClient {
         private final int host;
         private @Nullable Handle handle;
-        private long heardNanos = System.nanoTime();
-        private boolean answered;
+        private long lastResponseNanos = System.nanoTime();
+        private boolean responded;
 
-        private Link(int host) {
+        private SessionAttempt(int host) {
             this.host = host;
         }
 
@@ -82,38 +82,38 @@ public final class NodeSession implements AutoCloseable {
                                             registration.incarnation(),
                                             nodeEpoch),
                                     this);
-            beat();
+            sendHeartbeat();
         }
 
-        private void beat() {
+        private void sendHeartbeat() {
             if (handle != null) {
-                handle.beat(
-                        new Beat(quorum.appliedIndex(), visibleIndex.getAsLong(), wantsShutdown));
+                handle.heartbeat(
+                        new Heartbeat(quorum.appliedIndex(), visibleIndex.getAsLong(), wantsShutdown));
             }
         }
 
         @Override
-        public void answer(Answer answer) {
+        public void onResponse(HeartbeatResponse response) {
             run(() -> {
-                heardNanos = System.nanoTime();
-                if (!answered && link == this) {
-                    onFirstAnswer();
+                lastResponseNanos = System.nanoTime();
+                if (!responded && attempt == this) {
+                    onFirstResponse();
                 }
-                answered = true;
-                if (link == this && wantsShutdown && answer.shutdownWaiting() == 0) {
-                    handedOver.complete(null);
+                responded = true;
+                if (attempt == this && wantsShutdown && response.shutdownWaiting() == 0) {
+                    shutdownCompleted.complete(null);
                 }
             });
         }
 
         @Override
-        public void ended(SessionEnd why) {
-            run(() -> onEnded(this, why));
+        public void onSessionEnd(SessionEnd reason) {
+            run(() -> onEnded(this, reason));
         }
 
-        private void hangUp() {
+        private void disconnect() {
             if (handle != null) {
-                handle.broken();
+                handle.disconnect();
             }
         }
     }
@@ -121,45 +121,45 @@ public final class NodeSession implements AutoCloseable {
     private NodeSession(
             MetadataQuorum quorum,
             Supplier<PeerChannels> channels,
-            SessionHost self,
-            Registration registration,
+            SessionHost localHost,
+            NodeRegistration registration,
             LongSupplier visibleIndex,
             long timeoutMs,
-            Consumer<String> expelled) {
+            Consumer<String> onRejected) {
         this.quorum = quorum;
         this.channels = channels;
-        this.self = self;
+        this.localHost = localHost;
         this.registration = registration;
         this.visibleIndex = visibleIndex;
         this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMs);
-        this.expelled = expelled;
-        this.suspicion = new Suspicion(quorum, channels, this::later, this::isMissed);
+        this.onRejected = onRejected;
+        this.failureDetector = new LeaderFailureDetector(quorum, channels, this::schedule, this::isUnresponsive);
     }
 
     /// Starts registering the node.
     ///
     /// @param channels called only when another node is the leader
-    /// @param self hosts the session while this node is the leader
+    /// @param localHost hosts the session while this node is the leader
     /// @param visibleIndex returns the index up to which this node's clients see the metadata
     /// @param timeoutMs how long to wait for a heartbeat response before opening a new session
-    /// @param expelled receives a one-sentence message if the cluster rejects or supersedes this
+    /// @param onRejected receives a one-sentence message if the cluster rejects or supersedes this
     ///     process
     public static NodeSession open(
             MetadataQuorum quorum,
             Supplier<PeerChannels> channels,
-            SessionHost self,
-            Registration registration,
+            SessionHost localHost,
+            NodeRegistration registration,
             LongSupplier visibleIndex,
             long timeoutMs,
-            Consumer<String> expelled) {
+            Consumer<String> onRejected) {
         var session =
                 new NodeSession(
-                        quorum, channels, self, registration, visibleIndex, timeoutMs, expelled);
+                        quorum, channels, localHost, registration, visibleIndex, timeoutMs, onRejected);
         session.run(session::register);
         quorum.onLeaderChanged((_, leader, _) -> session.run(() -> session.onLeader(leader)));
         var _ =
                 session.thread.scheduleWithFixedDelay(
-                        () -> session.run(session::tick), BEAT_MS, BEAT_MS, TimeUnit.MILLISECONDS);
+                        () -> session.run(session::tick), HEARTBEAT_INTERVAL_MS, HEARTBEAT_INTERVAL_MS, TimeUnit.MILLISECONDS);
         return session;
     }
 
@@ -176,11 +176,11 @@ public final class NodeSession implements AutoCloseable {
     /// Sends a heartbeat immediately, because the partitions have applied a newer image and other
     /// nodes may be waiting for that.
     public void reportVisible() {
-        if (beatWanted.compareAndSet(false, true)) {
+        if (heartbeatQueued.compareAndSet(false, true)) {
             run(() -> {
-                beatWanted.set(false);
-                if (link != null) {
-                    link.beat();
+                heartbeatQueued.set(false);
+                if (attempt != null) {
+                    attempt.sendHeartbeat();
                 }
             });
         }
@@ -200,27 +200,27 @@ public final class NodeSession implements AutoCloseable {
     public CompletableFuture<Void> shutDown(long timeoutMs) {
         run(() -> {
             wantsShutdown = true;
-            if (link != null) {
-                link.beat();
+            if (attempt != null) {
+                attempt.sendHeartbeat();
             }
         });
-        return handedOver.completeOnTimeout(null, timeoutMs, TimeUnit.MILLISECONDS);
+        return shutdownCompleted.completeOnTimeout(null, timeoutMs, TimeUnit.MILLISECONDS);
     }
 
     private SessionHost hostOf(int nodeId) {
         return nodeId == registration.nodeId()
-                ? self
-                : new RemoteHost(
+                ? localHost
+                : new RemoteSessionHost(
                         channels.get().to(quorum.addressOf(nodeId)), quorum.image().clusterId());
     }
 
     // ---- Session thread ----
 
     private void run(Runnable task) {
-        later(task, 0);
+        schedule(task, 0);
     }
 
-    private void later(Runnable task, long delayMs) {
+    private void schedule(Runnable task, long delayMs) {
         try {
             var _ =
                     thread.schedule(
@@ -233,7 +233,7 @@ public final class NodeSession implements AutoCloseable {
     }
 
     private void register() {
-        var known = known();
+        var known = registeredNode();
         long seen = known == null ? -1 : known.nodeEpoch();
         // A process that was superseded by a later incarnation must not take the node id back, so
         // it registers with its own epoch.
@@ -256,7 +256,7 @@ public final class NodeSession implements AutoCloseable {
                 .thenApply(_ -> outcome);
     }
 
-    private @Nullable NodeImage known() {
+    private @Nullable NodeImage registeredNode() {
         return quorum.image().node(registration.nodeId());
     }
 
@@ -268,13 +268,13 @@ public final class NodeSession implements AutoCloseable {
                 connect();
             }
             // The local image was stale. It now has the current epoch.
-            case Outcome.Refused(var error, _)
+            case Outcome.Rejected(var error, _)
                     when error == Errors.STALE_BROKER_EPOCH && !isSuperseded() ->
-                    later(this::register, RETRY_MS);
-            case Outcome.Refused(_, var message) -> expelled.accept(message);
+                    schedule(this::register, RETRY_MS);
+            case Outcome.Rejected(_, var message) -> onRejected.accept(message);
             case null, default -> {
                 LOGGER.atInfo().setCause(failure).log("node registration failed; retrying");
-                later(this::register, RETRY_MS);
+                schedule(this::register, RETRY_MS);
             }
         }
     }
@@ -285,102 +285,102 @@ public final class NodeSession implements AutoCloseable {
         }
         controllerId = leader;
         retries = 0;
-        suspicion.dispel();
-        dropLink();
+        failureDetector.reset();
+        closeAttempt();
         connect();
     }
 
-    private void onFirstAnswer() {
+    private void onFirstResponse() {
         retries = 0;
-        suspicion.dispel();
+        failureDetector.reset();
     }
 
-    private void dropLink() {
-        var last = link;
-        link = null;
+    private void closeAttempt() {
+        var last = attempt;
+        attempt = null;
         if (last != null) {
-            last.hangUp();
+            last.disconnect();
         }
     }
 
     private void connect() {
-        if (link != null || controllerId < 0 || nodeEpoch < 0) {
+        if (attempt != null || controllerId < 0 || nodeEpoch < 0) {
             return;
         }
-        link = new Link(controllerId);
+        attempt = new SessionAttempt(controllerId);
         try {
-            link.open();
+            attempt.open();
         } catch (RuntimeException e) {
             LOGGER.atDebug().setCause(e).log("failed to open a session; retrying");
-            link = null;
-            connectLater();
+            attempt = null;
+            scheduleConnect();
         }
     }
 
-    private void connectLater() {
-        if (!connectWaits) {
-            connectWaits = true;
-            later(
+    private void scheduleConnect() {
+        if (!connectScheduled) {
+            connectScheduled = true;
+            schedule(
                     () -> {
-                        connectWaits = false;
+                        connectScheduled = false;
                         connect();
                     },
-                    retries++ < QUICK_RETRIES ? RETRY_MS : RETRY_MS_LATER);
+                    retries++ < QUICK_RETRIES ? RETRY_MS : SLOW_RETRY_MS);
         }
     }
 
-    private void onEnded(Link ended, SessionEnd why) {
-        if (link != ended) {
+    private void onEnded(SessionAttempt ended, SessionEnd reason) {
+        if (attempt != ended) {
             return;
         }
-        link = null;
-        (ended.answered ? LOGGER.atInfo() : LOGGER.atDebug())
+        attempt = null;
+        (ended.responded ? LOGGER.atInfo() : LOGGER.atDebug())
                 .addKeyValue("controller", ended.host)
-                .addKeyValue("why", why)
+                .addKeyValue("why", reason)
                 .log("session with the controller ended");
-        switch (why) {
-            case UNKNOWN_NODE -> onUnknown();
+        switch (reason) {
+            case UNKNOWN_NODE -> onUnknownNode();
             case BROKEN -> {
                 suspect(ended.host);
-                connectLater();
+                scheduleConnect();
             }
-            case NOT_CONTROLLER, REPLACED -> connectLater();
+            case NOT_CONTROLLER, REPLACED -> scheduleConnect();
         }
     }
 
     /// Registers again after a delay. The controller's image may be ahead of the local one, which
     /// will then show whether another process has taken this node id.
-    private void onUnknown() {
-        later(this::register, RETRY_MS);
+    private void onUnknownNode() {
+        schedule(this::register, RETRY_MS);
     }
 
     private void suspect(int host) {
         if (host != registration.nodeId()) {
-            suspicion.suspect(host);
+            failureDetector.suspect(host);
         }
     }
 
-    private boolean isMissed(int host) {
-        boolean answers = link != null && link.answered;
-        return !answers && (controllerId == host || controllerId < 0);
+    private boolean isUnresponsive(int host) {
+        boolean responding = attempt != null && attempt.responded;
+        return !responding && (controllerId == host || controllerId < 0);
     }
 
     private void tick() {
         if (isSuperseded()) {
-            expelled.accept(
+            onRejected.accept(
                     "Node %s was started a second time or removed from the cluster; this process is stopping."
                             .formatted(registration.nodeId()));
             return;
         }
-        if (link == null) {
+        if (attempt == null) {
             connect();
-        } else if (System.nanoTime() - link.heardNanos > timeoutNanos) {
-            int host = link.host;
+        } else if (System.nanoTime() - attempt.lastResponseNanos > timeoutNanos) {
+            int host = attempt.host;
             LOGGER.atInfo().addKeyValue("controller", host).log("no heartbeat response from the controller");
-            dropLink();
+            closeAttempt();
             suspect(host);
         } else {
-            link.beat();
+            attempt.sendHeartbeat();
         }
     }
 
@@ -398,13 +398,13 @@ public final class NodeSession implements AutoCloseable {
     /// Closes the session, which the controller treats as the shutdown of this node.
     @Override
     public void close() {
-        run(this::dropLink);
+        run(this::closeAttempt);
         thread.shutdown();
         try {
             if (!thread.awaitTermination(1, TimeUnit.SECONDS)) {
                 thread.shutdownNow();
             }
-        } catch (InterruptedException hurry) {
+        } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
         registered.cancel(false);

@@ -12,26 +12,26 @@ public interface SessionHost {
     /// @param appliedIndex the index up to which the node has applied the log
     /// @param visibleIndex the index up to which its clients see the metadata
     /// @param wantsShutdown the node requests a controlled shutdown
-    record Beat(long appliedIndex, long visibleIndex, boolean wantsShutdown) {}
+    record Heartbeat(long appliedIndex, long visibleIndex, boolean wantsShutdown) {}
 
     /// @param shutdownWaiting the number of partitions that still need another leader; -1 until the
     ///     controlled shutdown has started
-    record Answer(long committedIndex, int shutdownWaiting) {}
+    record HeartbeatResponse(long committedIndex, int shutdownWaiting) {}
 
     /// The node's side of a session.
     interface SessionClient {
-        void answer(Answer answer);
+        void onResponse(HeartbeatResponse response);
 
         /// Called when the host has ended the session.
-        void ended(SessionEnd why);
+        void onSessionEnd(SessionEnd reason);
     }
 
     /// The host's side of a session.
     interface Handle {
-        void beat(Beat beat);
+        void heartbeat(Heartbeat heartbeat);
 
         /// Called when the connection has failed or the node has closed it.
-        void broken();
+        void disconnect();
     }
 
     enum SessionEnd {

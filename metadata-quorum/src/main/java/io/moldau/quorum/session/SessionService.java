@@ -8,9 +8,9 @@ import io.moldau.proto.cluster.AwaitVisibleResponse;
 import io.moldau.proto.cluster.FromController;
 import io.moldau.proto.cluster.FromNode;
 import io.moldau.proto.cluster.SessionsGrpc.SessionsImplBase;
-import io.moldau.quorum.session.SessionHost.Answer;
-import io.moldau.quorum.session.SessionHost.Beat;
 import io.moldau.quorum.session.SessionHost.Handle;
+import io.moldau.quorum.session.SessionHost.Heartbeat;
+import io.moldau.quorum.session.SessionHost.HeartbeatResponse;
 import io.moldau.quorum.session.SessionHost.Hello;
 import io.moldau.quorum.session.SessionHost.SessionClient;
 import io.moldau.quorum.session.SessionHost.SessionEnd;
@@ -29,35 +29,35 @@ public final class SessionService extends SessionsImplBase {
     }
 
     @Override
-    public StreamObserver<FromNode> session(StreamObserver<FromController> answers) {
-        var visitor = new Visitor(answers);
+    public StreamObserver<FromNode> session(StreamObserver<FromController> responses) {
+        var stream = new SessionStream(responses);
         // Without a cancel handler, responding to a node that has just disconnected would throw.
-        ((ServerCallStreamObserver<FromController>) answers).setOnCancelHandler(visitor::leave);
-        return visitor;
+        ((ServerCallStreamObserver<FromController>) responses).setOnCancelHandler(stream::disconnect);
+        return stream;
     }
 
     /// The stream of one session.
-    private final class Visitor implements StreamObserver<FromNode>, SessionClient {
-        private final StreamObserver<FromController> answers;
+    private final class SessionStream implements StreamObserver<FromNode>, SessionClient {
+        private final StreamObserver<FromController> responses;
         private @Nullable Handle handle;
         private boolean ended;
 
-        private Visitor(StreamObserver<FromController> answers) {
-            this.answers = answers;
+        private SessionStream(StreamObserver<FromController> responses) {
+            this.responses = responses;
         }
 
         @Override
         public void onNext(FromNode message) {
             switch (message.getKindCase()) {
                 case HELLO -> onHello(message.getHello());
-                case BEAT -> onBeat(message.getBeat());
-                case KIND_NOT_SET -> refuse(Status.INVALID_ARGUMENT.withDescription("empty"));
+                case BEAT -> onHeartbeat(message.getBeat());
+                case KIND_NOT_SET -> closeWithError(Status.INVALID_ARGUMENT.withDescription("empty"));
             }
         }
 
         private void onHello(io.moldau.proto.cluster.Hello hello) {
             if (!hello.getClusterId().equals(clusterId.get())) {
-                refuse(
+                closeWithError(
                         Status.PERMISSION_DENIED.withDescription(
                                 "This is cluster %s; node %s belongs to %s."
                                         .formatted(
@@ -73,50 +73,50 @@ public final class SessionService extends SessionsImplBase {
                             new Hello(hello.getNodeId(), incarnation, hello.getNodeEpoch()), this);
         }
 
-        private void onBeat(io.moldau.proto.cluster.Beat beat) {
+        private void onHeartbeat(io.moldau.proto.cluster.Beat heartbeat) {
             if (handle == null) {
-                refuse(Status.INVALID_ARGUMENT.withDescription("heartbeat received before hello"));
+                closeWithError(Status.INVALID_ARGUMENT.withDescription("heartbeat received before hello"));
                 return;
             }
-            handle.beat(
-                    new Beat(
-                            beat.getAppliedIndex(),
-                            beat.getVisibleIndex(),
-                            beat.getWantsShutdown()));
+            handle.heartbeat(
+                    new Heartbeat(
+                            heartbeat.getAppliedIndex(),
+                            heartbeat.getVisibleIndex(),
+                            heartbeat.getWantsShutdown()));
         }
 
         @Override
-        public void onError(Throwable broken) {
-            leave();
+        public void onError(Throwable error) {
+            disconnect();
         }
 
         @Override
         public void onCompleted() {
-            leave();
+            disconnect();
             finish();
         }
 
-        private void leave() {
+        private void disconnect() {
             if (handle != null) {
-                handle.broken();
+                handle.disconnect();
             }
         }
 
         @Override
-        public synchronized void answer(Answer answer) {
+        public synchronized void onResponse(HeartbeatResponse response) {
             if (!ended) {
-                answers.onNext(
+                responses.onNext(
                         FromController.newBuilder()
-                                .setCommittedIndex(answer.committedIndex())
-                                .setShutdownWaiting(answer.shutdownWaiting())
+                                .setCommittedIndex(response.committedIndex())
+                                .setShutdownWaiting(response.shutdownWaiting())
                                 .build());
             }
         }
 
         @Override
-        public void ended(SessionEnd why) {
-            refuse(
-                    switch (why) {
+        public void onSessionEnd(SessionEnd reason) {
+            closeWithError(
+                    switch (reason) {
                         case NOT_CONTROLLER -> Status.FAILED_PRECONDITION;
                         case UNKNOWN_NODE -> Status.NOT_FOUND;
                         case REPLACED -> Status.ABORTED;
@@ -124,30 +124,30 @@ public final class SessionService extends SessionsImplBase {
                     });
         }
 
-        private synchronized void refuse(Status status) {
+        private synchronized void closeWithError(Status status) {
             if (!ended) {
                 ended = true;
-                answers.onError(status.asRuntimeException());
+                responses.onError(status.asRuntimeException());
             }
         }
 
         private synchronized void finish() {
             if (!ended) {
                 ended = true;
-                answers.onCompleted();
+                responses.onCompleted();
             }
         }
     }
 
     @Override
     public void awaitVisible(
-            AwaitVisibleRequest request, StreamObserver<AwaitVisibleResponse> answer) {
+            AwaitVisibleRequest request, StreamObserver<AwaitVisibleResponse> responseObserver) {
         var _ =
                 host.awaitVisible(request.getIndex(), request.getTimeoutMs())
                         .thenAccept(visible -> {
-                            answer.onNext(
+                            responseObserver.onNext(
                                     AwaitVisibleResponse.newBuilder().setVisible(visible).build());
-                            answer.onCompleted();
+                            responseObserver.onCompleted();
                         });
     }
 }

@@ -20,84 +20,84 @@ class EvenPlacementPropertyTest {
             new Load(new HashMap<>(), new HashMap<>(), new HashMap<>(), new HashMap<>());
 
     @BeforeTry
-    void nothingIsThere() {
-        load.ofTopic().clear();
-        load.ofAll().clear();
-        load.ledOfTopic().clear();
-        load.ledOfAll().clear();
+    void resetLoad() {
+        load.topicReplicas().clear();
+        load.totalReplicas().clear();
+        load.topicLeaders().clear();
+        load.totalLeaders().clear();
     }
 
     /// Kafka 4.3.1 assigns nine replicas to each node in this case; [ReplicaPlacement] assigns 7 to
     /// 11.
     @Example
-    void eighteenPartitionsOfThreeOnSixNodesInThreeRacksAreNineANode() {
+    void eighteenPartitionsOnSixNodesInThreeRacksGiveNineReplicasPerNode() {
         var placed = place(nodes(6, 3), 18, 3, 7);
 
-        assertThat(load.ofTopic().values()).hasSize(6).containsOnly(9);
-        assertThat(load.ledOfTopic().values()).hasSize(6).containsOnly(3);
+        assertThat(load.topicReplicas().values()).hasSize(6).containsOnly(9);
+        assertThat(load.topicLeaders().values()).hasSize(6).containsOnly(3);
         assertSpread(placed, 6, 3, 3);
     }
 
     /// The three nodes that receive two replicas of the first partitions must not all be in one
     /// rack.
     @Example
-    void anotherPartitionIsEvenTooWhereEachTouchesBothRacks() {
-        noNodeHasTwoMoreThanAnother(2, 3, 3, 3, 1, 178);
+    void anAddedPartitionStaysEvenIfEveryPartitionSpansBothRacks() {
+        replicaAndLeaderCountsAreEven(2, 3, 3, 3, 1, 178);
     }
 
     /// With racks of equal size, or without racks, the nodes' replica counts and leader counts
     /// differ by at most one. After partitions are added, leader counts may differ by two, because
     /// a node with too few leaderships may already have its share of replicas.
     @Property(tries = 200)
-    void noNodeHasTwoMoreThanAnother(
+    void replicaAndLeaderCountsAreEven(
             @ForAll @IntRange(min = 1, max = 4) int racks,
-            @ForAll @IntRange(min = 1, max = 4) int nodesOfARack,
-            @ForAll @IntRange(min = 1, max = 5) int wanted,
+            @ForAll @IntRange(min = 1, max = 4) int nodesPerRack,
+            @ForAll @IntRange(min = 1, max = 5) int maxReplicas,
             @ForAll @IntRange(min = 1, max = 60) int partitions,
             @ForAll @IntRange(max = 20) int added,
             @ForAll long seed) {
-        int count = racks * nodesOfARack;
-        int replicas = Math.min(wanted, count);
+        int count = racks * nodesPerRack;
+        int replicas = Math.min(maxReplicas, count);
 
         var placed = place(nodes(count, racks), partitions, replicas, seed);
         assertSpread(placed, count, racks, replicas);
-        assertEven(load.ofTopic(), count);
-        assertEven(load.ledOfTopic(), count);
+        assertEven(load.topicReplicas(), count);
+        assertEven(load.topicLeaders(), count);
 
         if (added > 0) {
             place(nodes(count, racks), added, replicas, seed + 1);
-            assertEven(load.ofTopic(), count);
-            assertThat(difference(load.ledOfTopic(), count)).isLessThanOrEqualTo(2);
+            assertEven(load.topicReplicas(), count);
+            assertThat(imbalance(load.topicLeaders(), count)).isLessThanOrEqualTo(2);
         }
     }
 
     /// Many small topics are distributed as evenly as one large topic.
     @Property(tries = 100)
-    void topicsTogetherAreEvenToo(
+    void manySmallTopicsAreDistributedEvenly(
             @ForAll @IntRange(min = 1, max = 3) int racks,
-            @ForAll @IntRange(min = 1, max = 3) int nodesOfARack,
+            @ForAll @IntRange(min = 1, max = 3) int nodesPerRack,
             @ForAll @IntRange(min = 1, max = 30) int topics,
             @ForAll long seed) {
-        int count = racks * nodesOfARack;
+        int count = racks * nodesPerRack;
         for (int i = 0; i < topics; i++) {
-            load.ofTopic().clear();
-            load.ledOfTopic().clear();
+            load.topicReplicas().clear();
+            load.topicLeaders().clear();
             place(nodes(count, racks), 1, 1, seed + i);
         }
 
-        assertEven(load.ofAll(), count);
-        assertEven(load.ledOfAll(), count);
+        assertEven(load.totalReplicas(), count);
+        assertEven(load.totalLeaders(), count);
     }
 
     /// With racks of unequal size, rack diversity takes precedence over even distribution.
     @Property(tries = 200)
-    void everyPartitionTouchesAsManyRacksAsItCan(
+    void everyPartitionSpansAsManyRacksAsPossible(
             @ForAll @IntRange(min = 1, max = 12) int count,
             @ForAll @IntRange(min = 1, max = 5) int racks,
-            @ForAll @IntRange(min = 1, max = 5) int wanted,
+            @ForAll @IntRange(min = 1, max = 5) int maxReplicas,
             @ForAll @IntRange(min = 1, max = 40) int partitions,
             @ForAll long seed) {
-        int replicas = Math.min(wanted, count);
+        int replicas = Math.min(maxReplicas, count);
 
         var placed = place(nodes(count, racks), partitions, replicas, seed);
 
@@ -117,30 +117,30 @@ class EvenPlacementPropertyTest {
             List<Candidate> nodes, int partitions, int replicas, long seed) {
         var placed = EvenPlacement.place(nodes, load, partitions, replicas, seed);
         assertThat(placed).hasSize(partitions);
-        for (var nodesOfOne : placed) {
-            load.ledOfTopic().merge(nodesOfOne.getFirst(), 1, Integer::sum);
-            load.ledOfAll().merge(nodesOfOne.getFirst(), 1, Integer::sum);
-            nodesOfOne.forEach(id -> load.ofTopic().merge(id, 1, Integer::sum));
-            nodesOfOne.forEach(id -> load.ofAll().merge(id, 1, Integer::sum));
+        for (var partitionReplicas : placed) {
+            load.topicLeaders().merge(partitionReplicas.getFirst(), 1, Integer::sum);
+            load.totalLeaders().merge(partitionReplicas.getFirst(), 1, Integer::sum);
+            partitionReplicas.forEach(id -> load.topicReplicas().merge(id, 1, Integer::sum));
+            partitionReplicas.forEach(id -> load.totalReplicas().merge(id, 1, Integer::sum));
         }
         return placed;
     }
 
     private static void assertSpread(
             List<List<Integer>> placed, int count, int racks, int replicas) {
-        for (var nodesOfOne : placed) {
-            assertThat(nodesOfOne).hasSize(replicas).doesNotHaveDuplicates();
+        for (var partitionReplicas : placed) {
+            assertThat(partitionReplicas).hasSize(replicas).doesNotHaveDuplicates();
             var used = new HashSet<Integer>();
-            nodesOfOne.forEach(id -> used.add(id % racks));
+            partitionReplicas.forEach(id -> used.add(id % racks));
             assertThat(used).hasSize(Math.min(Math.min(racks, count), replicas));
         }
     }
 
     private static void assertEven(Map<Integer, Integer> counts, int nodes) {
-        assertThat(difference(counts, nodes)).isLessThanOrEqualTo(1);
+        assertThat(imbalance(counts, nodes)).isLessThanOrEqualTo(1);
     }
 
-    private static int difference(Map<Integer, Integer> counts, int nodes) {
+    private static int imbalance(Map<Integer, Integer> counts, int nodes) {
         int most = 0;
         int fewest = Integer.MAX_VALUE;
         for (int id = 0; id < nodes; id++) {

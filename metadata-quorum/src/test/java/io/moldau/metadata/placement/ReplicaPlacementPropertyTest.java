@@ -28,9 +28,9 @@ class ReplicaPlacementPropertyTest {
     void spreadsEachPartitionOverNodesAndRacks(
             @ForAll @IntRange(min = 1, max = 12) int nodeCount,
             @ForAll @IntRange(max = 4) int racks,
-            @ForAll @IntRange(min = 1, max = 5) int wanted,
+            @ForAll @IntRange(min = 1, max = 5) int maxReplicas,
             @ForAll long seed) {
-        int replicationFactor = Math.min(wanted, nodeCount);
+        int replicationFactor = Math.min(maxReplicas, nodeCount);
         int rackCount = racks == 0 ? 1 : Math.min(racks, nodeCount);
 
         var placed =
@@ -51,13 +51,13 @@ class ReplicaPlacementPropertyTest {
             @ForAll @IntRange(min = 1, max = 12) int nodeCount,
             @ForAll @IntRange(min = 1, max = 200) int partitions,
             @ForAll long seed) {
-        Map<Integer, Integer> led = new HashMap<>();
-        nodes(nodeCount, 0).forEach(node -> led.put(node.id(), 0));
+        Map<Integer, Integer> leaderCounts = new HashMap<>();
+        nodes(nodeCount, 0).forEach(node -> leaderCounts.put(node.id(), 0));
 
         ReplicaPlacement.place(nodes(nodeCount, 0), 0, partitions, 1, seed)
-                .forEach(replicas -> led.merge(replicas.getFirst(), 1, Integer::sum));
+                .forEach(replicas -> leaderCounts.merge(replicas.getFirst(), 1, Integer::sum));
 
-        assertThat(Collections.max(led.values()) - Collections.min(led.values()))
+        assertThat(Collections.max(leaderCounts.values()) - Collections.min(leaderCounts.values()))
                 .isLessThanOrEqualTo(1);
     }
 

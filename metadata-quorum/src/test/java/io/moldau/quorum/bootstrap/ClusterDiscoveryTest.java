@@ -16,31 +16,31 @@ import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
 class ClusterDiscoveryTest {
-    private static final int ENOUGH = 5;
+    private static final int ROUNDS_TO_CONVERGE = 5;
     private static final String ABC = "a,b,c";
     private static final long SEED = 7;
 
-    private final Town town = new Town(SEED);
+    private final DiscoverySimulation simulation = new DiscoverySimulation(SEED);
 
-    private static Set<Formation> clusters(Town.Node... nodes) {
+    private static Set<InitialMembership> clusters(DiscoverySimulation.Node... nodes) {
         return Stream.of(nodes)
-                .map(node -> node.formation().orElseThrow())
+                .map(node -> node.initialMembership().orElseThrow())
                 .collect(Collectors.toSet());
     }
 
     /// Varies the start order, the delays between starts, and whether each list includes the node
     /// itself.
     @Property(tries = 500)
-    void namedNodesBecomeOneClusterOnly(@ForAll long seed) {
+    void listedNodesFormExactlyOneCluster(@ForAll long seed) {
         // given
         var random = new Random(seed);
-        var chance = new Town(seed);
+        var seeded = new DiscoverySimulation(seed);
         var names = new ArrayList<>(List.of("a", "b", "c"));
         Collections.shuffle(names, random);
         boolean all = random.nextBoolean();
 
         // when
-        var nodes = new ArrayList<Town.Node>();
+        var nodes = new ArrayList<DiscoverySimulation.Node>();
         for (var name : names) {
             var join =
                     all
@@ -48,232 +48,232 @@ class ClusterDiscoveryTest {
                             : Stream.of("a", "b", "c")
                                     .filter(other -> !other.equals(name))
                                     .collect(Collectors.joining(","));
-            nodes.add(chance.start(name, join));
-            chance.rounds(random.nextInt(3));
+            nodes.add(seeded.start(name, join));
+            seeded.runRounds(random.nextInt(3));
         }
-        chance.rounds(ENOUGH);
+        seeded.runRounds(ROUNDS_TO_CONVERGE);
 
         // then
-        var cluster = clusters(nodes.toArray(Town.Node[]::new));
+        var cluster = clusters(nodes.toArray(DiscoverySimulation.Node[]::new));
         assertThat(cluster).hasSize(1);
         var voters = cluster.iterator().next().voters();
-        assertThat(voters).extracting(Peer::nodeId).containsExactlyInAnyOrder(1, 2, 3);
+        assertThat(voters).extracting(ClusterPeer::nodeId).containsExactlyInAnyOrder(1, 2, 3);
         assertThat(voters)
                 .allMatch(voter -> voter.nodeId() == voter.address().host().charAt(0) - 'a' + 1);
     }
 
     /// Nodes crash during discovery and restart with or without their disks.
     @Property(tries = 500)
-    void atMostOneClusterComesOfOneListWhateverCrashes(@ForAll long seed) {
+    void oneListFormsAtMostOneClusterDespiteCrashes(@ForAll long seed) {
         // given
         var random = new Random(seed);
-        var chance = new Town(seed);
-        var nodes = new ArrayList<Town.Node>();
+        var seeded = new DiscoverySimulation(seed);
+        var nodes = new ArrayList<DiscoverySimulation.Node>();
         for (var name : List.of("a", "b", "c")) {
-            nodes.add(chance.start(name, ABC));
+            nodes.add(seeded.start(name, ABC));
         }
 
         // when
         for (int step = 0; step < 10; step++) {
             int victim = random.nextInt(3);
             nodes.get(victim).stop();
-            chance.rounds(random.nextInt(2));
+            seeded.runRounds(random.nextInt(2));
             if (random.nextInt(4) == 0) {
-                nodes.set(victim, chance.start("abc".substring(victim, victim + 1), ABC));
+                nodes.set(victim, seeded.start("abc".substring(victim, victim + 1), ABC));
             } else {
-                nodes.get(victim).startAgain();
+                nodes.get(victim).restart();
             }
         }
-        chance.rounds(ENOUGH);
+        seeded.runRounds(ROUNDS_TO_CONVERGE);
 
         // then
         assertThat(nodes)
-                .flatExtracting(node -> node.formation().stream().toList())
-                .extracting(Formation::clusterId)
+                .flatExtracting(node -> node.initialMembership().stream().toList())
+                .extracting(InitialMembership::clusterId)
                 .hasSizeGreaterThan(0)
                 .satisfies(ids -> assertThat(Set.copyOf(ids)).hasSize(1));
         assertThat(nodes)
-                .filteredOn(node -> node.formation().isEmpty())
-                .allMatch(node -> node.verdict() instanceof Verdict.Join);
+                .filteredOn(node -> node.initialMembership().isEmpty())
+                .allMatch(node -> node.result() instanceof DiscoveryResult.Join);
     }
 
     @Test
-    void waitsForTheOneThatIsMissingAndSaysWhich() {
+    void waitsForAMissingNodeAndReportsItsAddress() {
         // given
-        var a = town.start("a", ABC);
-        var b = town.start("b", ABC);
+        var a = simulation.start("a", ABC);
+        var b = simulation.start("b", ABC);
 
         // when
-        town.rounds(ENOUGH);
+        simulation.runRounds(ROUNDS_TO_CONVERGE);
 
         // then
-        assertThat(a.formation()).isEmpty();
-        assertThat(b.formation()).isEmpty();
-        assertThat(a.waitsFor()).contains("c:9094 (refused)").doesNotContain("b:9094");
+        assertThat(a.initialMembership()).isEmpty();
+        assertThat(b.initialMembership()).isEmpty();
+        assertThat(a.pendingReason()).contains("c:9094 (refused)").doesNotContain("b:9094");
     }
 
     @Test
-    void oneAddressMayBeSpeltInManyWays() {
+    void aNodeMayBeListedUnderSeveralAddresses() {
         // given
-        var a = town.start("a,10.0.0.1,localhost:9094", "localhost,b,10.0.0.3");
-        var b = town.start("b,10.0.0.2", "10.0.0.1,10.0.0.2,b,c");
-        var c = town.start("c,10.0.0.3", ABC);
+        var a = simulation.start("a,10.0.0.1,localhost:9094", "localhost,b,10.0.0.3");
+        var b = simulation.start("b,10.0.0.2", "10.0.0.1,10.0.0.2,b,c");
+        var c = simulation.start("c,10.0.0.3", ABC);
 
         // when
-        town.rounds(ENOUGH);
+        simulation.runRounds(ROUNDS_TO_CONVERGE);
 
         // then
         assertThat(clusters(a, b, c)).hasSize(1);
-        assertThat(a.formation().orElseThrow().voters()).hasSize(3);
+        assertThat(a.initialMembership().orElseThrow().voters()).hasSize(3);
     }
 
     @Test
     void aFourthNodeWithTheSameListJoins() {
         // given
-        var d = town.start("d", ABC);
-        town.rounds(1);
-        var founders = List.of(town.start("a", ABC), town.start("b", ABC), town.start("c", ABC));
+        var d = simulation.start("d", ABC);
+        simulation.runRounds(1);
+        var initialVoters = List.of(simulation.start("a", ABC), simulation.start("b", ABC), simulation.start("c", ABC));
 
         // when
-        town.rounds(ENOUGH);
+        simulation.runRounds(ROUNDS_TO_CONVERGE);
 
         // then
-        var cluster = clusters(founders.toArray(Town.Node[]::new));
+        var cluster = clusters(initialVoters.toArray(DiscoverySimulation.Node[]::new));
         assertThat(cluster).hasSize(1);
-        assertThat(d.verdict())
+        assertThat(d.result())
                 .isInstanceOfSatisfying(
-                        Verdict.Join.class,
+                        DiscoveryResult.Join.class,
                         join ->
                                 assertThat(join.clusterId())
                                         .isEqualTo(cluster.iterator().next().clusterId()));
     }
 
     @Test
-    void ofFiveThreeVoteAndTheOthersJoin() {
+    void threeOfFiveNodesAreInitialVotersAndTheOthersJoin() {
         var all = "a,b,c,d,e";
-        var nodes = Stream.of(all.split(",", -1)).map(name -> town.start(name, all)).toList();
+        var nodes = Stream.of(all.split(",", -1)).map(name -> simulation.start(name, all)).toList();
 
-        town.rounds(ENOUGH);
+        simulation.runRounds(ROUNDS_TO_CONVERGE);
 
-        assertThat(nodes).filteredOn(node -> node.formation().isPresent()).hasSize(3);
-        assertThat(nodes).filteredOn(node -> node.verdict() instanceof Verdict.Join).hasSize(2);
+        assertThat(nodes).filteredOn(node -> node.initialMembership().isPresent()).hasSize(3);
+        assertThat(nodes).filteredOn(node -> node.result() instanceof DiscoveryResult.Join).hasSize(2);
     }
 
     @Test
-    void aNodeThatCrashedBeforeItHeardBelongsWhenItComesBack() {
+    void aNodeThatCrashedDuringBootstrapIsAnInitialVoterAfterARestart() {
         // given
-        var nodes = List.of(town.start("a", ABC), town.start("b", ABC), town.start("c", ABC));
-        town.rounds(1);
-        for (int round = 0; nodes.stream().allMatch(node -> node.formation().isEmpty()); round++) {
-            assertThat(round).isLessThan(ENOUGH);
-            town.rounds(1);
+        var nodes = List.of(simulation.start("a", ABC), simulation.start("b", ABC), simulation.start("c", ABC));
+        simulation.runRounds(1);
+        for (int round = 0; nodes.stream().allMatch(node -> node.initialMembership().isEmpty()); round++) {
+            assertThat(round).isLessThan(ROUNDS_TO_CONVERGE);
+            simulation.runRounds(1);
         }
-        var late = nodes.stream().filter(node -> node.formation().isEmpty()).findFirst();
-        late.ifPresent(Town.Node::stop);
-        town.rounds(2);
+        var late = nodes.stream().filter(node -> node.initialMembership().isEmpty()).findFirst();
+        late.ifPresent(DiscoverySimulation.Node::stop);
+        simulation.runRounds(2);
 
         // when
-        late.ifPresent(Town.Node::startAgain);
-        town.rounds(1);
+        late.ifPresent(DiscoverySimulation.Node::restart);
+        simulation.runRounds(1);
 
         // then
-        assertThat(clusters(nodes.toArray(Town.Node[]::new))).hasSize(1);
+        assertThat(clusters(nodes.toArray(DiscoverySimulation.Node[]::new))).hasSize(1);
     }
 
     @Test
-    void aWipedSeedIsAnotherNodeAndJoins() {
+    void aListedNodeWithAWipedDiskJoinsAsANewNode() {
         // given
-        var b = town.start("b", ABC);
-        var c = town.start("c", ABC);
-        town.start("a", ABC);
-        town.rounds(ENOUGH);
+        var b = simulation.start("b", ABC);
+        var c = simulation.start("c", ABC);
+        simulation.start("a", ABC);
+        simulation.runRounds(ROUNDS_TO_CONVERGE);
 
         // when
-        var wiped = town.start("a", ABC);
-        town.rounds(1);
+        var wiped = simulation.start("a", ABC);
+        simulation.runRounds(1);
 
         // then
         assertThat(clusters(b, c)).hasSize(1);
-        assertThat(wiped.verdict()).isInstanceOf(Verdict.Join.class);
+        assertThat(wiped.result()).isInstanceOf(DiscoveryResult.Join.class);
     }
 
     @Test
-    void aClusterOfOneIsJoinedBeforeAllHaveAnswered() {
+    void joinsASingleNodeClusterBeforeAllAddressesHaveResponded() {
         // given
-        town.lone("a", "first");
+        simulation.startStandalone("a", "first");
 
         // when
-        var b = town.start("b", ABC);
-        town.rounds(1);
+        var b = simulation.start("b", ABC);
+        simulation.runRounds(1);
 
         // then
-        assertThat(b.verdict()).isEqualTo(new Verdict.Join("first", Town.at("a")));
+        assertThat(b.result()).isEqualTo(new DiscoveryResult.Join("first", DiscoverySimulation.at("a")));
     }
 
     @Test
-    void aStrangerIsRefusedAndBothClustersAreNamed() {
+    void rejectsANodeOfAnotherClusterAndReportsBothIds() {
         // given
-        town.lone("a", "mine");
+        simulation.startStandalone("a", "mine");
 
         // when
-        var stranger = town.start("b", ABC, OptionalInt.empty(), Optional.of("theirs"));
-        town.rounds(1);
+        var foreign = simulation.start("b", ABC, OptionalInt.empty(), Optional.of("theirs"));
+        simulation.runRounds(1);
 
         // then
-        assertThat(stranger.verdict())
+        assertThat(foreign.result())
                 .isInstanceOfSatisfying(
-                        Verdict.Refuse.class,
-                        refusal -> {
-                            assertThat(refusal.otherCluster()).isTrue();
-                            assertThat(refusal.sentence()).contains("mine", "theirs", "a:9094");
+                        DiscoveryResult.Reject.class,
+                        rejection -> {
+                            assertThat(rejection.otherCluster()).isTrue();
+                            assertThat(rejection.message()).contains("mine", "theirs", "a:9094");
                         });
     }
 
     @Test
-    void twoClustersAreNotMixed() {
+    void rejectsAListThatSpansTwoClusters() {
         // given
-        town.lone("a", "one");
-        town.lone("b", "other");
+        simulation.startStandalone("a", "one");
+        simulation.startStandalone("b", "other");
 
         // when
-        var c = town.start("c", ABC);
-        town.rounds(1);
+        var c = simulation.start("c", ABC);
+        simulation.runRounds(1);
 
         // then
-        assertThat(c.verdict())
+        assertThat(c.result())
                 .isInstanceOfSatisfying(
-                        Verdict.Refuse.class,
-                        refusal -> assertThat(refusal.sentence()).contains("one", "other"));
+                        DiscoveryResult.Reject.class,
+                        rejection -> assertThat(rejection.message()).contains("one", "other"));
     }
 
     @Test
-    void nothingIsFoundedWhileTheListsDisagree() {
+    void doesNotBootstrapWhileTheListsDisagree() {
         // given
-        var a = town.start("a", "a,b");
-        var b = town.start("b", ABC);
-        var c = town.start("c", ABC);
+        var a = simulation.start("a", "a,b");
+        var b = simulation.start("b", ABC);
+        var c = simulation.start("c", ABC);
 
         // when
-        town.rounds(ENOUGH);
+        simulation.runRounds(ROUNDS_TO_CONVERGE);
 
         // then
-        assertThat(List.of(a, b, c)).allMatch(node -> node.formation().isEmpty());
+        assertThat(List.of(a, b, c)).allMatch(node -> node.initialMembership().isEmpty());
         assertThat(List.of(a, b, c))
-                .anyMatch(node -> node.waitsFor().contains("the same cluster.join"));
-        assertThat(a.waitsFor())
+                .anyMatch(node -> node.pendingReason().contains("the same cluster.join"));
+        assertThat(a.pendingReason())
                 .contains("a:9094,b:9094,c:9094")
                 .contains("this node lists a:9094,b:9094");
     }
 
     @Test
-    void numbersThatWereAskedForAreKept() {
+    void keepsConfiguredNodeIds() {
         // given
-        var a = town.start("a", ABC);
-        var b = town.start("b", ABC, OptionalInt.of(1), Optional.empty());
-        var c = town.start("c", ABC, OptionalInt.of(7), Optional.of("named"));
+        var a = simulation.start("a", ABC);
+        var b = simulation.start("b", ABC, OptionalInt.of(1), Optional.empty());
+        var c = simulation.start("c", ABC, OptionalInt.of(7), Optional.of("named"));
 
         // when
-        town.rounds(ENOUGH);
+        simulation.runRounds(ROUNDS_TO_CONVERGE);
 
         // then
         var cluster = clusters(a, b, c).iterator().next();
@@ -284,15 +284,15 @@ class ClusterDiscoveryTest {
     }
 
     @Test
-    void oneNumberForTwoNodesIsRefused() {
+    void rejectsADuplicateNodeId() {
         // given
-        var a = town.start("a", ABC, OptionalInt.of(1), Optional.empty());
-        var b = town.start("b", ABC, OptionalInt.of(1), Optional.empty());
+        var a = simulation.start("a", ABC, OptionalInt.of(1), Optional.empty());
+        var b = simulation.start("b", ABC, OptionalInt.of(1), Optional.empty());
 
         // when
-        town.rounds(ENOUGH);
+        simulation.runRounds(ROUNDS_TO_CONVERGE);
 
         // then
-        assertThat(List.of(a, b)).allMatch(node -> node.verdict() instanceof Verdict.Refuse);
+        assertThat(List.of(a, b)).allMatch(node -> node.result() instanceof DiscoveryResult.Reject);
     }
 }

@@ -8,23 +8,23 @@ import net.jqwik.api.Property;
 class ControllerCorePropertyTest {
     /// After any sequence of faults has ended, exactly the crashed and hung nodes are fenced.
     /// During the faults, no node that has a session and sends heartbeats is fenced, see
-    /// [ControllerWorld].
+    /// [ControllerSimulation].
     @Property(tries = 300)
-    void fencesWhoeverIsAwayAndNoOneElse(@ForAll long seed) {
-        var world = new ControllerWorld(seed);
-        world.begin();
+    void fencesExactlyTheUnavailableNodes(@ForAll long seed) {
+        var simulation = new ControllerSimulation(seed);
+        simulation.begin();
         for (int i = 0; i < 1_000; i++) {
-            world.misfortune();
-            world.pass();
+            simulation.injectFault();
+            simulation.advance();
         }
 
-        world.calm();
+        simulation.stopFaults();
         for (int i = 0; i < 200; i++) {
-            world.pass();
+            simulation.advance();
         }
 
-        for (int node = 1; node <= ControllerWorld.NODES; node++) {
-            assertThat(world.isFencedIffAway(node)).as("node %s", node).isTrue();
+        for (int node = 1; node <= ControllerSimulation.NODES; node++) {
+            assertThat(simulation.isFencedIffUnavailable(node)).as("node %s", node).isTrue();
         }
     }
 }

@@ -14,10 +14,10 @@ import io.moldau.quorum.controller.ControllerEffect.Probe;
 import io.moldau.quorum.controller.ControllerEffect.Reason;
 import io.moldau.quorum.controller.ControllerEffect.ShutdownProgress;
 import io.moldau.quorum.controller.ControllerEffect.Submit;
-import io.moldau.quorum.controller.ControllerEvent.Answer;
-import io.moldau.quorum.controller.ControllerEvent.Beat;
-import io.moldau.quorum.controller.ControllerEvent.Decided;
-import io.moldau.quorum.controller.ControllerEvent.Probed;
+import io.moldau.quorum.controller.ControllerEvent.CommandCompleted;
+import io.moldau.quorum.controller.ControllerEvent.Heartbeat;
+import io.moldau.quorum.controller.ControllerEvent.ProbeCompleted;
+import io.moldau.quorum.controller.ControllerEvent.Reachability;
 import io.moldau.quorum.controller.ControllerEvent.SessionBroken;
 import io.moldau.quorum.controller.ControllerEvent.SessionOpened;
 import io.moldau.quorum.controller.ControllerEvent.Tick;
@@ -34,7 +34,7 @@ class ControllerCoreTest extends ControllerFixture {
                 image);
     }
 
-    private PartitionImage t() {
+    private PartitionImage partition() {
         return Objects.requireNonNull(image.partition("t", 0));
     }
 
@@ -43,90 +43,90 @@ class ControllerCoreTest extends ControllerFixture {
         elected(withTopic(Images.cluster(3)));
         long[] sessions = {open(1), open(2), open(3)};
         for (long session : sessions) {
-            beat(session);
+            heartbeat(session);
         }
         effects.clear();
         return sessions;
     }
 
     @Test
-    void fencesANodeAtOnceWhoseSessionBrokeAndWhereNobodyListens() {
+    void fencesANodeImmediatelyIfItsSessionFailsAndItsPortIsClosed() {
         long second = threeWithSessions()[1];
 
         step(new SessionBroken(second));
-        var probe = all(Probe.class).getFirst();
+        var probe = effectsOf(Probe.class).getFirst();
         assertThat(probe.nodeId()).isEqualTo(2);
-        step(new Probed(probe.id(), Answer.REFUSED));
+        step(new ProbeCompleted(probe.id(), Reachability.REFUSED));
 
-        assertThat(fenced(2)).isTrue();
-        assertThat(t().leader()).isEqualTo(3);
+        assertThat(isFenced(2)).isTrue();
+        assertThat(partition().leader()).isEqualTo(3);
     }
 
     @Test
-    void givesANodeThatStillListensTheTimeToComeBack() {
+    void allowsANodeWithAnOpenPortToReconnect() {
         var sessions = threeWithSessions();
         step(new SessionBroken(sessions[1]));
-        step(new Probed(all(Probe.class).getFirst().id(), Answer.ANSWERED));
-        afterWith(300, sessions[0], sessions[2]);
-        assertThat(fenced(2)).isFalse();
+        step(new ProbeCompleted(effectsOf(Probe.class).getFirst().id(), Reachability.CONNECTED));
+        advance(300, sessions[0], sessions[2]);
+        assertThat(isFenced(2)).isFalse();
 
         long again = open(2);
-        afterWith(5_000, sessions[0], again, sessions[2]);
+        advance(5_000, sessions[0], again, sessions[2]);
 
-        assertThat(fenced(2)).isFalse();
+        assertThat(isFenced(2)).isFalse();
     }
 
     /// The port of a killed process may accept connections for a short time.
     @Test
-    void dialsANodeAgainThatListenedThoughItsSessionBroke() {
+    void probesAgainIfThePortIsOpenAfterASessionFailure() {
         var sessions = threeWithSessions();
         step(new SessionBroken(sessions[1]));
-        step(new Probed(all(Probe.class).getFirst().id(), Answer.ANSWERED));
-        var again = all(Probe.class).getLast();
+        step(new ProbeCompleted(effectsOf(Probe.class).getFirst().id(), Reachability.CONNECTED));
+        var again = effectsOf(Probe.class).getLast();
 
-        nowMs += again.afterMs();
-        step(new Probed(again.id(), Answer.REFUSED));
+        nowMs += again.delayMs();
+        step(new ProbeCompleted(again.id(), Reachability.REFUSED));
 
-        assertThat(again.afterMs()).isBetween(1L, 50L);
-        assertThat(fenced(2)).isTrue();
+        assertThat(again.delayMs()).isBetween(1L, 50L);
+        assertThat(isFenced(2)).isTrue();
     }
 
     /// A connection attempt that arrives just as the process terminates may get no response.
     @Test
-    void dialsANodeAgainThatDidNotAnswerThoughItsSessionBroke() {
+    void probesAgainIfTheProbeTimesOutAfterASessionFailure() {
         var sessions = threeWithSessions();
         step(new SessionBroken(sessions[1]));
-        step(new Probed(all(Probe.class).getFirst().id(), Answer.SILENT));
-        assertThat(fenced(2)).isFalse();
-        var again = all(Probe.class).getLast();
+        step(new ProbeCompleted(effectsOf(Probe.class).getFirst().id(), Reachability.TIMED_OUT));
+        assertThat(isFenced(2)).isFalse();
+        var again = effectsOf(Probe.class).getLast();
 
-        nowMs += again.afterMs();
-        step(new Probed(again.id(), Answer.REFUSED));
+        nowMs += again.delayMs();
+        step(new ProbeCompleted(again.id(), Reachability.REFUSED));
 
-        assertThat(fenced(2)).isTrue();
+        assertThat(isFenced(2)).isTrue();
     }
 
     @Test
-    void fencesANodeThatStillListensAndDoesNotComeBack() {
+    void fencesANodeWithAnOpenPortThatDoesNotReconnect() {
         var sessions = threeWithSessions();
         step(new SessionBroken(sessions[1]));
-        step(new Probed(all(Probe.class).getFirst().id(), Answer.ANSWERED));
+        step(new ProbeCompleted(effectsOf(Probe.class).getFirst().id(), Reachability.CONNECTED));
 
-        afterWith(SETTINGS.breakGraceMs() + 100, sessions[0], sessions[2]);
+        advance(SETTINGS.reconnectGraceMs() + 100, sessions[0], sessions[2]);
 
-        assertThat(fenced(2)).isTrue();
+        assertThat(isFenced(2)).isTrue();
     }
 
     @Test
-    void fencesASilentNodeAfterTheSessionTimeout() {
+    void fencesANodeWithoutHeartbeatsAfterTheSessionTimeout() {
         var sessions = threeWithSessions();
 
-        afterWith(SETTINGS.sessionTimeoutMs(), sessions[0], sessions[2]);
-        assertThat(fenced(2)).isFalse();
-        afterWith(200, sessions[0], sessions[2]);
+        advance(SETTINGS.sessionTimeoutMs(), sessions[0], sessions[2]);
+        assertThat(isFenced(2)).isFalse();
+        advance(200, sessions[0], sessions[2]);
 
-        assertThat(fenced(2)).isTrue();
-        assertThat(fenced(3)).isFalse();
+        assertThat(isFenced(2)).isTrue();
+        assertThat(isFenced(3)).isFalse();
         assertThat(effects).contains(new CloseSession(sessions[1], Reason.SILENT));
     }
 
@@ -135,53 +135,53 @@ class ControllerCoreTest extends ControllerFixture {
         var sessions = threeWithSessions();
 
         step(new SessionBroken(sessions[0]));
-        afterWith(10_000, sessions[1], sessions[2]);
+        advance(10_000, sessions[1], sessions[2]);
 
-        assertThat(fenced(1)).isFalse();
+        assertThat(isFenced(1)).isFalse();
     }
 
     /// Heartbeats that were missed during the controller's own pause do not count against the other
     /// nodes.
     @Test
-    void aControllerThatSleptDoesNotFenceTheOthers() {
+    void aPausedControllerDoesNotFenceOtherNodes() {
         var sessions = threeWithSessions();
-        afterWith(500, sessions);
+        advance(500, sessions);
 
         nowMs += 60_000;
         step(new Tick());
         nowMs += 100;
         step(new Tick());
 
-        assertThat(fenced(2)).isFalse();
-        assertThat(fenced(3)).isFalse();
+        assertThat(isFenced(2)).isFalse();
+        assertThat(isFenced(3)).isFalse();
     }
 
     @Test
-    void aNewControllerDialsEveryNodeAndFencesTheDeadAtOnce() {
+    void aNewControllerProbesEveryNodeAndFencesCrashedOnesImmediately() {
         elected(withTopic(Images.cluster(3)));
 
-        var probes = all(Probe.class);
+        var probes = effectsOf(Probe.class);
         assertThat(probes).extracting(Probe::nodeId).containsExactly(2, 3);
-        step(new Probed(probes.getFirst().id(), Answer.REFUSED));
-        step(new Probed(probes.getLast().id(), Answer.ANSWERED));
+        step(new ProbeCompleted(probes.getFirst().id(), Reachability.REFUSED));
+        step(new ProbeCompleted(probes.getLast().id(), Reachability.CONNECTED));
 
-        assertThat(fenced(2)).isTrue();
-        assertThat(fenced(3)).isFalse();
-        assertThat(t().leader()).isEqualTo(3);
+        assertThat(isFenced(2)).isTrue();
+        assertThat(isFenced(3)).isFalse();
+        assertThat(partition().leader()).isEqualTo(3);
     }
 
     @Test
-    void aNewControllerFencesWhoeverDoesNotComeWithinTheTimeout() {
+    void aNewControllerFencesNodesThatOpenNoSessionWithinTheTimeout() {
         elected(withTopic(Images.cluster(3)));
-        all(Probe.class).forEach(probe -> step(new Probed(probe.id(), Answer.SILENT)));
+        effectsOf(Probe.class).forEach(probe -> step(new ProbeCompleted(probe.id(), Reachability.TIMED_OUT)));
         long third = open(3);
 
-        afterWith(SETTINGS.sessionTimeoutMs() - 100, third);
-        assertThat(fenced(2)).isFalse();
-        afterWith(200, third);
+        advance(SETTINGS.sessionTimeoutMs() - 100, third);
+        assertThat(isFenced(2)).isFalse();
+        advance(200, third);
 
-        assertThat(fenced(2)).isTrue();
-        assertThat(fenced(3)).isFalse();
+        assertThat(isFenced(2)).isTrue();
+        assertThat(isFenced(3)).isFalse();
     }
 
     @Test
@@ -191,68 +191,68 @@ class ControllerCoreTest extends ControllerFixture {
         long second = open(2);
         long now = image.appliedIndex();
 
-        step(new Beat(second, now - 1, now - 1, false));
-        assertThat(fenced(2)).isTrue();
-        step(new Beat(second, now, now, false));
+        step(new Heartbeat(second, now - 1, now - 1, false));
+        assertThat(isFenced(2)).isTrue();
+        step(new Heartbeat(second, now, now, false));
 
-        assertThat(fenced(2)).isFalse();
+        assertThat(isFenced(2)).isFalse();
     }
 
     /// A killed node restarts immediately. Late events from its previous incarnation must have no
     /// effect.
     @Test
-    void aRestartedNodeTakesItsPlaceAtOnceAndItsFormerSessionsLateBreakDoesNothing() {
+    void aRestartedNodeIsUnfencedAndALateFailureOfItsOldSessionIsIgnored() {
         var sessions = threeWithSessions();
         apply(Images.node(2, 77, null, false));
         assertThat(effects).contains(new CloseSession(sessions[1], Reason.REPLACED));
         long again = open(2);
-        beat(again);
-        assertThat(fenced(2)).isFalse();
+        heartbeat(again);
+        assertThat(isFenced(2)).isFalse();
         effects.clear();
 
         step(new SessionBroken(sessions[1]));
-        afterWith(5_000, sessions[0], again, sessions[2]);
+        advance(5_000, sessions[0], again, sessions[2]);
 
-        assertThat(all(Probe.class)).isEmpty();
-        assertThat(fenced(2)).isFalse();
+        assertThat(effectsOf(Probe.class)).isEmpty();
+        assertThat(isFenced(2)).isFalse();
     }
 
     /// Classic bug 19: the session fails and a probe is sent, but the node restarts before the
     /// probe completes.
     @Test
-    void aLateAnswerAboutAFormerLifeDoesNotFenceTheNewOne() {
+    void aLateProbeResultDoesNotFenceTheNextIncarnation() {
         var sessions = threeWithSessions();
         step(new SessionBroken(sessions[1]));
-        var probe = all(Probe.class).getFirst();
+        var probe = effectsOf(Probe.class).getFirst();
         apply(Images.node(2, 77, null, false));
         long again = open(2);
-        beat(again);
-        assertThat(fenced(2)).isFalse();
+        heartbeat(again);
+        assertThat(isFenced(2)).isFalse();
 
-        step(new Probed(probe.id(), Answer.REFUSED));
+        step(new ProbeCompleted(probe.id(), Reachability.REFUSED));
 
-        assertThat(fenced(2)).isFalse();
+        assertThat(isFenced(2)).isFalse();
     }
 
     /// A probe result applies only to the incarnation that was probed, even if the next one has
     /// also lost its session.
     @Test
-    void aLateAnswerAboutAFormerLifeDoesNotHastenTheEndOfTheNext() {
+    void aLateProbeResultDoesNotShortenTheDeadlineOfTheNextIncarnation() {
         var sessions = threeWithSessions();
         step(new SessionBroken(sessions[1]));
-        var late = all(Probe.class).getFirst();
+        var late = effectsOf(Probe.class).getFirst();
         apply(Images.node(2, 77, null, false));
         long again = open(2);
-        beat(again);
+        heartbeat(again);
         step(new SessionBroken(again));
 
-        step(new Probed(late.id(), Answer.REFUSED));
+        step(new ProbeCompleted(late.id(), Reachability.REFUSED));
 
-        assertThat(fenced(2)).isFalse();
+        assertThat(isFenced(2)).isFalse();
     }
 
     @Test
-    void ofTwoSessionsAheadOfTheImageTheLaterLifeStays() {
+    void keepsTheLaterIncarnationOfTwoSessionsAheadOfTheImage() {
         threeWithSessions();
 
         step(new SessionOpened(60, 2, Images.id(61), 61));
@@ -263,7 +263,7 @@ class ControllerCoreTest extends ControllerFixture {
     }
 
     @Test
-    void aSessionOfAFormerLifeIsRefused() {
+    void rejectsASessionOfAPreviousIncarnation() {
         threeWithSessions();
         var former = Objects.requireNonNull(image.node(2));
         apply(Images.node(2, 77, null, false));
@@ -279,12 +279,12 @@ class ControllerCoreTest extends ControllerFixture {
         var ahead = Images.after(Images.node(4, 44, null), image);
         var node = Objects.requireNonNull(ahead.node(4));
         step(new SessionOpened(9, 4, node.incarnation(), node.nodeEpoch()));
-        step(new Beat(9, 101, 101, false));
-        assertThat(all(CloseSession.class)).isEmpty();
+        step(new Heartbeat(9, 101, 101, false));
+        assertThat(effectsOf(CloseSession.class)).isEmpty();
 
         publish(ahead);
 
-        assertThat(fenced(4)).isFalse();
+        assertThat(isFenced(4)).isFalse();
     }
 
     @Test
@@ -292,78 +292,78 @@ class ControllerCoreTest extends ControllerFixture {
         elected(withTopic(Images.cluster(3)));
 
         step(new SessionOpened(9, 7, Images.id(7), 99));
-        step(new Beat(9, image.appliedIndex(), image.appliedIndex(), false));
+        step(new Heartbeat(9, image.appliedIndex(), image.appliedIndex(), false));
 
         assertThat(effects).contains(new CloseSession(9, Reason.UNKNOWN_NODE));
     }
 
     @Test
-    void aNewerSessionOfTheSameLifeReplacesTheOlder() {
+    void aNewerSessionOfTheSameIncarnationReplacesTheOlder() {
         var sessions = threeWithSessions();
 
         long again = open(2);
         step(new SessionBroken(sessions[1]));
-        afterWith(3_000, sessions[0], again, sessions[2]);
+        advance(3_000, sessions[0], again, sessions[2]);
 
         assertThat(effects).contains(new CloseSession(sessions[1], Reason.REPLACED));
-        assertThat(fenced(2)).isFalse();
+        assertThat(isFenced(2)).isFalse();
     }
 
     @Test
-    void movesLeadershipAwayFromANodeThatWantsToStop() {
+    void movesLeadershipAwayFromANodeInControlledShutdown() {
         long second = threeWithSessions()[1];
 
-        step(new Beat(second, image.appliedIndex(), image.appliedIndex(), true));
+        step(new Heartbeat(second, image.appliedIndex(), image.appliedIndex(), true));
 
-        assertThat(t().leader()).isEqualTo(3);
+        assertThat(partition().leader()).isEqualTo(3);
         assertThat(effects).contains(new ShutdownProgress(second, 0));
         effects.clear();
         step(new SessionBroken(second));
-        assertThat(all(Probe.class)).isEmpty();
-        assertThat(fenced(2)).isTrue();
+        assertThat(effectsOf(Probe.class)).isEmpty();
+        assertThat(isFenced(2)).isTrue();
     }
 
     @Test
-    void asksAgainWhereACommandGotLost() {
+    void resubmitsALostCommand() {
         var sessions = threeWithSessions();
-        holdBack = true;
+        deferCommands = true;
         step(new SessionBroken(sessions[1]));
-        step(new Probed(all(Probe.class).getFirst().id(), Answer.REFUSED));
-        var lost = all(Submit.class).getFirst();
-        afterWith(500, sessions[0], sessions[2]);
-        assertThat(all(Submit.class)).hasSize(1);
+        step(new ProbeCompleted(effectsOf(Probe.class).getFirst().id(), Reachability.REFUSED));
+        var lost = effectsOf(Submit.class).getFirst();
+        advance(500, sessions[0], sessions[2]);
+        assertThat(effectsOf(Submit.class)).hasSize(1);
 
-        holdBack = false;
-        step(new Decided(lost.id(), null));
-        afterWith(100, sessions[0], sessions[2]);
+        deferCommands = false;
+        step(new CommandCompleted(lost.id(), null));
+        advance(100, sessions[0], sessions[2]);
 
-        assertThat(fenced(2)).isTrue();
+        assertThat(isFenced(2)).isTrue();
     }
 
     @Test
-    void aNodeThatComesBackWhileItIsBeingFencedIsUnfencedAfterwards() {
+    void aNodeThatReconnectsWhileItIsBeingFencedIsUnfencedAfterwards() {
         var sessions = threeWithSessions();
-        holdBack = true;
+        deferCommands = true;
         step(new SessionBroken(sessions[1]));
-        step(new Probed(all(Probe.class).getFirst().id(), Answer.REFUSED));
-        var fencing = all(Submit.class).getFirst();
+        step(new ProbeCompleted(effectsOf(Probe.class).getFirst().id(), Reachability.REFUSED));
+        var fencing = effectsOf(Submit.class).getFirst();
         long again = open(2);
-        beat(again);
+        heartbeat(again);
 
-        holdBack = false;
-        decide(fencing.id(), fencing.command());
-        beat(again);
+        deferCommands = false;
+        commit(fencing.id(), fencing.command());
+        heartbeat(again);
 
-        assertThat(decided).hasExactlyElementsOfTypes(FenceNode.class, UnfenceNode.class);
-        assertThat(fenced(2)).isFalse();
+        assertThat(committed).hasExactlyElementsOfTypes(FenceNode.class, UnfenceNode.class);
+        assertThat(isFenced(2)).isFalse();
     }
 
     @Test
-    void whatClientsSeeIsWhatTheSlowestLivingNodeShows() {
+    void theVisibleIndexIsThatOfTheSlowestLiveNode() {
         var sessions = threeWithSessions();
-        step(new Beat(sessions[0], 200, 180, false));
-        step(new Beat(sessions[1], 200, 150, false));
-        step(new Beat(sessions[2], 200, 170, false));
+        step(new Heartbeat(sessions[0], 200, 180, false));
+        step(new Heartbeat(sessions[1], 200, 150, false));
+        step(new Heartbeat(sessions[2], 200, 170, false));
         assertThat(core.visibleIndex()).isEqualTo(150);
 
         step(new SessionBroken(sessions[1]));
@@ -379,7 +379,7 @@ class ControllerCoreTest extends ControllerFixture {
         step(
                 new ControllerEvent.SettingsChanged(
                         new ControllerSettings(2000, 500, 600_000, true, 300_000, 2, 3, -1)));
-        afterWith(SETTINGS.sessionTimeoutMs() + 500, sessions);
+        advance(SETTINGS.sessionTimeoutMs() + 500, sessions);
 
         assertThat(image.topic("__consumer_offsets").partitions())
                 .allSatisfy(partition -> assertThat(partition.replicas()).hasSize(2));
@@ -390,12 +390,12 @@ class ControllerCoreTest extends ControllerFixture {
         var one = Images.after(Images.topic("__consumer_offsets", 1, 6, 3), Images.cluster(1));
         elected(one);
         long first = open(1);
-        afterWith(100, first);
+        advance(100, first);
         apply(Images.node(2, 2, null));
         apply(Images.node(3, 3, null));
         long[] sessions = {first, open(2), open(3)};
 
-        afterWith(SETTINGS.sessionTimeoutMs() + 500, sessions);
+        advance(SETTINGS.sessionTimeoutMs() + 500, sessions);
 
         var partitions = image.topic("__consumer_offsets").partitions();
         assertThat(partitions)
@@ -403,6 +403,6 @@ class ControllerCoreTest extends ControllerFixture {
                         assertThat(partition.replicas()).containsExactlyInAnyOrder(1, 2, 3));
         assertThat(partitions.stream().map(partition -> partition.replicas().getFirst()))
                 .containsExactlyInAnyOrder(1, 1, 2, 2, 3, 3);
-        assertThat(decided.stream().filter(AlterReassignments.class::isInstance)).hasSize(1);
+        assertThat(committed.stream().filter(AlterReassignments.class::isInstance)).hasSize(1);
     }
 }

@@ -3,11 +3,11 @@ package io.moldau.quorum.controller;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.Images;
 import io.moldau.metadata.MetadataCommand;
-import io.moldau.metadata.MetadataMachine;
+import io.moldau.metadata.decision.MetadataMachine;
 import io.moldau.quorum.controller.ControllerEffect.Submit;
-import io.moldau.quorum.controller.ControllerEvent.Beat;
-import io.moldau.quorum.controller.ControllerEvent.Decided;
+import io.moldau.quorum.controller.ControllerEvent.CommandCompleted;
 import io.moldau.quorum.controller.ControllerEvent.Elected;
+import io.moldau.quorum.controller.ControllerEvent.Heartbeat;
 import io.moldau.quorum.controller.ControllerEvent.ImageChanged;
 import io.moldau.quorum.controller.ControllerEvent.Membership;
 import io.moldau.quorum.controller.ControllerEvent.SessionOpened;
@@ -22,28 +22,28 @@ abstract class ControllerFixture {
     static final ControllerSettings SETTINGS = ControllerSettings.DEFAULTS;
 
     final List<ControllerEffect> effects = new ArrayList<>();
-    final List<MetadataCommand> decided = new ArrayList<>();
+    final List<MetadataCommand> committed = new ArrayList<>();
     ControllerCore core = new ControllerCore(1, SETTINGS);
     ClusterImage image = ClusterImage.empty();
     long nowMs = 1_000;
     long nextSession = 1;
-    boolean holdBack;
+    boolean deferCommands;
 
     void step(ControllerEvent event) {
-        var asked = core.step(event, nowMs);
-        effects.addAll(asked);
-        for (var effect : asked) {
-            if (effect instanceof Submit(long id, var command) && !holdBack) {
-                decide(id, command);
+        var emitted = core.step(event, nowMs);
+        effects.addAll(emitted);
+        for (var effect : emitted) {
+            if (effect instanceof Submit(long id, var command) && !deferCommands) {
+                commit(id, command);
             }
         }
     }
 
-    void decide(long id, MetadataCommand command) {
-        decided.add(command);
+    void commit(long id, MetadataCommand command) {
+        committed.add(command);
         var decision = MetadataMachine.decide(command, image);
         publish(decision.image());
-        step(new Decided(id, decision.outcome()));
+        step(new CommandCompleted(id, decision.outcome()));
     }
 
     void apply(MetadataCommand command) {
@@ -70,27 +70,27 @@ abstract class ControllerFixture {
         return session;
     }
 
-    void beat(long session) {
-        step(new Beat(session, image.appliedIndex(), image.appliedIndex(), false));
+    void heartbeat(long session) {
+        step(new Heartbeat(session, image.appliedIndex(), image.appliedIndex(), false));
     }
 
     /// Advances the time while these sessions send heartbeats.
-    void afterWith(long ms, long... living) {
+    void advance(long ms, long... liveSessions) {
         long end = nowMs + ms;
         while (nowMs < end) {
             nowMs = Math.min(end, nowMs + 100);
-            for (long session : living) {
-                beat(session);
+            for (long session : liveSessions) {
+                heartbeat(session);
             }
             step(new Tick());
         }
     }
 
-    <T> List<T> all(Class<T> kind) {
+    <T> List<T> effectsOf(Class<T> kind) {
         return effects.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
-    boolean fenced(int node) {
+    boolean isFenced(int node) {
         return Objects.requireNonNull(image.node(node)).fenced();
     }
 }

@@ -25,7 +25,7 @@ final class SimChannel extends FileChannel {
         this.generation = disk.generation();
     }
 
-    private SimFile alive() throws ClosedChannelException {
+    private SimFile openFile() throws ClosedChannelException {
         if (!isOpen() || generation != disk.generation()) {
             throw new ClosedChannelException();
         }
@@ -34,33 +34,33 @@ final class SimChannel extends FileChannel {
 
     @Override
     public int read(ByteBuffer target, long position) throws IOException {
-        return alive().read(target, position, disk.transfer(target.remaining()));
+        return openFile().read(target, position, disk.transferSize(target.remaining()));
     }
 
     @Override
     public int write(ByteBuffer source, long position) throws IOException {
-        var target = alive();
-        int wanted = disk.transfer(source.remaining());
-        long grows = Math.max(0, position + wanted - target.size());
-        int count = disk.roomFor(wanted, grows);
-        target.write(source, position, count, disk.landingOf(path, position));
+        var target = openFile();
+        int wanted = disk.transferSize(source.remaining());
+        long growthBytes = Math.max(0, position + wanted - target.size());
+        int count = disk.allocate(wanted, growthBytes);
+        target.write(source, position, count, disk.persistedPosition(path, position));
         return count;
     }
 
     @Override
     public long size() throws IOException {
-        return alive().size();
+        return openFile().size();
     }
 
     @Override
     public FileChannel truncate(long size) throws IOException {
-        disk.truncate(path, alive(), size);
+        disk.truncate(path, openFile(), size);
         return this;
     }
 
     @Override
     public void force(boolean metaData) throws IOException {
-        disk.force(path, alive());
+        disk.force(path, openFile());
     }
 
     @Override
@@ -68,62 +68,62 @@ final class SimChannel extends FileChannel {
         // There are no resources to release.
     }
 
-    private static UnsupportedOperationException notNeeded() {
+    private static UnsupportedOperationException unsupported() {
         return new UnsupportedOperationException("only positional reads and writes are supported");
     }
 
     @Override
     public int read(ByteBuffer target) {
-        throw notNeeded();
+        throw unsupported();
     }
 
     @Override
     public long read(ByteBuffer[] targets, int offset, int length) {
-        throw notNeeded();
+        throw unsupported();
     }
 
     @Override
     public int write(ByteBuffer source) {
-        throw notNeeded();
+        throw unsupported();
     }
 
     @Override
     public long write(ByteBuffer[] sources, int offset, int length) {
-        throw notNeeded();
+        throw unsupported();
     }
 
     @Override
     public long position() {
-        throw notNeeded();
+        throw unsupported();
     }
 
     @Override
     public FileChannel position(long newPosition) {
-        throw notNeeded();
+        throw unsupported();
     }
 
     @Override
     public long transferTo(long position, long count, WritableByteChannel target) {
-        throw notNeeded();
+        throw unsupported();
     }
 
     @Override
     public long transferFrom(ReadableByteChannel source, long position, long count) {
-        throw notNeeded();
+        throw unsupported();
     }
 
     @Override
     public MappedByteBuffer map(MapMode mode, long position, long size) {
-        throw notNeeded();
+        throw unsupported();
     }
 
     @Override
     public FileLock lock(long position, long size, boolean shared) {
-        throw notNeeded();
+        throw unsupported();
     }
 
     @Override
     public FileLock tryLock(long position, long size, boolean shared) {
-        throw notNeeded();
+        throw unsupported();
     }
 }

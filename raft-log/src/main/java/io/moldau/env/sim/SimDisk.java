@@ -26,20 +26,20 @@ import org.jspecify.annotations.Nullable;
 /// unsynced directory changes are undone, in order, as in a journaling file system. [DiskFault]
 /// enables further behaviors. All choices derive from the seed. Not thread-safe.
 public final class SimDisk implements Disk {
-    private static final long PLENTY = 1L << 40;
+    private static final long CAPACITY_BYTES = 1L << 40;
 
     private final Random random;
-    private final SimFolder root = new SimFolder();
-    private final List<SimFolder.Change> journal = new ArrayList<>();
+    private final SimDirectory root = new SimDirectory();
+    private final List<SimDirectory.Change> journal = new ArrayList<>();
     private final Set<Path> locked = new HashSet<>();
     private final Set<DiskFault> faults = EnumSet.noneOf(DiskFault.class);
-    private BiPredicate<DiskOrder, Path> deaf = (_, _) -> false;
-    private long freeBytes = PLENTY;
+    private BiPredicate<DiskOperation, Path> ignoredOperations = (_, _) -> false;
+    private long freeBytes = CAPACITY_BYTES;
     private int syncsToFail;
     private int writesToLose;
     private int writesToMisdirect;
-    private String strayEnding = "";
-    private int ordersUntilPowerCut = Integer.MAX_VALUE;
+    private String faultySuffix = "";
+    private int operationsUntilPowerFailure = Integer.MAX_VALUE;
     private int generation;
 
     public SimDisk(long seed) {
@@ -53,8 +53,8 @@ public final class SimDisk implements Disk {
     }
 
     /// Makes the matching operations report success without having any effect.
-    public SimDisk deafTo(BiPredicate<DiskOrder, Path> orders) {
-        deaf = orders;
+    public SimDisk ignoring(BiPredicate<DiskOperation, Path> operations) {
+        ignoredOperations = operations;
         return this;
     }
 
@@ -67,17 +67,17 @@ public final class SimDisk implements Disk {
 
     /// Simulates a machine crash and restart. Closes all files and releases all locks.
     public void crash() {
-        ordersUntilPowerCut = Integer.MAX_VALUE;
+        operationsUntilPowerFailure = Integer.MAX_VALUE;
         if (faults.contains(DiskFault.SEPARATE_DIRECTORIES)) {
-            for (var folder : journal.stream().map(SimFolder.Change::folder).distinct().toList()) {
-                keepSome(journal.stream().filter(change -> change.folder() == folder).toList());
+            for (var dir : journal.stream().map(SimDirectory.Change::directory).distinct().toList()) {
+                persistRandomPrefix(journal.stream().filter(change -> change.directory() == dir).toList());
             }
         } else {
-            keepSome(journal);
+            persistRandomPrefix(journal);
         }
         journal.clear();
         root.crash();
-        eachFile(
+        forEachFile(
                 root,
                 file ->
                         file.crash(
@@ -87,16 +87,16 @@ public final class SimDisk implements Disk {
         kill();
     }
 
-    private void keepSome(List<SimFolder.Change> changes) {
+    private void persistRandomPrefix(List<SimDirectory.Change> changes) {
         int kept = random.nextInt(changes.size() + 1);
-        changes.subList(0, kept).forEach(SimFolder.Change::makeDurable);
+        changes.subList(0, kept).forEach(SimDirectory.Change::makeDurable);
     }
 
-    private static void eachFile(SimFolder folder, Consumer<SimFile> action) {
-        for (var node : folder.entries.values()) {
+    private static void forEachFile(SimDirectory dir, Consumer<SimFile> action) {
+        for (var node : dir.entries.values()) {
             switch (node) {
                 case SimFile file -> action.accept(file);
-                case SimFolder below -> eachFile(below, action);
+                case SimDirectory subdirectory -> forEachFile(subdirectory, action);
                 default -> throw new IllegalStateException("unexpected directory entry: " + node);
             }
         }
@@ -111,7 +111,7 @@ public final class SimDisk implements Disk {
     /// Evicts the page cache, so that reads return the durable content. Skips files with unsynced
     /// writes.
     public void evict() {
-        eachFile(root, SimFile::evict);
+        forEachFile(root, SimFile::evict);
     }
 
     /// Corrupts one byte by flipping the bits in `mask`.
@@ -125,8 +125,8 @@ public final class SimDisk implements Disk {
     }
 
     /// Restores the default free space.
-    public void clean() {
-        freeBytes = PLENTY;
+    public void resetFreeBytes() {
+        freeBytes = CAPACITY_BYTES;
     }
 
     /// Makes the next `count` file syncs fail. The data that they covered may never become durable.
@@ -136,34 +136,34 @@ public final class SimDisk implements Disk {
 
     /// Makes the next `count` writes to files with this suffix never become durable, although syncs
     /// succeed.
-    public void loseWrites(int count, String ending) {
+    public void loseWrites(int count, String suffix) {
         writesToLose = count;
-        strayEnding = ending;
+        faultySuffix = suffix;
     }
 
     /// Makes the next `count` writes to files with this suffix go to a wrong position in the file.
-    public void misdirectWrites(int count, String ending) {
+    public void misdirectWrites(int count, String suffix) {
         writesToMisdirect = count;
-        strayEnding = ending;
+        faultySuffix = suffix;
     }
 
-    /// Simulates a power failure after `orders` more modifications. All further modifications fail
+    /// Simulates a power failure after `operations` more modifications. All further modifications fail
     /// until [#crash].
-    public void cutPowerAfter(int orders) {
-        ordersUntilPowerCut = orders;
+    public void failPowerAfter(int operations) {
+        operationsUntilPowerFailure = operations;
     }
 
-    public boolean isPowerCut() {
-        return ordersUntilPowerCut <= 0;
+    public boolean hasPowerFailed() {
+        return operationsUntilPowerFailure <= 0;
     }
 
     /// Must be called before each modification.
     private void checkPower() throws IOException {
-        if (ordersUntilPowerCut <= 0) {
+        if (operationsUntilPowerFailure <= 0) {
             throw new IOException("simulated power failure");
         }
-        if (ordersUntilPowerCut < Integer.MAX_VALUE) {
-            ordersUntilPowerCut--;
+        if (operationsUntilPowerFailure < Integer.MAX_VALUE) {
+            operationsUntilPowerFailure--;
         }
     }
 
@@ -179,12 +179,12 @@ public final class SimDisk implements Disk {
         return generation;
     }
 
-    private boolean isDeaf(DiskOrder order, Path path) {
-        return deaf.test(order, path);
+    private boolean isIgnored(DiskOperation operation, Path path) {
+        return ignoredOperations.test(operation, path);
     }
 
     /// Returns how many of the `wanted` bytes one read or write transfers.
-    int transfer(int wanted) {
+    int transferSize(int wanted) {
         return wanted > 1 && faults.contains(DiskFault.SHORT_TRANSFERS) && random.nextInt(4) == 0
                 ? 1 + random.nextInt(wanted)
                 : wanted;
@@ -192,14 +192,14 @@ public final class SimDisk implements Disk {
 
     /// Allocates space for a write and returns how many of the `wanted` bytes fit.
     ///
-    /// @param grows the growth of the file if all bytes are written
-    int roomFor(int wanted, long grows) throws IOException {
+    /// @param growthBytes the growth of the file if all bytes are written
+    int allocate(int wanted, long growthBytes) throws IOException {
         checkPower();
-        if (grows <= freeBytes) {
-            freeBytes -= Math.max(0, grows);
+        if (growthBytes <= freeBytes) {
+            freeBytes -= Math.max(0, growthBytes);
             return wanted;
         }
-        int possible = (int) (wanted - grows + freeBytes);
+        int possible = (int) (wanted - growthBytes + freeBytes);
         int count = possible <= 0 ? 0 : random.nextInt(possible + 1);
         if (count == 0) {
             throw SystemError.NO_SPACE.exception();
@@ -214,8 +214,8 @@ public final class SimDisk implements Disk {
 
     /// Returns the position at which a write to `position` is persisted, or -1 if the write is
     /// lost.
-    int landingOf(Path path, long position) {
-        if (!path.toString().endsWith(strayEnding)) {
+    int persistedPosition(Path path, long position) {
+        if (!path.toString().endsWith(faultySuffix)) {
             return (int) position;
         }
         if (writesToLose > 0) {
@@ -235,32 +235,32 @@ public final class SimDisk implements Disk {
             syncsToFail--;
             file.failSync(random);
         }
-        if (!isDeaf(DiskOrder.FORCE, path)) {
+        if (!isIgnored(DiskOperation.FORCE, path)) {
             file.force();
         }
     }
 
     void truncate(Path path, SimFile file, long size) throws IOException {
         checkPower();
-        if (!isDeaf(DiskOrder.TRUNCATE, path)) {
+        if (!isIgnored(DiskOperation.TRUNCATE, path)) {
             free(Math.max(0, file.size() - size));
             file.truncate(size);
         }
     }
 
     private @Nullable Object node(Path path) {
-        Object at = root;
+        Object current = root;
         var text = path.toString(); // Much cheaper to split than a Path.
         for (int from = path.isAbsolute() ? 1 : 0; from < text.length(); ) {
-            if (!(at instanceof SimFolder folder)) {
+            if (!(current instanceof SimDirectory dir)) {
                 return null;
             }
             int slash = text.indexOf('/', from);
             int to = slash < 0 ? text.length() : slash;
-            at = folder.entries.get(text.substring(from, to));
+            current = dir.entries.get(text.substring(from, to));
             from = to + 1;
         }
-        return at;
+        return current;
     }
 
     private SimFile file(Path path) {
@@ -270,9 +270,9 @@ public final class SimDisk implements Disk {
         throw missing(path);
     }
 
-    private SimFolder parentOf(Path path) {
-        if (node(path.getParent()) instanceof SimFolder folder) {
-            return folder;
+    private SimDirectory parentOf(Path path) {
+        if (node(path.getParent()) instanceof SimDirectory dir) {
+            return dir;
         }
         throw missing(path.getParent());
     }
@@ -281,10 +281,10 @@ public final class SimDisk implements Disk {
         return new UncheckedIOException(new NoSuchFileException(path.toString()));
     }
 
-    private void change(SimFolder folder, String gone, String made, Object node) {
+    private void change(SimDirectory dir, String removedName, String addedName, Object node) {
         checkPowerUnchecked();
-        var change = new SimFolder.Change(folder, gone, made, node);
-        change.carryOut();
+        var change = new SimDirectory.Change(dir, removedName, addedName, node);
+        change.applyToCache();
         journal.add(change);
     }
 
@@ -307,8 +307,8 @@ public final class SimDisk implements Disk {
 
     @Override
     public List<String> list(Path directory) {
-        return node(directory) instanceof SimFolder folder
-                ? List.copyOf(folder.entries.keySet())
+        return node(directory) instanceof SimDirectory dir
+                ? List.copyOf(dir.entries.keySet())
                 : List.of();
     }
 
@@ -319,7 +319,7 @@ public final class SimDisk implements Disk {
 
     @Override
     public boolean isDirectory(Path path) {
-        return node(path) instanceof SimFolder;
+        return node(path) instanceof SimDirectory;
     }
 
     @Override
@@ -334,12 +334,12 @@ public final class SimDisk implements Disk {
 
     @Override
     public void createDirectories(Path directory) {
-        var at = root;
+        var current = root;
         for (var name : directory) {
-            if (!at.entries.containsKey(name.toString())) {
-                change(at, null, name.toString(), new SimFolder());
+            if (!current.entries.containsKey(name.toString())) {
+                change(current, null, name.toString(), new SimDirectory());
             }
-            at = (SimFolder) at.entries.get(name.toString());
+            current = (SimDirectory) current.entries.get(name.toString());
         }
     }
 
@@ -349,19 +349,19 @@ public final class SimDisk implements Disk {
         if (node == null) {
             throw missing(source);
         }
-        if (!isDeaf(DiskOrder.RENAME, target)) {
-            var folder = parentOf(source);
-            change(folder, source.getFileName().toString(), target.getFileName().toString(), node);
+        if (!isIgnored(DiskOperation.RENAME, target)) {
+            var dir = parentOf(source);
+            change(dir, source.getFileName().toString(), target.getFileName().toString(), node);
         }
     }
 
     @Override
     public void delete(Path path) {
         var node = node(path);
-        if (node instanceof SimFolder folder && !folder.entries.isEmpty()) {
+        if (node instanceof SimDirectory dir && !dir.entries.isEmpty()) {
             throw new UncheckedIOException(new DirectoryNotEmptyException(path.toString()));
         }
-        if (node != null && !isDeaf(DiskOrder.DELETE, path)) {
+        if (node != null && !isIgnored(DiskOperation.DELETE, path)) {
             if (node instanceof SimFile file) {
                 free(file.size());
             }
@@ -371,19 +371,19 @@ public final class SimDisk implements Disk {
 
     @Override
     public void syncDirectory(Path directory) {
-        if (!(node(directory) instanceof SimFolder folder)) {
+        if (!(node(directory) instanceof SimDirectory dir)) {
             throw missing(directory);
         }
         checkPowerUnchecked();
-        if (!isDeaf(DiskOrder.SYNC_DIRECTORY, directory)) {
+        if (!isIgnored(DiskOperation.SYNC_DIRECTORY, directory)) {
             boolean separate = faults.contains(DiskFault.SEPARATE_DIRECTORIES);
-            commit(change -> !separate || change.folder() == folder);
+            commit(change -> !separate || change.directory() == dir);
         }
     }
 
-    private void commit(Predicate<SimFolder.Change> which) {
+    private void commit(Predicate<SimDirectory.Change> filter) {
         journal.removeIf(change -> {
-            if (!which.test(change)) {
+            if (!filter.test(change)) {
                 return false;
             }
             change.makeDurable();
@@ -408,6 +408,6 @@ public final class SimDisk implements Disk {
 
     @Override
     public long totalBytes(Path path) {
-        return PLENTY;
+        return CAPACITY_BYTES;
     }
 }

@@ -16,27 +16,27 @@ final class SimFile {
     /// A write or truncation that is not durable yet.
     ///
     /// @param bytes null for a truncation to `position`
-    /// @param landsAt where the bytes are persisted: `position` unless the write is misdirected, or
+    /// @param persistedAt where the bytes are persisted: `position` unless the write is misdirected, or
     ///     -1 if it is lost
     @SuppressWarnings("ArrayRecordComponent") // Never compared or shared.
-    private record Change(int position, byte @Nullable [] bytes, int landsAt) {
+    private record Change(int position, byte @Nullable [] bytes, int persistedAt) {
         int end() {
             return bytes == null ? position : position + bytes.length;
         }
     }
 
     /// A byte array that grows geometrically, so that most appends do not copy it.
-    private static final class Image {
+    private static final class Content {
         byte[] bytes;
         int size;
 
-        Image(byte[] bytes, int size) {
+        Content(byte[] bytes, int size) {
             this.bytes = bytes;
             this.size = size;
         }
 
-        Image copy() {
-            return new Image(Arrays.copyOf(bytes, size), size);
+        Content copy() {
+            return new Content(Arrays.copyOf(bytes, size), size);
         }
 
         void resize(int newSize) {
@@ -55,15 +55,15 @@ final class SimFile {
                 return;
             }
             resize(Math.max(size, change.end()));
-            if (change.landsAt() >= 0) {
-                int count = Math.min(change.bytes().length, size - change.landsAt());
-                System.arraycopy(change.bytes(), 0, bytes, change.landsAt(), Math.max(0, count));
+            if (change.persistedAt() >= 0) {
+                int count = Math.min(change.bytes().length, size - change.persistedAt());
+                System.arraycopy(change.bytes(), 0, bytes, change.persistedAt(), Math.max(0, count));
             }
         }
     }
 
-    private Image content = new Image(new byte[64], 0);
-    private Image durable = new Image(new byte[0], 0);
+    private Content content = new Content(new byte[64], 0);
+    private Content durable = new Content(new byte[0], 0);
     private final List<Change> unsynced = new ArrayList<>();
 
     int size() {
@@ -81,12 +81,12 @@ final class SimFile {
 
     /// Writes `count` bytes from the source.
     ///
-    /// @param landsAt see [Change]
-    void write(ByteBuffer source, long position, int count, int landsAt) {
+    /// @param persistedAt see [Change]
+    void write(ByteBuffer source, long position, int count, int persistedAt) {
         var bytes = new byte[count];
         source.get(bytes);
         content.apply(new Change((int) position, bytes, (int) position));
-        unsynced.add(new Change((int) position, bytes, landsAt));
+        unsynced.add(new Change((int) position, bytes, persistedAt));
     }
 
     void truncate(long size) {
@@ -130,7 +130,7 @@ final class SimFile {
     }
 
     /// Persists some of the unsynced changes, and possibly parts of others.
-    void crash(Random random, boolean reordered, boolean sectors) {
+    void crash(Random random, boolean reordered, boolean tornSectors) {
         int kept = random.nextInt(unsynced.size() + 1);
         boolean prefix = !reordered || random.nextInt(3) == 0;
         for (int i = 0; i < unsynced.size(); i++) {
@@ -138,7 +138,7 @@ final class SimFile {
             if (prefix ? i < kept : random.nextBoolean()) {
                 durable.apply(change);
             } else if (change.bytes() != null && random.nextBoolean()) {
-                tear(change, random, sectors);
+                tear(change, random, tornSectors);
             }
             if (prefix && i == kept) {
                 break;
@@ -150,11 +150,11 @@ final class SimFile {
 
     /// Persists part of a write. The rest of its range holds zeros or the previous content, or is
     /// missing.
-    private void tear(Change change, Random random, boolean sectors) {
+    private void tear(Change change, Random random, boolean tornSectors) {
         int length = change.bytes().length;
-        if (!sectors) {
-            int piece = random.nextInt(length + 1);
-            apply(change, 0, piece);
+        if (!tornSectors) {
+            int prefixBytes = random.nextInt(length + 1);
+            apply(change, 0, prefixBytes);
             if (random.nextBoolean()) {
                 durable.resize(Math.max(durable.size, change.end()));
             }

@@ -14,14 +14,14 @@ public final class BatchEditor {
 
     /// Sets the header's max timestamp and timestamp type: either to the log append time, or to the
     /// actual maximum of the records if the producer's header was wrong.
-    public static void stampTime(ByteBuffer batch, long maxTimestampMs, boolean appendTime) {
+    public static void setTimestamp(ByteBuffer batch, long maxTimestampMs, boolean appendTime) {
         int at = batch.position();
         if (BatchLayout.maxTimestamp(batch, at) == maxTimestampMs
                 && BatchLayout.hasAppendTime(batch, at) == appendTime) {
             return;
         }
         BatchLayout.putMaxTimestamp(batch, at, maxTimestampMs, appendTime);
-        BatchLayout.sealChecksum(batch, at, batch.remaining());
+        BatchLayout.updateCrc(batch, at, batch.remaining());
     }
 
     /// Returns a new buffer with the same records, compressed with another codec. The header is
@@ -49,7 +49,7 @@ public final class BatchEditor {
         result.flip();
         BatchLayout.putCodec(result, 0, codec.type().id);
         BatchLayout.putSizeBytes(result, 0, result.remaining());
-        BatchLayout.sealChecksum(result, 0, result.remaining());
+        BatchLayout.updateCrc(result, 0, result.remaining());
         return result;
     }
 }

@@ -141,7 +141,7 @@ public final class BatchLayout {
     }
 
     /// Sets the base offset and leader epoch. The CRC does not cover these fields.
-    public static void stamp(ByteBuffer buffer, int at, long baseOffset, int leaderEpoch) {
+    public static void putOffsetAndEpoch(ByteBuffer buffer, int at, long baseOffset, int leaderEpoch) {
         buffer.putLong(at, baseOffset);
         buffer.putInt(at + LEADER_EPOCH_AT, leaderEpoch);
     }
@@ -155,12 +155,12 @@ public final class BatchLayout {
         batch.putLong(BASE_TIMESTAMP_AT, NO_TIMESTAMP).putLong(MAX_TIMESTAMP_AT, NO_TIMESTAMP);
         batch.putLong(PRODUCER_ID_AT, NO_PRODUCER_ID);
         batch.putShort(PRODUCER_EPOCH_AT, (short) -1).putInt(BASE_SEQUENCE_AT, -1);
-        stamp(batch, 0, baseOffset, leaderEpoch);
-        sealChecksum(batch, 0, HEADER_BYTES);
+        putOffsetAndEpoch(batch, 0, baseOffset, leaderEpoch);
+        updateCrc(batch, 0, HEADER_BYTES);
         return batch;
     }
 
-    /// Sets the max timestamp and timestamp type. The CRC is stale until [#sealChecksum].
+    /// Sets the max timestamp and timestamp type. The CRC is stale until [#updateCrc].
     static void putMaxTimestamp(ByteBuffer buffer, int at, long timestampMs, boolean appendTime) {
         int attributes = attributes(buffer, at) & ~APPEND_TIME_FLAG;
         int flagged = appendTime ? attributes | APPEND_TIME_FLAG : attributes;
@@ -192,7 +192,7 @@ public final class BatchLayout {
     }
 
     /// Recomputes and writes the CRC.
-    public static void sealChecksum(ByteBuffer buffer, int at, int sizeBytes) {
+    public static void updateCrc(ByteBuffer buffer, int at, int sizeBytes) {
         buffer.putInt(at + CRC_AT, computeCrc(buffer, at, sizeBytes));
     }
 

@@ -6,13 +6,13 @@ import java.util.Arrays;
 /// Exposes the records of one batch as a range of an array: in place if they are uncompressed,
 /// otherwise in a decompression buffer. Reused for consecutive batches. Not thread-safe.
 public final class BatchPayload {
-    private static final int FIRST_BYTES = 64 * 1024;
+    private static final int INITIAL_BYTES = 64 * 1024;
 
     /// A decompression buffer that has grown beyond this size is not reused.
-    private static final int KEPT_BYTES_MAX = 8 << 20;
+    private static final int RETAINED_BYTES_MAX = 8 << 20;
 
     private final RecordReader reader = new RecordReader();
-    private byte[] own = new byte[FIRST_BYTES];
+    private byte[] decompressed = new byte[INITIAL_BYTES];
     private byte[] bytes;
     private int from;
     private int to;
@@ -27,26 +27,26 @@ public final class BatchPayload {
             to = batch.arrayOffset() + at + sizeBytes;
             return;
         }
-        if (own.length > KEPT_BYTES_MAX) {
-            own = new byte[FIRST_BYTES];
+        if (decompressed.length > RETAINED_BYTES_MAX) {
+            decompressed = new byte[INITIAL_BYTES];
         }
-        inflate(batch, at, sizeBytes);
+        decompress(batch, at, sizeBytes);
     }
 
-    private void inflate(ByteBuffer batch, int at, int sizeBytes) {
+    private void decompress(ByteBuffer batch, int at, int sizeBytes) {
         int length = 0;
         reader.open(batch, at, sizeBytes);
         try {
-            for (int count = 0; count >= 0; count = reader.readRaw(own, length)) {
+            for (int count = 0; count >= 0; count = reader.readRaw(decompressed, length)) {
                 length += count;
-                if (length == own.length) {
-                    own = Arrays.copyOf(own, Math.multiplyExact(own.length, 2));
+                if (length == decompressed.length) {
+                    decompressed = Arrays.copyOf(decompressed, Math.multiplyExact(decompressed.length, 2));
                 }
             }
         } finally {
             reader.close();
         }
-        bytes = own;
+        bytes = decompressed;
         from = 0;
         to = length;
     }

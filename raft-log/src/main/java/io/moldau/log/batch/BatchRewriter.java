@@ -16,12 +16,12 @@ import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 ///
 /// Call [#begin], then [#add] for each retained record, then [#finish].
 public final class BatchRewriter {
-    private static final int FIRST_BYTES = 64 * 1024;
+    private static final int INITIAL_BYTES = 64 * 1024;
     private static final int VARLONG_BYTES_MAX = 10;
     private static final CompressionType[] CODECS = CompressionType.values();
 
-    private byte[] records = new byte[FIRST_BYTES];
-    private final ByteBufferOutputStream compressed = new ByteBufferOutputStream(FIRST_BYTES);
+    private byte[] records = new byte[INITIAL_BYTES];
+    private final ByteBufferOutputStream compressed = new ByteBufferOutputStream(INITIAL_BYTES);
     private int length;
     private int count;
     private long shiftMs;
@@ -41,14 +41,14 @@ public final class BatchRewriter {
         count++;
         if (shiftMs == 0) {
             int size = reader.recordEnd() - reader.recordAt();
-            ensure(size);
+            ensureCapacity(size);
             System.arraycopy(bytes, reader.recordAt(), records, length, size);
             length += size;
             return;
         }
         int rest = reader.recordEnd() - reader.timestampEnd();
         long delta = reader.timestampDelta() + shiftMs;
-        ensure(rest + 3 * VARLONG_BYTES_MAX);
+        ensureCapacity(rest + 3 * VARLONG_BYTES_MAX);
         putVarlong(1 + varlongBytes(delta) + rest);
         records[length++] = bytes[reader.timestampAt() - 1];
         putVarlong(delta);
@@ -56,7 +56,7 @@ public final class BatchRewriter {
         length += rest;
     }
 
-    private void ensure(int more) {
+    private void ensureCapacity(int more) {
         if (more > records.length - length) {
             int size = Math.max(Math.addExact(length, more), records.length + records.length / 2);
             records = Arrays.copyOf(records, size);
@@ -82,15 +82,15 @@ public final class BatchRewriter {
     ///
     /// @param horizonMs the delete horizon to set; negative to set none
     public ByteBuffer finish(ByteBuffer original, int at, long horizonMs) {
-        var batch = count == 0 ? emptied(original, at) : filled(original, at);
+        var batch = count == 0 ? withoutRecords(original, at) : withRecords(original, at);
         if (horizonMs >= 0) {
             BatchLayout.putDeleteHorizon(batch, 0, horizonMs);
         }
-        BatchLayout.sealChecksum(batch, 0, batch.remaining());
+        BatchLayout.updateCrc(batch, 0, batch.remaining());
         return batch;
     }
 
-    private ByteBuffer filled(ByteBuffer original, int at) {
+    private ByteBuffer withRecords(ByteBuffer original, int at) {
         compressed.position(0);
         compressed.write(original.slice(at, BatchLayout.HEADER_BYTES));
         var codec = Compression.of(CODECS[BatchLayout.codec(original, at)]).build();
@@ -110,7 +110,7 @@ public final class BatchRewriter {
     }
 
     /// Returns only the header, which preserves the last sequence and the last offset.
-    private static ByteBuffer emptied(ByteBuffer original, int at) {
+    private static ByteBuffer withoutRecords(ByteBuffer original, int at) {
         var batch = ByteBuffer.allocate(BatchLayout.HEADER_BYTES);
         batch.put(0, original, at, BatchLayout.HEADER_BYTES);
         BatchLayout.putCodec(batch, 0, 0);

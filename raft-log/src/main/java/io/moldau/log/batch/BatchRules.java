@@ -3,14 +3,14 @@ package io.moldau.log.batch;
 /// A topic's validation rules for batches from clients.
 ///
 /// @param keysRequired true for a compacted topic, where every record must have a key
-/// @param stampsAppendTime true if the topic uses `LogAppendTime`
+/// @param usesLogAppendTime true if the topic uses `LogAppendTime`
 /// @param beforeMaxMs how far a record's timestamp may be in the past
 /// @param afterMaxMs how far a record's timestamp may be in the future
 /// @param maxBytes the maximum batch size, including the header
 /// @param transactional true if the batch must be transactional, false if it must not be
 public record BatchRules(
         boolean keysRequired,
-        boolean stampsAppendTime,
+        boolean usesLogAppendTime,
         long beforeMaxMs,
         long afterMaxMs,
         int maxBytes,
@@ -19,14 +19,14 @@ public record BatchRules(
     /// Creates rules without decompression limits.
     public BatchRules(
             boolean keysRequired,
-            boolean stampsAppendTime,
+            boolean usesLogAppendTime,
             long beforeMaxMs,
             long afterMaxMs,
             int maxBytes,
             boolean transactional) {
         this(
                 keysRequired,
-                stampsAppendTime,
+                usesLogAppendTime,
                 beforeMaxMs,
                 afterMaxMs,
                 maxBytes,
@@ -38,7 +38,7 @@ public record BatchRules(
     public BatchRules forTransactions() {
         return new BatchRules(
                 keysRequired,
-                stampsAppendTime,
+                usesLogAppendTime,
                 beforeMaxMs,
                 afterMaxMs,
                 maxBytes,

@@ -1,6 +1,6 @@
 package io.moldau.log.batch;
 
-import io.moldau.log.batch.BatchFault.RecordFault;
+import io.moldau.log.batch.BatchValidationError.RecordError;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,31 +15,31 @@ import org.jspecify.annotations.Nullable;
 /// Reads every byte once for the CRC and parses every record once. The checks and error codes
 /// follow Kafka's broker. Not thread-safe.
 public final class BatchValidator {
-    private static final ThreadLocal<BatchValidator> OF_THIS_THREAD =
+    private static final ThreadLocal<BatchValidator> PER_THREAD =
             ThreadLocal.withInitial(BatchValidator::new);
 
     private static final int CODEC_MAX = 4;
     private static final int ATTRIBUTES_AT = 21;
 
     /// The maximum number of record errors that are reported to the client.
-    private static final int RECORD_FAULTS_MAX = 1000;
+    private static final int RECORD_ERRORS_MAX = 1000;
 
     private final CRC32C crc = new CRC32C();
     private final RecordReader reader = new RecordReader();
     private long maxTimestampMs;
 
     /// Returns the calling thread's instance.
-    public static BatchValidator ofThisThread() {
-        return OF_THIS_THREAD.get();
+    public static BatchValidator forCurrentThread() {
+        return PER_THREAD.get();
     }
 
     /// Validates the bytes between the buffer's position and limit. Returns null if they are valid.
-    public @Nullable BatchFault check(ByteBuffer batch, BatchRules rules, long nowMs) {
-        var fault = checkFrame(batch, rules.maxBytes());
-        if (fault == null) {
-            fault = checkHeader(batch, rules);
+    public @Nullable BatchValidationError check(ByteBuffer batch, BatchRules rules, long nowMs) {
+        var error = checkFrame(batch, rules.maxBytes());
+        if (error == null) {
+            error = checkHeader(batch, rules);
         }
-        return fault != null ? fault : checkRecords(batch, rules, nowMs);
+        return error != null ? error : checkRecords(batch, rules, nowMs);
     }
 
     /// Returns the largest record timestamp of the last validated batch, or -1 if its records have
@@ -48,7 +48,7 @@ public final class BatchValidator {
         return maxTimestampMs;
     }
 
-    private @Nullable BatchFault checkFrame(ByteBuffer batch, int maxBytes) {
+    private @Nullable BatchValidationError checkFrame(ByteBuffer batch, int maxBytes) {
         int at = batch.position();
         int remaining = batch.remaining();
         if (remaining < BatchLayout.PREFIX_BYTES + Integer.BYTES + 1) {
@@ -77,7 +77,7 @@ public final class BatchValidator {
         return checkCrc(batch, at, remaining);
     }
 
-    private @Nullable BatchFault checkCrc(ByteBuffer batch, int at, int size) {
+    private @Nullable BatchValidationError checkCrc(ByteBuffer batch, int at, int size) {
         crc.reset();
         crc.update(batch.slice(at + ATTRIBUTES_AT, size - ATTRIBUTES_AT));
         int computed = (int) crc.getValue();
@@ -93,13 +93,13 @@ public final class BatchValidator {
                         computed));
     }
 
-    private static @Nullable BatchFault checkHeader(ByteBuffer batch, BatchRules rules) {
+    private static @Nullable BatchValidationError checkHeader(ByteBuffer batch, BatchRules rules) {
         int at = batch.position();
         if (BatchLayout.isControl(batch, at)) {
             return invalid("clients may not write control records");
         }
         if (BatchLayout.isTransactional(batch, at) != rules.transactional()) {
-            return BatchFault.of(
+            return BatchValidationError.of(
                     Errors.INVALID_TXN_STATE,
                     rules.transactional()
                             ? "expected a transactional batch, but the batch is not transactional"
@@ -109,7 +109,7 @@ public final class BatchValidator {
             return invalid("a transactional batch must have a producer id");
         }
         if (BatchLayout.codec(batch, at) > CODEC_MAX) {
-            return BatchFault.of(
+            return BatchValidationError.of(
                     Errors.UNSUPPORTED_COMPRESSION_TYPE,
                     "unknown compression codec " + BatchLayout.codec(batch, at));
         }
@@ -127,33 +127,33 @@ public final class BatchValidator {
                         || BatchLayout.producerEpoch(batch, at) < 0)) {
             return invalid("a batch with a producer id must have a producer epoch and a sequence number");
         }
-        if (BatchLayout.hasAppendTime(batch, at) && !rules.stampsAppendTime()) {
-            return BatchFault.of(
+        if (BatchLayout.hasAppendTime(batch, at) && !rules.usesLogAppendTime()) {
+            return BatchValidationError.of(
                     Errors.INVALID_TIMESTAMP, "producers may not set the timestamp type");
         }
         return null;
     }
 
-    private @Nullable BatchFault checkRecords(ByteBuffer batch, BatchRules rules, long nowMs) {
+    private @Nullable BatchValidationError checkRecords(ByteBuffer batch, BatchRules rules, long nowMs) {
         try {
-            reader.limit(rules.decompression());
+            reader.setLimits(rules.decompression());
             reader.open(batch, batch.position(), batch.remaining());
-            return walk(batch, rules, nowMs);
+            return checkEachRecord(batch, rules, nowMs);
         } catch (MalformedBatchException e) {
             return invalid(e.getMessage());
         } catch (CodecMissingException e) {
-            return BatchFault.of(Errors.UNSUPPORTED_COMPRESSION_TYPE, e.getMessage());
+            return BatchValidationError.of(Errors.UNSUPPORTED_COMPRESSION_TYPE, e.getMessage());
         } finally {
             reader.close(); // Codecs hold native memory, which the garbage collector does not free.
         }
     }
 
-    private @Nullable BatchFault walk(ByteBuffer batch, BatchRules rules, long nowMs) {
+    private @Nullable BatchValidationError checkEachRecord(ByteBuffer batch, BatchRules rules, long nowMs) {
         int count = BatchLayout.recordCount(batch, batch.position());
         long baseTimestamp = BatchLayout.baseTimestamp(batch, batch.position());
         long oldest = oldestAllowed(rules, nowMs);
         long newest = newestAllowed(rules, nowMs);
-        RecordFaults faults = null;
+        RecordErrors errors = null;
         long max = BatchLayout.NO_TIMESTAMP;
         for (int i = 0; i < count; i++) {
             reader.next();
@@ -163,68 +163,68 @@ public final class BatchValidator {
             long timestamp = baseTimestamp + reader.timestampDelta();
             max = Math.max(max, timestamp);
             if (rules.keysRequired() && !reader.hasKey()) {
-                faults = RecordFaults.add(faults, i, "a record for a compacted topic must have a key", false);
+                errors = RecordErrors.add(errors, i, "a record for a compacted topic must have a key", false);
             } else if (timestamp != BatchLayout.NO_TIMESTAMP
                     && (timestamp < oldest || timestamp > newest)) {
                 String message =
                         "timestamp %s is outside the allowed range %s to %s".formatted(timestamp, oldest, newest);
-                faults = RecordFaults.add(faults, i, message, true);
+                errors = RecordErrors.add(errors, i, message, true);
             }
         }
         if (!reader.atEnd()) {
             return invalid("batch has trailing bytes after its %s records".formatted(count));
         }
         maxTimestampMs = max;
-        return faults == null ? null : faults.toFault();
+        return errors == null ? null : errors.toBatchError();
     }
 
     private static long oldestAllowed(BatchRules rules, long nowMs) {
-        boolean bound = !rules.stampsAppendTime() && rules.beforeMaxMs() < nowMs;
-        return bound ? nowMs - rules.beforeMaxMs() : Long.MIN_VALUE;
+        boolean isLimited = !rules.usesLogAppendTime() && rules.beforeMaxMs() < nowMs;
+        return isLimited ? nowMs - rules.beforeMaxMs() : Long.MIN_VALUE;
     }
 
     private static long newestAllowed(BatchRules rules, long nowMs) {
-        boolean bound = !rules.stampsAppendTime() && rules.afterMaxMs() < Long.MAX_VALUE - nowMs;
-        return bound ? nowMs + rules.afterMaxMs() : Long.MAX_VALUE;
+        boolean isLimited = !rules.usesLogAppendTime() && rules.afterMaxMs() < Long.MAX_VALUE - nowMs;
+        return isLimited ? nowMs + rules.afterMaxMs() : Long.MAX_VALUE;
     }
 
-    private static BatchFault invalid(String message) {
-        return BatchFault.of(Errors.INVALID_RECORD, message);
+    private static BatchValidationError invalid(String message) {
+        return BatchValidationError.of(Errors.INVALID_RECORD, message);
     }
 
-    private static BatchFault corrupt(String message) {
-        return BatchFault.of(Errors.CORRUPT_MESSAGE, message);
+    private static BatchValidationError corrupt(String message) {
+        return BatchValidationError.of(Errors.CORRUPT_MESSAGE, message);
     }
 
     /// Also used for a batch that exceeds the limit after recompression.
-    public static BatchFault tooLarge(long size, int maxBytes) {
-        return BatchFault.of(
+    public static BatchValidationError tooLarge(long size, int maxBytes) {
+        return BatchValidationError.of(
                 Errors.MESSAGE_TOO_LARGE,
                 "batch of %s bytes exceeds max.message.bytes %s".formatted(size, maxBytes));
     }
 
     /// Collects the errors of the invalid records.
-    private static final class RecordFaults {
-        private final List<RecordFault> faults = new ArrayList<>();
-        private boolean anyTimestamp;
+    private static final class RecordErrors {
+        private final List<RecordError> errors = new ArrayList<>();
+        private boolean hasTimestampError;
 
-        private static RecordFaults add(
-                RecordFaults soFar, int index, String message, boolean isTimestamp) {
-            var faults = soFar == null ? new RecordFaults() : soFar;
-            faults.anyTimestamp |= isTimestamp;
-            if (faults.faults.size() < RECORD_FAULTS_MAX) {
-                faults.faults.add(new RecordFault(index, message));
+        private static RecordErrors add(
+                RecordErrors existing, int index, String message, boolean isTimestampError) {
+            var errors = existing == null ? new RecordErrors() : existing;
+            errors.hasTimestampError |= isTimestampError;
+            if (errors.errors.size() < RECORD_ERRORS_MAX) {
+                errors.errors.add(new RecordError(index, message));
             }
-            return faults;
+            return errors;
         }
 
-        private BatchFault toFault() {
-            var first = faults.getFirst();
-            return new BatchFault(
-                    anyTimestamp ? Errors.INVALID_TIMESTAMP : Errors.INVALID_RECORD,
+        private BatchValidationError toBatchError() {
+            var first = errors.getFirst();
+            return new BatchValidationError(
+                    hasTimestampError ? Errors.INVALID_TIMESTAMP : Errors.INVALID_RECORD,
                     "%s record(s) rejected; record %s: %s"
-                            .formatted(faults.size(), first.index(), first.message()),
-                    List.copyOf(faults));
+                            .formatted(errors.size(), first.index(), first.message()),
+                    List.copyOf(errors));
         }
     }
 }

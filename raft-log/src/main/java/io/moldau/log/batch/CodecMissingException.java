@@ -7,7 +7,7 @@ import org.apache.kafka.common.errors.KafkaStorageException;
 public final class CodecMissingException extends KafkaStorageException {
     private static final long serialVersionUID = 1;
 
-    CodecMissingException(String sentence) {
-        super(sentence);
+    CodecMissingException(String message) {
+        super(message);
     }
 }

@@ -26,12 +26,12 @@ public final class Codecs {
     /// A holder class, so that the library is loaded once, on first use.
     private static final class Snappy {
         static final @Nullable String PROBLEM =
-                problem(Compression.snappy().build(), "org.xerial.snappy.tempdir");
+                tryLoad(Compression.snappy().build(), "org.xerial.snappy.tempdir");
     }
 
     private static final class Zstd {
         static final @Nullable String PROBLEM =
-                problem(Compression.zstd().build(), "ZstdTempFolder");
+                tryLoad(Compression.zstd().build(), "ZstdTempFolder");
     }
 
     /// Loads the native codecs if necessary, and returns a message for the operator for each one
@@ -52,13 +52,13 @@ public final class Codecs {
         }
     }
 
-    /// @param folderSetting the library's system property for its extraction directory
+    /// @param directoryProperty the library's system property for its extraction directory
     @SuppressWarnings("CatchingUnchecked") // A load failure is an Error, possibly wrapped.
-    private static @Nullable String problem(Compression codec, String folderSetting) {
-        var folder = System.getProperty(folderSetting, System.getProperty("java.io.tmpdir"));
+    private static @Nullable String tryLoad(Compression codec, String directoryProperty) {
+        var directory = System.getProperty(directoryProperty, System.getProperty("java.io.tmpdir"));
         // Check the directory first, because the library may print a stack trace if it fails.
-        if (!isUsable(Path.of(folder))) {
-            return sentence(codec, folder, "the directory is not writable");
+        if (!isUsable(Path.of(directory))) {
+            return errorMessage(codec, directory, "the directory is not writable");
         }
         var out = new ByteBufferOutputStream(64);
         try (var sink = codec.wrapForOutput(out, BatchLayout.MAGIC)) {
@@ -66,26 +66,26 @@ public final class Codecs {
             return null;
         } catch (Exception | Error e) {
             var cause = e.getCause() == null ? e : e.getCause();
-            return sentence(codec, folder, briefly(String.valueOf(cause.getMessage())));
+            return errorMessage(codec, directory, shorten(String.valueOf(cause.getMessage())));
         }
     }
 
     /// Returns the first line of the message, without the file names that the operating system puts
     /// first.
-    private static String briefly(String cause) {
+    private static String shorten(String cause) {
         return FILE_NAMES.matcher(cause.lines().findFirst().orElse("")).replaceFirst("");
     }
 
-    private static boolean isUsable(Path folder) {
+    private static boolean isUsable(Path directory) {
         try {
-            return Files.isWritable(Files.createDirectories(folder));
+            return Files.isWritable(Files.createDirectories(directory));
         } catch (IOException e) {
             return false;
         }
     }
 
-    private static String sentence(Compression codec, String folder, String cause) {
+    private static String errorMessage(Compression codec, String directory, String cause) {
         return "Batches compressed with %s are rejected, because its native library cannot be extracted to and loaded from %s (%s): specify a directory that is writable and not mounted noexec, as in MOLDAU_JVM_OPTS=-Djava.io.tmpdir=/var/lib/moldau/tmp."
-                .formatted(codec.type().name, folder, cause);
+                .formatted(codec.type().name, directory, cause);
     }
 }

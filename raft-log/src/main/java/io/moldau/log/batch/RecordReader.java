@@ -34,17 +34,17 @@ public final class RecordReader {
 
     /// The fast path reads this many bytes ahead. A record that starts closer to the end takes the
     /// slow path.
-    private static final int GLANCE_BYTES = 2 * Long.BYTES;
+    private static final int FAST_PATH_BYTES = 2 * Long.BYTES;
 
     private static final int SHORT_VARINT_MAX = (1 << 14) - 1;
 
     /// The zigzag encoding of -1, the length of a null key or value.
-    private static final int NULL = 1;
+    private static final int NULL_LENGTH = 1;
 
     private static final CompressionType[] CODECS = CompressionType.values();
 
     private final BufferSupplier buffers = BufferSupplier.create();
-    private @Nullable ByteBuffer plain;
+    private @Nullable ByteBuffer uncompressed;
     private @Nullable InputStream compressed;
     private DecompressionLimits limits = DecompressionLimits.NONE;
     private byte[] window; // Allocated for the first compressed batch.
@@ -64,12 +64,12 @@ public final class RecordReader {
     /// @throws MalformedBatchException if the batch cannot be decompressed
     /// @throws CodecMissingException if the codec is unavailable in this process
     public void open(ByteBuffer buffer, int at, int sizeBytes) {
-        begin(0, 0);
+        reset(0, 0);
         var payload =
                 buffer.slice(at + BatchLayout.HEADER_BYTES, sizeBytes - BatchLayout.HEADER_BYTES);
         int codec = BatchLayout.codec(buffer, at);
         if (codec == 0) {
-            plain = payload.order(ByteOrder.LITTLE_ENDIAN);
+            uncompressed = payload.order(ByteOrder.LITTLE_ENDIAN);
             limit = payload.limit();
             return;
         }
@@ -92,11 +92,11 @@ public final class RecordReader {
 
     /// Opens the uncompressed records in the array range from `from` to `to`, exclusive.
     public void open(byte[] records, int from, int to) {
-        begin(from, to);
-        plain = ByteBuffer.wrap(records).order(ByteOrder.LITTLE_ENDIAN);
+        reset(from, to);
+        uncompressed = ByteBuffer.wrap(records).order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    private void begin(int from, int to) {
+    private void reset(int from, int to) {
         close();
         position = from;
         limit = to;
@@ -104,7 +104,7 @@ public final class RecordReader {
     }
 
     /// Sets the limits that [#next] applies to compressed batches from now on.
-    void limit(DecompressionLimits decompression) {
+    void setLimits(DecompressionLimits decompression) {
         limits = decompression;
     }
 
@@ -112,8 +112,8 @@ public final class RecordReader {
     ///
     /// @throws MalformedBatchException if the record is malformed
     public void next() {
-        if (plain == null || !nextAtAGlance()) {
-            nextByteByByte();
+        if (uncompressed == null || !tryNextFast()) {
+            nextSlow();
         }
     }
 
@@ -123,13 +123,13 @@ public final class RecordReader {
     ///
     /// Varints are zigzag-encoded, so an odd value is negative. The only valid negative length is
     /// -1, for null.
-    private boolean nextAtAGlance() {
+    private boolean tryNextFast() {
         int at = position;
         int end = limit;
-        if (end - at < GLANCE_BYTES) {
+        if (end - at < FAST_PATH_BYTES) {
             return false;
         }
-        long head = plain.getLong(at);
+        long head = uncompressed.getLong(at);
         int length = shortVarint(head);
         int fieldsAt = at + sizeOf(head);
         int next = fieldsAt + (length >>> 1);
@@ -139,35 +139,35 @@ public final class RecordReader {
         head >>>= Byte.SIZE * sizeOf(head);
         int offset = shortVarint(head);
         lengthAt += sizeOf(head);
-        long rest = plain.getLong(lengthAt);
+        long rest = uncompressed.getLong(lengthAt);
         int key = shortVarint(rest);
         int bytesAt = lengthAt + sizeOf(rest);
         int valueAt = bytesAt;
-        if (key == NULL) {
+        if (key == NULL_LENGTH) {
             rest >>>= Byte.SIZE * sizeOf(rest);
         } else {
             valueAt += key >>> 1;
             if (valueAt > end - Long.BYTES) {
                 return false;
             }
-            rest = plain.getLong(valueAt);
+            rest = uncompressed.getLong(valueAt);
         }
         int value = shortVarint(rest);
-        int headersAt = valueAt + sizeOf(rest) + (value == NULL ? 0 : value >>> 1);
-        boolean isOdd = ((length | (key == NULL ? 0 : key) | (value == NULL ? 0 : value)) & 1) != 0;
-        if (isOdd
+        int headersAt = valueAt + sizeOf(rest) + (value == NULL_LENGTH ? 0 : value >>> 1);
+        boolean hasNegativeLength = ((length | (key == NULL_LENGTH ? 0 : key) | (value == NULL_LENGTH ? 0 : value)) & 1) != 0;
+        if (hasNegativeLength
                 || (length | time | offset | key | value) > SHORT_VARINT_MAX
                 || headersAt + 1 != next
                 || next > end
-                || plain.get(headersAt) != 0) {
+                || uncompressed.get(headersAt) != 0) {
             return false;
         }
-        timestampDelta = decoded(time);
-        offsetDelta = decoded(offset);
+        timestampDelta = decodeZigzag(time);
+        offsetDelta = decodeZigzag(offset);
         recordAt = at;
         keyAt = bytesAt;
-        keyLength = decoded(key);
-        hasValue = value != NULL;
+        keyLength = decodeZigzag(key);
+        hasValue = value != NULL_LENGTH;
         position = next;
         return true;
     }
@@ -179,7 +179,7 @@ public final class RecordReader {
         return (low & 0x80) == 0 ? low & 0x7f : (low & 0x7f) | (low & 0xff00) >>> 1;
     }
 
-    private static int decoded(int zigzag) {
+    private static int decodeZigzag(int zigzag) {
         return (zigzag >>> 1) ^ -(zigzag & 1);
     }
 
@@ -187,14 +187,14 @@ public final class RecordReader {
         return (bytes & 0x80) == 0 ? 1 : 2;
     }
 
-    private void nextByteByByte() {
+    private void nextSlow() {
         recordAt = (int) consumed();
         int length = readVarint();
         if (length < SMALLEST_RECORD_BYTES) {
             throw new MalformedBatchException("invalid record length " + length);
         }
         long end = consumed() + length;
-        if (plain == null) {
+        if (uncompressed == null) {
             limits.check(length, end);
         }
         readByte(); // Attributes: unused in every version so far.
@@ -267,7 +267,7 @@ public final class RecordReader {
 
     private int varintBytesAt(int at) {
         int last = at;
-        while (plain.get(last) < 0) {
+        while (uncompressed.get(last) < 0) {
             last++;
         }
         return last + 1 - at;
@@ -275,7 +275,7 @@ public final class RecordReader {
 
     /// Releases the batch and returns the codec's buffers.
     public void close() {
-        plain = null;
+        uncompressed = null;
         if (compressed == null) {
             return;
         }
@@ -314,23 +314,23 @@ public final class RecordReader {
     }
 
     private void skip(int count) {
-        int left = count;
-        while (left > limit - position) {
-            left -= limit - position;
+        int remaining = count;
+        while (remaining > limit - position) {
+            remaining -= limit - position;
             position = limit;
             if (!refill()) {
-                throw endsEarly();
+                throw truncatedRecord();
             }
         }
-        position += left;
+        position += remaining;
     }
 
     private int readByte() {
         if (position == limit && !refill()) {
-            throw endsEarly();
+            throw truncatedRecord();
         }
         int at = position++;
-        return plain != null ? plain.get(at) : window[at];
+        return uncompressed != null ? uncompressed.get(at) : window[at];
     }
 
     private int readVarint() {
@@ -366,7 +366,7 @@ public final class RecordReader {
     }
 
     private boolean refill() {
-        if (plain != null) {
+        if (uncompressed != null) {
             return false;
         }
         windowStart += limit;
@@ -395,8 +395,8 @@ public final class RecordReader {
             return -1;
         }
         int count = Math.min(target.length - from, limit - position);
-        if (plain != null) {
-            plain.get(position, target, from, count);
+        if (uncompressed != null) {
+            uncompressed.get(position, target, from, count);
         } else {
             System.arraycopy(window, position, target, from, count);
         }
@@ -404,7 +404,7 @@ public final class RecordReader {
         return count;
     }
 
-    private static MalformedBatchException endsEarly() {
+    private static MalformedBatchException truncatedRecord() {
         return new MalformedBatchException("batch ends inside a record");
     }
 

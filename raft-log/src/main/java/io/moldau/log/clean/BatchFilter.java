@@ -30,14 +30,14 @@ final class BatchFilter {
     }
 
     private final OffsetMap map;
-    private final KeyStretch keys;
-    private final LastBatches lastBatches;
+    private final KeyHashChunk keys;
+    private final ProducerLastBatches lastBatches;
     private final long nowMs;
     private final long deleteRetentionMs;
-    private final Set<Long> withBatches = new HashSet<>();
+    private final Set<Long> producersWithTxnBatches = new HashSet<>();
     private final BatchPayload payload = new BatchPayload();
     private final RecordReader records = new RecordReader();
-    private final BitSet staying = new BitSet(); // By record index within the batch.
+    private final BitSet retained = new BitSet(); // By record index within the batch.
     private final BatchRewriter rewriter = new BatchRewriter();
     private ByteBuffer rewritten;
     private long recordsRead;
@@ -45,8 +45,8 @@ final class BatchFilter {
 
     BatchFilter(
             OffsetMap map,
-            KeyStretch keys,
-            LastBatches lastBatches,
+            KeyHashChunk keys,
+            ProducerLastBatches lastBatches,
             long nowMs,
             long deleteRetentionMs) {
         this.map = map;
@@ -60,23 +60,23 @@ final class BatchFilter {
     /// @param endsSegment true if it is the last batch of the segment being written
     /// @param transactions used only if the batch is transactional
     Outcome filter(
-            ByteBuffer batch, int at, int size, boolean endsSegment, Transactions transactions) {
+            ByteBuffer batch, int at, int size, boolean endsSegment, AbortedTransactionRanges transactions) {
         long producerId = BatchLayout.producerId(batch, at);
         boolean control = BatchLayout.isControl(batch, at);
-        boolean needed = endsSegment || isLastOfProducer(batch, at, producerId, control);
+        boolean retainHeader = endsSegment || isLastOfProducer(batch, at, producerId, control);
         recordsRead += BatchLayout.recordCount(batch, at);
         if (control) {
-            return filterMarker(batch, at, producerId, needed);
+            return filterMarker(batch, at, producerId, retainHeader);
         }
         if (BatchLayout.isTransactional(batch, at)) {
-            withBatches.add(producerId);
+            producersWithTxnBatches.add(producerId);
             if (transactions.isAborted(producerId, BatchLayout.baseOffset(batch, at))) {
-                return empty(batch, at, needed);
+                return discardRecords(batch, at, retainHeader);
             }
         }
         return BatchLayout.recordCount(batch, at) == 0
-                ? empty(batch, at, needed)
-                : filterRecords(batch, at, size, needed);
+                ? discardRecords(batch, at, retainHeader)
+                : filterRecords(batch, at, size, retainHeader);
     }
 
     private boolean isLastOfProducer(ByteBuffer batch, int at, long producerId, boolean control) {
@@ -88,15 +88,15 @@ final class BatchFilter {
                         control);
     }
 
-    private Outcome filterMarker(ByteBuffer batch, int at, long producerId, boolean needed) {
-        boolean marksNothing = !withBatches.remove(producerId);
+    private Outcome filterMarker(ByteBuffer batch, int at, long producerId, boolean retainHeader) {
+        boolean isTransactionEmpty = !producersWithTxnBatches.remove(producerId);
         boolean hasHorizon = BatchLayout.hasDeleteHorizon(batch, at);
         if (BatchLayout.recordCount(batch, at) == 0
-                || (marksNothing && hasHorizon && isPastHorizon(batch, at))) {
-            return empty(batch, at, needed);
+                || (isTransactionEmpty && hasHorizon && isPastHorizon(batch, at))) {
+            return discardRecords(batch, at, retainHeader);
         }
         recordsKept += BatchLayout.recordCount(batch, at);
-        return marksNothing && !hasHorizon
+        return isTransactionEmpty && !hasHorizon
                 ? withHorizon(batch, at, batchSize(batch, at))
                 : Outcome.KEPT;
     }
@@ -110,8 +110,8 @@ final class BatchFilter {
                 && BatchLayout.baseTimestamp(batch, at) <= nowMs;
     }
 
-    private Outcome empty(ByteBuffer batch, int at, boolean needed) {
-        if (!needed) {
+    private Outcome discardRecords(ByteBuffer batch, int at, boolean retainHeader) {
+        if (!retainHeader) {
             return Outcome.DROPPED;
         }
         if (BatchLayout.recordCount(batch, at) == 0) {
@@ -122,37 +122,37 @@ final class BatchFilter {
         return Outcome.REWRITTEN;
     }
 
-    private Outcome filterRecords(ByteBuffer batch, int at, int size, boolean needed) {
+    private Outcome filterRecords(ByteBuffer batch, int at, int size, boolean retainHeader) {
         payload.open(batch, at, size);
         boolean pastHorizon = isPastHorizon(batch, at);
         int total = 0;
         boolean tombstone = false;
-        staying.clear();
+        retained.clear();
         records.open(payload.bytes(), payload.from(), payload.to());
         while (keys.read(records, payload.bytes())) {
-            map.approach(keys);
+            map.prefetch(keys);
             for (int i = 0; i < keys.count(); i++, total++) {
-                if (stays(i, BatchLayout.baseOffset(batch, at), pastHorizon)) {
-                    staying.set(total);
+                if (isRetained(i, BatchLayout.baseOffset(batch, at), pastHorizon)) {
+                    retained.set(total);
                     tombstone |= !keys.hasValue(i);
                 }
             }
         }
-        int kept = staying.cardinality();
+        int kept = retained.cardinality();
         if (kept == 0) {
-            return empty(batch, at, needed);
+            return discardRecords(batch, at, retainHeader);
         }
         recordsKept += kept;
-        boolean stampsHorizon = tombstone && !BatchLayout.hasDeleteHorizon(batch, at);
-        if (kept == total && !stampsHorizon) {
+        boolean setsHorizon = tombstone && !BatchLayout.hasDeleteHorizon(batch, at);
+        if (kept == total && !setsHorizon) {
             return Outcome.KEPT;
         }
-        rewrite(batch, at, stampsHorizon ? nowMs + deleteRetentionMs : -1);
+        rewrite(batch, at, setsHorizon ? nowMs + deleteRetentionMs : -1);
         return Outcome.REWRITTEN;
     }
 
     /// Returns true if record `index` of the current chunk is retained.
-    private boolean stays(int index, long baseOffset, boolean pastHorizon) {
+    private boolean isRetained(int index, long baseOffset, boolean pastHorizon) {
         long offset = baseOffset + keys.offsetDelta(index);
         if (offset > map.lastOffset()) {
             return true; // The offset map does not cover this offset yet.
@@ -167,7 +167,7 @@ final class BatchFilter {
         records.open(payload.bytes(), payload.from(), payload.to());
         for (int i = 0; !records.atEnd(); i++) {
             records.next();
-            if (staying.get(i)) {
+            if (retained.get(i)) {
                 rewriter.add(payload.bytes(), records);
             }
         }

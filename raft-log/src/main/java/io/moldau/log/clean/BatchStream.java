@@ -1,8 +1,8 @@
 package io.moldau.log.clean;
 
 import io.moldau.log.batch.BatchLayout;
-import io.moldau.log.segment.DamagedLogException;
-import io.moldau.log.segment.LogDamage;
+import io.moldau.log.segment.CorruptLogException;
+import io.moldau.log.segment.LogCorruption;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
@@ -13,26 +13,26 @@ import java.util.zip.CRC32C;
 /// thread-safe.
 final class BatchStream {
     private final int bufferBytes;
-    private final Pace pace;
+    private final IoThrottler throttler;
     private final CRC32C crc = new CRC32C();
     private ByteBuffer buffer;
     private CleanSource source;
-    private long readTo;
+    private long readPosition;
     private int at;
     private int size;
     private long bytesRead;
     private long nextOffset;
 
-    BatchStream(int bufferBytes, Pace pace) {
+    BatchStream(int bufferBytes, IoThrottler throttler) {
         this.bufferBytes = Math.max(4096, bufferBytes);
-        this.pace = pace;
+        this.throttler = throttler;
         this.buffer = ByteBuffer.allocate(this.bufferBytes);
     }
 
     /// Starts reading the segment at `position`, which must be the start of a batch.
     void open(CleanSource from, long position) {
         source = from;
-        readTo = position;
+        readPosition = position;
         at = 0;
         size = 0;
         nextOffset = from.baseOffset();
@@ -59,26 +59,26 @@ final class BatchStream {
                 buffer.limit() - at < BatchLayout.HEADER_BYTES
                         ? -1
                         : BatchLayout.sizeBytes(buffer, at);
-        if (bytes < BatchLayout.HEADER_BYTES || bytes > buffer.limit() - at + unread()) {
-            throw damaged("incomplete batch or invalid batch size");
+        if (bytes < BatchLayout.HEADER_BYTES || bytes > buffer.limit() - at + unreadBytes()) {
+            throw corruptionError("incomplete batch or invalid batch size");
         }
         if (buffer.limit() - at < bytes) {
             fill((int) bytes);
         }
         size = (int) bytes;
         if (buffer.limit() - at < size) {
-            throw damaged("the file ends inside a batch");
+            throw corruptionError("the file ends inside a batch");
         }
         if (BatchLayout.magic(buffer, at) != BatchLayout.MAGIC) {
-            throw damaged("unsupported message format v" + BatchLayout.magic(buffer, at));
+            throw corruptionError("unsupported message format v" + BatchLayout.magic(buffer, at));
         }
         checkCrc();
         checkOffsets();
         return true;
     }
 
-    private long unread() {
-        return source.sizeBytes() - readTo;
+    private long unreadBytes() {
+        return source.sizeBytes() - readPosition;
     }
 
     private void checkCrc() {
@@ -86,7 +86,7 @@ final class BatchStream {
         crc.reset();
         crc.update(buffer.array(), from, size - (from - at));
         if ((int) crc.getValue() != BatchLayout.crc(buffer, at)) {
-            throw damaged("CRC mismatch");
+            throw corruptionError("CRC mismatch");
         }
     }
 
@@ -97,38 +97,38 @@ final class BatchStream {
         long last = BatchLayout.lastOffset(buffer, at);
         if (first < nextOffset || last < first || last >= source.endOffset()) {
             size = 0;
-            throw damaged(
+            throw corruptionError(
                     "batch offsets %s to %s are outside the expected range %s to %s"
                             .formatted(first, last, nextOffset, source.endOffset()));
         }
     }
 
-    DamagedLogException damaged(String what) {
-        return new DamagedLogException(
-                new LogDamage(source.file().path(), position(), nextOffset, -1, what));
+    CorruptLogException corruptionError(String reason) {
+        return new CorruptLogException(
+                new LogCorruption(source.file().path(), position(), nextOffset, -1, reason));
     }
 
     /// Moves the remaining bytes to the start of the buffer and reads more.
     private void fill(int wanted) {
-        int left = buffer.limit() - at;
+        int remaining = buffer.limit() - at;
         int capacity = Math.max(bufferBytes, wanted);
         if (buffer.capacity() == capacity) {
             buffer.position(at).compact();
         } else {
-            buffer = ByteBuffer.allocate(capacity).put(buffer.slice(at, left));
+            buffer = ByteBuffer.allocate(capacity).put(buffer.slice(at, remaining));
         }
         at = 0;
-        buffer.limit((int) Math.min(capacity, left + unread()));
-        int count = buffer.hasRemaining() ? source.file().read(buffer, readTo) : 0;
+        buffer.limit((int) Math.min(capacity, remaining + unreadBytes()));
+        int count = buffer.hasRemaining() ? source.file().read(buffer, readPosition) : 0;
         buffer.flip();
-        readTo += count;
+        readPosition += count;
         bytesRead += count;
-        pace.spend(count);
+        throttler.maybeThrottle(count);
     }
 
     /// Returns the file position of the current batch.
     long position() {
-        return readTo - buffer.limit() + at;
+        return readPosition - buffer.limit() + at;
     }
 
     /// Returns the buffer that holds the current batch at index [#at()]. Valid until [#next()].

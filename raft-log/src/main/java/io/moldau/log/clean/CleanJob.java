@@ -9,27 +9,27 @@ import java.util.List;
 /// read them on its own thread.
 ///
 /// @param sources the cleanable segments, oldest first
-/// @param behind the following segments, which contain the markers for the transactions in
+/// @param laterSegments the following segments, which contain the markers for the transactions in
 ///     `sources`
 /// @param firstDirty the first offset that has not been compacted
 /// @param generation changes when the log is truncated
-/// @param secure checkpoints the recovery point. It must run before records are removed, because
+/// @param checkpointRecoveryPoint checkpoints the recovery point. It must run before records are removed, because
 ///     recovery treats an offset gap after the recovery point as data loss.
-/// @param settle waits until the segment replacements are durable
+/// @param awaitSwaps waits until the segment replacements are durable
 /// @param nowMs the wall clock time at which the compaction started
 public record CleanJob(
         String name,
         Disk disk,
         FilePool files,
-        Path folder,
+        Path directory,
         List<CleanSource> sources,
-        List<CleanSource> behind,
+        List<CleanSource> laterSegments,
         long firstDirty,
-        LastBatches lastBatches,
+        ProducerLastBatches lastBatches,
         Limits limits,
         int generation,
-        Runnable secure,
-        Runnable settle,
+        Runnable checkpointRecoveryPoint,
+        Runnable awaitSwaps,
         long nowMs) {
     /// The topic configurations that the cleaner uses.
     public record Limits(int segmentBytes, int indexIntervalBytes, long deleteRetentionMs) {}

@@ -54,13 +54,13 @@ public record CleanPlan(
         long oldestDirtyMs = Long.MAX_VALUE;
         for (var segment : closed) {
             boolean dirty = segment.endOffset() > cleanedUpTo;
-            if (segment.endOffset() > stableEnd || (dirty && isTooYoung(segment, rules, nowMs))) {
+            if (segment.endOffset() > stableEnd || (dirty && isWithinMinLag(segment, rules, nowMs))) {
                 break;
             }
             count++;
             if (dirty) {
                 dirtyBytes += segment.sizeBytes();
-                oldestDirtyMs = Math.min(oldestDirtyMs, ageStart(segment, rules));
+                oldestDirtyMs = Math.min(oldestDirtyMs, lagStartMs(segment, rules));
             } else {
                 cleanBytes += segment.sizeBytes();
             }
@@ -80,12 +80,12 @@ public record CleanPlan(
                 due);
     }
 
-    private static boolean isTooYoung(Candidate segment, Rules rules, long nowMs) {
+    private static boolean isWithinMinLag(Candidate segment, Rules rules, long nowMs) {
         return rules.minLagMs() > 0
                 && segment.largestTimestampMs().getAsLong() > nowMs - rules.minLagMs();
     }
 
-    private static long ageStart(Candidate segment, Rules rules) {
+    private static long lagStartMs(Candidate segment, Rules rules) {
         long first =
                 rules.maxLagMs() == Long.MAX_VALUE ? -1 : segment.firstTimestampMs().getAsLong();
         return first < 0 ? Long.MAX_VALUE : first;

@@ -5,7 +5,7 @@ package io.moldau.log.clean;
 public final class CleaningStoppedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    public CleaningStoppedException(String why) {
-        super(why, null, false, false);
+    public CleaningStoppedException(String reason) {
+        super(reason, null, false, false);
     }
 }

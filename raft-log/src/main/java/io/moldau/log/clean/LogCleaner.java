@@ -4,7 +4,7 @@ import io.moldau.log.batch.BatchLayout;
 import io.moldau.log.batch.BatchPayload;
 import io.moldau.log.batch.MalformedBatchException;
 import io.moldau.log.batch.RecordReader;
-import io.moldau.log.segment.DamagedLogException;
+import io.moldau.log.segment.CorruptLogException;
 import io.moldau.log.segment.Segment;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -45,25 +45,25 @@ public final class LogCleaner {
     }
 
     private final CleanJob job;
-    private final Pace pace;
+    private final IoThrottler throttler;
     private final Swap swap;
     private final OffsetMap map;
-    private final KeyStretch keys;
+    private final KeyHashChunk keys;
     private final BatchStream stream;
     private final ByteBuffer output;
-    private Transactions transactions;
+    private AbortedTransactionRanges transactions;
     private int transactionsFrom;
     private long bytesBefore;
     private long bytesAfter;
 
     /// @param seed the secret for the key hash, which clients must not know
-    public LogCleaner(CleanJob job, Memory memory, long seed, Pace pace, Swap swap) {
+    public LogCleaner(CleanJob job, Memory memory, long seed, IoThrottler throttler, Swap swap) {
         this.job = job;
-        this.pace = pace;
+        this.throttler = throttler;
         this.swap = swap;
         this.map = new OffsetMap(job.keysMax(), memory.mapBytes(), memory.loadFactor());
-        this.keys = new KeyStretch(KeyHash.seeded(seed));
-        this.stream = new BatchStream(memory.ioBytes(), pace);
+        this.keys = new KeyHashChunk(KeyHash.seeded(seed));
+        this.stream = new BatchStream(memory.ioBytes(), throttler);
         this.output = ByteBuffer.allocate(Math.max(4096, memory.ioBytes()));
     }
 
@@ -72,7 +72,7 @@ public final class LogCleaner {
     /// @throws DamagedLogException if a segment is corrupt
     /// @throws java.io.UncheckedIOException on a disk error
     public Result clean() {
-        job.secure().run();
+        job.checkpointRecoveryPoint().run();
         long end = new MapBuilder().build();
         var filter =
                 new BatchFilter(
@@ -86,7 +86,7 @@ public final class LogCleaner {
             cleanGroup(group, index, filter);
             index += group.size();
         }
-        job.settle().run();
+        job.awaitSwaps().run();
         return new Result(
                 end,
                 map.size(),
@@ -124,8 +124,8 @@ public final class LogCleaner {
     }
 
     private void cleanGroup(List<CleanSource> group, int firstIndex, BatchFilter filter) {
-        var writer = new SegmentWriter(job, group.getFirst().baseOffset(), output, pace);
-        boolean inPlace = false;
+        var writer = new CleanedSegmentWriter(job, group.getFirst().baseOffset(), output, throttler);
+        boolean swapped = false;
         try {
             boolean changed = group.size() > 1;
             int lastIndex = group.size() - 1;
@@ -141,28 +141,28 @@ public final class LogCleaner {
             bytesBefore += before;
             bytesAfter += cleaned.sizeBytes();
             if (changed) {
-                inPlace = swap.replace(group, cleaned);
-                if (!inPlace) {
+                swapped = swap.replace(group, cleaned);
+                if (!swapped) {
                     throw new CleaningStoppedException("the log changed during compaction");
                 }
             }
         } finally {
-            if (!inPlace) {
+            if (!swapped) {
                 writer.abandon();
             }
         }
     }
 
     private boolean filterInto(
-            SegmentWriter writer, CleanSource source, int index, boolean last, BatchFilter filter) {
+            CleanedSegmentWriter writer, CleanSource source, int index, boolean last, BatchFilter filter) {
         boolean changed = false;
         stream.open(source, 0);
         while (stream.next()) {
             var batch = stream.buffer();
             int at = stream.at();
-            boolean ends = last && stream.position() + stream.size() == source.sizeBytes();
-            var verdicts = BatchLayout.isTransactional(batch, at) ? transactionsFrom(index) : null;
-            switch (filtered(filter, batch, at, ends, verdicts)) {
+            boolean endsSegment = last && stream.position() + stream.size() == source.sizeBytes();
+            var aborted = BatchLayout.isTransactional(batch, at) ? transactionsFrom(index) : null;
+            switch (filterBatch(filter, batch, at, endsSegment, aborted)) {
                 case KEPT -> writer.add(batch, at, stream.size());
                 case REWRITTEN -> {
                     writer.add(filter.rewritten(), 0, filter.rewritten().remaining());
@@ -174,29 +174,29 @@ public final class LogCleaner {
         return changed;
     }
 
-    private BatchFilter.Outcome filtered(
-            BatchFilter filter, ByteBuffer batch, int at, boolean ends, Transactions verdicts) {
+    private BatchFilter.Outcome filterBatch(
+            BatchFilter filter, ByteBuffer batch, int at, boolean endsSegment, AbortedTransactionRanges aborted) {
         try {
-            return filter.filter(batch, at, stream.size(), ends, verdicts);
+            return filter.filter(batch, at, stream.size(), endsSegment, aborted);
         } catch (MalformedBatchException e) {
             throw malformed(e);
         }
     }
 
     /// Treats malformed records with a valid CRC as corruption, because no consumer can read them.
-    private DamagedLogException malformed(MalformedBatchException e) {
-        var damage = stream.damaged(e.getMessage());
-        damage.addSuppressed(e);
-        return damage;
+    private CorruptLogException malformed(MalformedBatchException e) {
+        var corruption = stream.corruptionError(e.getMessage());
+        corruption.addSuppressed(e);
+        return corruption;
     }
 
     /// Returns the aborted transactions from source `index` on. The markers are scanned lazily, so
     /// a log without transactions is not scanned.
-    private Transactions transactionsFrom(int index) {
+    private AbortedTransactionRanges transactionsFrom(int index) {
         if (transactions == null || index < transactionsFrom) {
             var all = new ArrayList<>(job.sources().subList(index, job.sources().size()));
-            all.addAll(job.behind());
-            transactions = TransactionScan.of(all, output.capacity(), pace);
+            all.addAll(job.laterSegments());
+            transactions = TransactionMarkerScan.of(all, output.capacity(), throttler);
             transactionsFrom = index;
         }
         return transactions;
@@ -215,7 +215,7 @@ public final class LogCleaner {
                     return map.lastOffset() + 1;
                 }
             }
-            map.sees(job.sources().getLast().endOffset() - 1);
+            map.advanceLastOffset(job.sources().getLast().endOffset() - 1);
             return job.sources().getLast().endOffset();
         }
 
@@ -225,11 +225,11 @@ public final class LogCleaner {
             while (stream.next()) {
                 var batch = stream.buffer();
                 int at = stream.at();
-                boolean counts =
+                boolean isRelevant =
                         BatchLayout.lastOffset(batch, at) >= job.firstDirty()
                                 && !BatchLayout.isControl(batch, at)
                                 && !isAborted(batch, at, index);
-                if (counts && !readRecords(batch, at)) {
+                if (isRelevant && !readRecords(batch, at)) {
                     return false;
                 }
             }
@@ -249,8 +249,8 @@ public final class LogCleaner {
                 payload.open(batch, at, stream.size());
                 records.open(payload.bytes(), payload.from(), payload.to());
                 while (keys.read(records, payload.bytes())) {
-                    map.approach(keys);
-                    if (!putStretch(BatchLayout.baseOffset(batch, at))) {
+                    map.prefetch(keys);
+                    if (!putChunk(BatchLayout.baseOffset(batch, at))) {
                         return false;
                     }
                 }
@@ -260,7 +260,7 @@ public final class LogCleaner {
             }
         }
 
-        private boolean putStretch(long baseOffset) {
+        private boolean putChunk(long baseOffset) {
             for (int i = 0; i < keys.count(); i++) {
                 long offset = baseOffset + keys.offsetDelta(i);
                 if (offset >= job.firstDirty()

@@ -22,28 +22,28 @@ final class OffsetMap {
     private final int entriesMax;
     private int entries;
     private long lastOffset = -1;
-    long approached; // Never read; keeps the JIT compiler from removing the prefetch loads.
+    long prefetchSink; // Never read; keeps the JIT compiler from removing the prefetch loads.
 
-    /// @param entriesWanted the number of keys to make space for, unless `bytesMax` is reached
+    /// @param expectedEntries the number of keys to make space for, unless `bytesMax` is reached
     ///     first
     /// @param bytesMax the maximum size of the map
     /// @param loadFactor the maximum fraction of occupied slots
-    OffsetMap(long entriesWanted, long bytesMax, double loadFactor) {
-        long wanted = (long) (entriesWanted / loadFactor) + 2;
-        long affordable = Math.max(2, bytesMax / SLOT_BYTES);
-        slotCount = (int) Math.min(Math.min(wanted, affordable), SLOTS_MAX);
+    OffsetMap(long expectedEntries, long bytesMax, double loadFactor) {
+        long wanted = (long) (expectedEntries / loadFactor) + 2;
+        long slotsWithinLimit = Math.max(2, bytesMax / SLOT_BYTES);
+        slotCount = (int) Math.min(Math.min(wanted, slotsWithinLimit), SLOTS_MAX);
         slots = new long[slotCount * SLOT_LONGS];
         entriesMax = Math.clamp((long) (slotCount * loadFactor), 1, slotCount - 1);
     }
 
     /// Prefetches the slots of all keys in the chunk. Otherwise each lookup would wait for its own
     /// cache miss, which dominates the cost in a map of many megabytes.
-    void approach(KeyStretch keys) {
+    void prefetch(KeyHashChunk keys) {
         long seen = 0;
         for (int i = 0; i < keys.count(); i++) {
-            seen |= slots[home(keys.low(i)) * SLOT_LONGS + 2];
+            seen |= slots[initialSlot(keys.low(i)) * SLOT_LONGS + 2];
         }
-        approached = seen;
+        prefetchSink = seen;
     }
 
     /// Maps a key to `offset`, which must be higher than all earlier offsets. Returns false if the
@@ -70,7 +70,7 @@ final class OffsetMap {
 
     /// Returns the array index of the key's slot, or of the free slot that it would use.
     private int find(long low, long high) {
-        int index = home(low);
+        int index = initialSlot(low);
         while (true) {
             int slot = index * SLOT_LONGS;
             if (slots[slot + 2] == 0 || (slots[slot] == low && slots[slot + 1] == high)) {
@@ -81,12 +81,12 @@ final class OffsetMap {
     }
 
     /// Maps the hash to a slot with the upper half of a product, which works for any slot count.
-    private int home(long low) {
+    private int initialSlot(long low) {
         return (int) Math.unsignedMultiplyHigh(low, slotCount);
     }
 
     /// Records that the map covers all offsets up to `offset`, including those without a key.
-    void sees(long offset) {
+    void advanceLastOffset(long offset) {
         lastOffset = offset;
     }
 

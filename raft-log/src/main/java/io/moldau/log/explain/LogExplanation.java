@@ -1,10 +1,10 @@
 package io.moldau.log.explain;
 
 import io.moldau.log.LogConfig;
-import io.moldau.log.LogFacts;
-import io.moldau.log.clean.IdleRoll;
-import io.moldau.log.clean.Retention;
-import io.moldau.log.explain.SegmentReport.Fate;
+import io.moldau.log.LogSummary;
+import io.moldau.log.clean.IdleRollPolicy;
+import io.moldau.log.clean.RetentionPolicy;
+import io.moldau.log.explain.SegmentReport.NextAction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -12,30 +12,30 @@ import java.util.Locale;
 /// Explains the next action for each segment of a log under its retention and compaction settings.
 /// Does no I/O and takes the time as an argument.
 public final class LogExplanation {
-    private final LogFacts log;
+    private final LogSummary log;
     private final LogConfig config;
     private final long nowMs;
     private final long highWatermark;
-    private final String soon;
-    private final Retention retention;
-    private final int expired;
+    private final String atNextCheck;
+    private final RetentionPolicy retention;
+    private final int expiredCount;
 
     private LogExplanation(
-            LogFacts log, LogConfig config, long nowMs, long highWatermark, long checkEveryMs) {
+            LogSummary log, LogConfig config, long nowMs, long highWatermark, long checkIntervalMs) {
         this.log = log;
         this.config = config;
         this.nowMs = nowMs;
         this.highWatermark = highWatermark;
-        this.soon = "at the next check, within " + Amounts.time(checkEveryMs);
+        this.atNextCheck = "at the next check, within " + UnitFormat.duration(checkIntervalMs);
         this.retention =
                 config.deletes()
-                        ? new Retention(config.retentionMs(), config.retentionBytes())
-                        : Retention.NONE;
-        this.expired =
-                retention.expired(
+                        ? new RetentionPolicy(config.retentionMs(), config.retentionBytes())
+                        : RetentionPolicy.NONE;
+        this.expiredCount =
+                retention.countExpired(
                         log.segments().stream()
                                 .map(segment ->
-                                        new Retention.Candidate(
+                                        new RetentionPolicy.Candidate(
                                                 segment.sizeBytes(), segment.largestTimestampMs()))
                                 .toList(),
                         nowMs);
@@ -43,10 +43,10 @@ public final class LogExplanation {
 
     /// Returns one report per segment, oldest first.
     ///
-    /// @param checkEveryMs `log.retention.check.interval.ms`
+    /// @param checkIntervalMs `log.retention.check.interval.ms`
     public static List<SegmentReport> of(
-            LogFacts log, LogConfig config, long nowMs, long highWatermark, long checkEveryMs) {
-        var explanation = new LogExplanation(log, config, nowMs, highWatermark, checkEveryMs);
+            LogSummary log, LogConfig config, long nowMs, long highWatermark, long checkIntervalMs) {
+        var explanation = new LogExplanation(log, config, nowMs, highWatermark, checkIntervalMs);
         var reports = new ArrayList<SegmentReport>();
         for (int i = 0; i < log.segments().size(); i++) {
             reports.add(explanation.report(i));
@@ -59,49 +59,49 @@ public final class LogExplanation {
         boolean active = index == log.segments().size() - 1;
         if (active && segment.sizeBytes() == 0) {
             return new SegmentReport(
-                    segment, true, Fate.KEPT, Long.MAX_VALUE, "empty active segment");
+                    segment, true, NextAction.KEPT, Long.MAX_VALUE, "empty active segment");
         }
-        if (index < expired) {
-            return expired(segment, active);
+        if (index < expiredCount) {
+            return explainExpired(segment, active);
         }
         if (active) {
-            return active(segment);
+            return explainActive(segment);
         }
         if (!config.compacts()) {
-            return closed(index, segment);
+            return explainClosed(index, segment);
         }
-        var compaction = compaction(index, segment);
-        return config.deletes() ? both(compaction, closed(index, segment)) : compaction;
+        var compaction = explainCompaction(index, segment);
+        return config.deletes() ? combine(compaction, explainClosed(index, segment)) : compaction;
     }
 
     /// Returns the earlier action, with the reasons of both.
-    private static SegmentReport both(SegmentReport compaction, SegmentReport deletion) {
-        var sooner = compaction.dueMs() <= deletion.dueMs() ? compaction : deletion;
+    private static SegmentReport combine(SegmentReport compaction, SegmentReport deletion) {
+        var earlier = compaction.dueMs() <= deletion.dueMs() ? compaction : deletion;
         return new SegmentReport(
-                sooner.segment(),
+                earlier.segment(),
                 false,
-                sooner.next(),
-                sooner.dueMs(),
-                compaction.why() + "; " + deletion.why());
+                earlier.next(),
+                earlier.dueMs(),
+                compaction.reason() + "; " + deletion.reason());
     }
 
-    private SegmentReport compaction(int index, LogFacts.Segment segment) {
+    private SegmentReport explainCompaction(int index, LogSummary.Segment segment) {
         var plan = log.cleaning();
         if (segment.endOffset() <= log.cleanedUpTo()) {
             return new SegmentReport(
-                    segment, false, Fate.KEPT, Long.MAX_VALUE, "already compacted");
+                    segment, false, NextAction.KEPT, Long.MAX_VALUE, "already compacted");
         }
         if (index < plan.segments()) {
             return plan.due()
-                    ? new SegmentReport(segment, false, Fate.COMPACTED, nowMs, whyDue())
+                    ? new SegmentReport(segment, false, NextAction.COMPACTED, nowMs, dueReason())
                     : new SegmentReport(
-                            segment, false, Fate.COMPACTED, Long.MAX_VALUE, whyNotDue());
+                            segment, false, NextAction.COMPACTED, Long.MAX_VALUE, notDueReason());
         }
         if (segment.endOffset() > log.cleanableEnd()) {
             return new SegmentReport(
                     segment,
                     false,
-                    Fate.COMPACTED,
+                    NextAction.COMPACTED,
                     Long.MAX_VALUE,
                     "only records below offset %s are committed, flushed and not in an open transaction"
                             .formatted(log.cleanableEnd()));
@@ -112,26 +112,26 @@ public final class LogExplanation {
             return new SegmentReport(
                     segment,
                     false,
-                    Fate.COMPACTED,
+                    NextAction.COMPACTED,
                     dueMs,
                     "%s, min.compaction.lag.ms is %s"
-                            .formatted(newest(segment), Amounts.time(lagMs)));
+                            .formatted(describeNewestRecord(segment), UnitFormat.duration(lagMs)));
         }
         return new SegmentReport(
-                segment, false, Fate.COMPACTED, Long.MAX_VALUE, "an older segment cannot be compacted yet");
+                segment, false, NextAction.COMPACTED, Long.MAX_VALUE, "an older segment cannot be compacted yet");
     }
 
-    private String whyDue() {
+    private String dueReason() {
         var plan = log.cleaning();
         return plan.overdue()
                 ? "max.compaction.lag.ms, %s, is exceeded: compacted next"
-                        .formatted(Amounts.time(config.maxCompactionLagMs()))
+                        .formatted(UnitFormat.duration(config.maxCompactionLagMs()))
                 : "dirty ratio %s > min.cleanable.dirty.ratio %s: compacted next"
                         .formatted(
                                 ratio(plan.dirtyRatio()), ratio(config.minCleanableDirtyRatio()));
     }
 
-    private String whyNotDue() {
+    private String notDueReason() {
         return "min.cleanable.dirty.ratio not reached: %s of %s"
                 .formatted(
                         ratio(log.cleaning().dirtyRatio()), ratio(config.minCleanableDirtyRatio()));
@@ -143,103 +143,103 @@ public final class LogExplanation {
                 .replaceAll("\\.$", "");
     }
 
-    private SegmentReport expired(LogFacts.Segment segment, boolean active) {
-        var cause = expiredBy(segment);
+    private SegmentReport explainExpired(LogSummary.Segment segment, boolean active) {
+        var cause = expiryReason(segment);
         if (segment.endOffset() > highWatermark) {
-            var why =
+            var reason =
                     "%s, but not all records are committed: the high watermark is %s"
                             .formatted(cause, highWatermark);
-            return new SegmentReport(segment, active, Fate.DELETED, Long.MAX_VALUE, why);
+            return new SegmentReport(segment, active, NextAction.DELETED, Long.MAX_VALUE, reason);
         }
         return new SegmentReport(
-                segment, active, Fate.DELETED, nowMs, "%s: deleted %s".formatted(cause, soon));
+                segment, active, NextAction.DELETED, nowMs, "%s: deleted %s".formatted(cause, atNextCheck));
     }
 
-    private String expiredBy(LogFacts.Segment segment) {
+    private String expiryReason(LogSummary.Segment segment) {
         return nowMs >= retention.expiryMs(segment.largestTimestampMs())
-                ? newest(segment) + ", retention.ms is " + Amounts.time(retention.retentionMs())
+                ? describeNewestRecord(segment) + ", retention.ms is " + UnitFormat.duration(retention.retentionMs())
                 : "the log size is %s, retention.bytes is %s"
                         .formatted(
-                                Amounts.size(log.sizeBytes()),
-                                Amounts.size(retention.retentionBytes()));
+                                UnitFormat.size(log.sizeBytes()),
+                                UnitFormat.size(retention.retentionBytes()));
     }
 
-    private String newest(LogFacts.Segment segment) {
+    private String describeNewestRecord(LogSummary.Segment segment) {
         long ageMs = nowMs - segment.largestTimestampMs();
         return ageMs >= 0
-                ? "newest record %s old".formatted(Amounts.time(ageMs))
-                : "newest record dated %s in the future".formatted(Amounts.time(-ageMs));
+                ? "newest record %s old".formatted(UnitFormat.duration(ageMs))
+                : "newest record dated %s in the future".formatted(UnitFormat.duration(-ageMs));
     }
 
-    private SegmentReport active(LogFacts.Segment segment) {
+    private SegmentReport explainActive(LogSummary.Segment segment) {
         long dueMs =
-                new IdleRoll(log.segmentMs(), retention.retentionMs())
+                new IdleRollPolicy(log.segmentMs(), retention.retentionMs())
                         .dueMs(segment.startedMs(), log.lastAppendMs());
         if (!config.deletes() && !config.compacts()) {
             return new SegmentReport(
-                    segment, true, Fate.KEPT, Long.MAX_VALUE, "active segment; cleanup.policy is empty");
+                    segment, true, NextAction.KEPT, Long.MAX_VALUE, "active segment; cleanup.policy is empty");
         }
-        var full = "when it reaches " + Amounts.size(config.segmentBytes());
-        var why =
+        var full = "when it reaches " + UnitFormat.size(config.segmentBytes());
+        var reason =
                 "active segment; %s; rolls %s%s%s"
-                        .formatted(newest(segment), in(dueMs), full, goneOtherwise(segment));
-        return new SegmentReport(segment, true, Fate.CLOSED, dueMs, why);
+                        .formatted(describeNewestRecord(segment), describeRollTime(dueMs), full, describeExpiry(segment));
+        return new SegmentReport(segment, true, NextAction.CLOSED, dueMs, reason);
     }
 
-    private String goneOtherwise(LogFacts.Segment segment) {
+    private String describeExpiry(LogSummary.Segment segment) {
         long expiryMs = retention.expiryMs(segment.largestTimestampMs());
         return expiryMs == Long.MAX_VALUE
                 ? ""
-                : "; deleted in %s if no more records arrive".formatted(Amounts.time(expiryMs - nowMs));
+                : "; deleted in %s if no more records arrive".formatted(UnitFormat.duration(expiryMs - nowMs));
     }
 
-    private String in(long dueMs) {
+    private String describeRollTime(long dueMs) {
         if (dueMs == Long.MAX_VALUE) {
             return "";
         }
-        return (dueMs <= nowMs ? soon : "in " + Amounts.time(dueMs - nowMs)) + ", or ";
+        return (dueMs <= nowMs ? atNextCheck : "in " + UnitFormat.duration(dueMs - nowMs)) + ", or ";
     }
 
-    private SegmentReport closed(int index, LogFacts.Segment segment) {
+    private SegmentReport explainClosed(int index, LogSummary.Segment segment) {
         if (!config.deletes()) {
             return new SegmentReport(
                     segment,
                     false,
-                    Fate.KEPT,
+                    NextAction.KEPT,
                     Long.MAX_VALUE,
                     "retained indefinitely: cleanup.policy is empty");
         }
         long expiryMs = retention.expiryMs(segment.largestTimestampMs());
         if (expiryMs == Long.MAX_VALUE) {
             return new SegmentReport(
-                    segment, false, Fate.KEPT, expiryMs, "retention.ms is -1, " + roomLeft(index));
+                    segment, false, NextAction.KEPT, expiryMs, "retention.ms is -1, " + describeSizeLimit(index));
         }
         if (expiryMs <= nowMs) {
-            var why =
-                    newest(segment) + ", but an older segment is retained, and segments are deleted in order";
-            return new SegmentReport(segment, false, Fate.DELETED, Long.MAX_VALUE, why);
+            var reason =
+                    describeNewestRecord(segment) + ", but an older segment is retained, and segments are deleted in order";
+            return new SegmentReport(segment, false, NextAction.DELETED, Long.MAX_VALUE, reason);
         }
-        var why =
+        var reason =
                 "%s, retention.ms is %s: deleted in %s"
                         .formatted(
-                                newest(segment),
-                                Amounts.time(retention.retentionMs()),
-                                Amounts.time(expiryMs - nowMs));
-        return new SegmentReport(segment, false, Fate.DELETED, expiryMs, why);
+                                describeNewestRecord(segment),
+                                UnitFormat.duration(retention.retentionMs()),
+                                UnitFormat.duration(expiryMs - nowMs));
+        return new SegmentReport(segment, false, NextAction.DELETED, expiryMs, reason);
     }
 
     /// Describes how much more must be written before size-based retention deletes this segment.
-    private String roomLeft(int index) {
+    private String describeSizeLimit(int index) {
         if (retention.retentionBytes() < 0) {
             return "retention.bytes is -1: retained indefinitely";
         }
-        long behind = 0;
+        long laterBytes = 0;
         for (var later : log.segments().subList(index + 1, log.segments().size())) {
-            behind += later.sizeBytes();
+            laterBytes += later.sizeBytes();
         }
         return "retention.bytes is %s: deleted after another %s is written"
                 .formatted(
-                        Amounts.size(retention.retentionBytes()),
-                        Amounts.size(Math.max(0, retention.retentionBytes() - behind)));
+                        UnitFormat.size(retention.retentionBytes()),
+                        UnitFormat.size(Math.max(0, retention.retentionBytes() - laterBytes)));
     }
 }

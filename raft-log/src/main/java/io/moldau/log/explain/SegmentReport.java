@@ -1,6 +1,6 @@
 package io.moldau.log.explain;
 
-import io.moldau.log.LogFacts;
+import io.moldau.log.LogSummary;
 
 /// The next action for one segment.
 ///
@@ -8,11 +8,11 @@ import io.moldau.log.LogFacts;
 /// @param next the next expected action
 /// @param dueMs when the action is due: now or in the past if it happens at the next check, and
 ///     [Long#MAX_VALUE] if time alone does not trigger it
-/// @param why a human-readable reason for the due time
+/// @param reason a human-readable reason for the due time
 public record SegmentReport(
-        LogFacts.Segment segment, boolean active, Fate next, long dueMs, String why) {
+        LogSummary.Segment segment, boolean active, NextAction next, long dueMs, String reason) {
     /// The next action for a segment. The admin endpoint prints the constants' names.
-    public enum Fate {
+    public enum NextAction {
         /// No action.
         KEPT,
         /// The segment is rolled, so that it can be deleted or compacted.

@@ -7,14 +7,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Iterates over the batches in a range of a file.
 ///
-/// Stops at the end of the range or at the first incomplete or invalid batch, which [#flaw()] then
+/// Stops at the end of the range or at the first incomplete or invalid batch, which [#error()] then
 /// describes. Not thread-safe.
 public final class BatchScanner {
     private static final int ATTRIBUTES_AT = 21;
-    private static final String WRONG_CRC = "CRC mismatch";
+    private static final String CRC_MISMATCH = "CRC mismatch";
 
     /// The size of the first read, when the typical batch size is not known yet.
-    private static final int GLANCE_BYTES = 512;
+    private static final int FIRST_READ_BYTES = 512;
 
     private final ByteSource file;
     private final ByteBuffer buffer;
@@ -24,10 +24,10 @@ public final class BatchScanner {
     private long bufferStart;
     private long position;
     private int sizeBytes;
-    private int stepBytes;
+    private int previousBatchBytes;
     private int headerAt;
-    private String flaw;
-    private long flawedEndOffset = -1;
+    private String error;
+    private long corruptEndOffset = -1;
 
     /// @param scratch the read buffer, at least as large as a batch header; the scanner needs
     ///     exclusive use of it
@@ -47,14 +47,14 @@ public final class BatchScanner {
 
     /// Advances to the next batch. Returns false at the end of the range or at an invalid batch.
     public boolean next() {
-        stepBytes = sizeBytes;
-        position += stepBytes;
+        previousBatchBytes = sizeBytes;
+        position += previousBatchBytes;
         sizeBytes = 0;
         if (position >= end) {
             return false;
         }
-        if (end - position < BatchLayout.HEADER_BYTES || !locate(BatchLayout.HEADER_BYTES)) {
-            return flawed("the file ends inside a batch header");
+        if (end - position < BatchLayout.HEADER_BYTES || !ensureBuffered(BatchLayout.HEADER_BYTES)) {
+            return fail("the file ends inside a batch header");
         }
         return checkHeader() && (!checksCrc || checkCrc());
     }
@@ -62,16 +62,16 @@ public final class BatchScanner {
     private boolean checkHeader() {
         long size = BatchLayout.sizeBytes(buffer, headerAt);
         if (size < BatchLayout.HEADER_BYTES || size > Integer.MAX_VALUE) {
-            return flawed("invalid batch size " + size);
+            return fail("invalid batch size " + size);
         }
         if (BatchLayout.magic(buffer, headerAt) != BatchLayout.MAGIC) {
-            return flawed("unsupported message format v" + BatchLayout.magic(buffer, headerAt));
+            return fail("unsupported message format v" + BatchLayout.magic(buffer, headerAt));
         }
         if (size > end - position) {
-            return flawed("batch of %s bytes is truncated after %s bytes".formatted(size, end - position));
+            return fail("batch of %s bytes is truncated after %s bytes".formatted(size, end - position));
         }
         if (baseOffset() < 0 || BatchLayout.lastOffsetDelta(buffer, headerAt) < 0) {
-            return flawed("negative base offset or last offset delta");
+            return fail("negative base offset or last offset delta");
         }
         sizeBytes = (int) size;
         return true;
@@ -89,38 +89,38 @@ public final class BatchScanner {
             crc.update(buffer.slice(index, count));
             at += count;
             if (at < batchEnd && !fill(at)) {
-                return flawed("the file ends inside a batch");
+                return fail("the file ends inside a batch");
             }
         }
         if ((int) crc.getValue() != stored) {
-            flawedEndOffset = batchEndOffset;
-            return flawed(WRONG_CRC);
+            corruptEndOffset = batchEndOffset;
+            return fail(CRC_MISMATCH);
         }
         // The header may no longer be in the buffer.
-        return locate(BatchLayout.HEADER_BYTES);
+        return ensureBuffered(BatchLayout.HEADER_BYTES);
     }
 
     /// Reads the whole batch and verifies its CRC, for a scanner whose [#next()] does not.
     ///
-    /// @return true if the CRC matches; otherwise [#flaw()] is set and the scan has ended
-    public boolean checkWhole() {
+    /// @return true if the CRC matches; otherwise [#error()] is set and the scan has ended
+    public boolean verifyCrc() {
         if (BatchLayout.computeCrc(wholeBatch(), 0, sizeBytes)
                 == BatchLayout.crc(buffer, headerAt)) {
             return true;
         }
-        flawedEndOffset = lastOffset() + 1;
-        return flawed(WRONG_CRC);
+        corruptEndOffset = lastOffset() + 1;
+        return fail(CRC_MISMATCH);
     }
 
-    private boolean flawed(String what) {
-        flaw = what;
+    private boolean fail(String reason) {
+        error = reason;
         sizeBytes = 0;
         return false;
     }
 
     /// Loads the first `count` bytes of the current batch into the buffer. Returns false if the
     /// range has fewer.
-    private boolean locate(int count) {
+    private boolean ensureBuffered(int count) {
         if (position < bufferStart || position + count > bufferEnd()) {
             fill(position);
         }
@@ -143,10 +143,10 @@ public final class BatchScanner {
         if (checksCrc) {
             return buffer.capacity();
         }
-        if (stepBytes == 0) {
-            return Math.min(GLANCE_BYTES, buffer.capacity());
+        if (previousBatchBytes == 0) {
+            return Math.min(FIRST_READ_BYTES, buffer.capacity());
         }
-        return stepBytes > buffer.capacity() / 2 ? BatchLayout.HEADER_BYTES : buffer.capacity();
+        return previousBatchBytes > buffer.capacity() / 2 ? BatchLayout.HEADER_BYTES : buffer.capacity();
     }
 
     private long bufferEnd() {
@@ -155,14 +155,14 @@ public final class BatchScanner {
 
     /// Returns the reason why the batch at [#position()] is invalid, or null if no invalid batch
     /// was found.
-    public @Nullable String flaw() {
-        return flaw;
+    public @Nullable String error() {
+        return error;
     }
 
     /// Returns the end offset in the header of a batch with a CRC mismatch, or -1 if the header
     /// itself is invalid.
-    long flawedEndOffset() {
-        return flawedEndOffset;
+    long corruptEndOffset() {
+        return corruptEndOffset;
     }
 
     /// Returns the file position of the current batch or, after the scan has ended, the end of the
@@ -202,7 +202,7 @@ public final class BatchScanner {
 
     /// Returns true if the batch has records for consumers: it is neither a control batch nor
     /// emptied by compaction.
-    public boolean hasRecordsForReaders() {
+    public boolean hasDataRecords() {
         return BatchLayout.recordCount(buffer, headerAt) > 0
                 && !BatchLayout.isControl(buffer, headerAt);
     }

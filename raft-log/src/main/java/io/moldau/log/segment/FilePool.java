@@ -39,8 +39,8 @@ public final class FilePool implements AutoCloseable {
 
     OpenFile acquire(PooledFile key) {
         while (true) {
-            var there = open.getIfPresent(key);
-            var file = there != null ? there : opened(key);
+            var cached = open.getIfPresent(key);
+            var file = cached != null ? cached : openAndCache(key);
             if (file == null) {
                 continue;
             }
@@ -63,7 +63,7 @@ public final class FilePool implements AutoCloseable {
         return open.estimatedSize();
     }
 
-    void forget(PooledFile key) {
+    void evict(PooledFile key) {
         key.nextGeneration();
         open.invalidate(key);
     }
@@ -71,14 +71,14 @@ public final class FilePool implements AutoCloseable {
     /// Opens the file before adding it to the cache, so that a slow open does not block access to
     /// other files. Returns null if the owner has evicted the file meanwhile, since it may have
     /// created another file of the same name.
-    private @Nullable OpenFile opened(PooledFile key) {
+    private @Nullable OpenFile openAndCache(PooledFile key) {
         int generation = key.generation();
         var fresh = key.open();
-        var kept = open.get(key, owner -> owner.generation() == generation ? fresh : null);
-        if (kept != fresh) {
+        var current = open.get(key, owner -> owner.generation() == generation ? fresh : null);
+        if (current != fresh) {
             fresh.release();
         }
-        return kept;
+        return current;
     }
 
     /// Releases the pool's references. Files that are still in use stay open until they are

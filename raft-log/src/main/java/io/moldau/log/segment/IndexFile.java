@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 /// segment.
 final class IndexFile {
     private static final int WINDOW_BYTES = 4096;
-    private static final int PENDING_ENTRIES_FIRST = 8;
+    private static final int PENDING_ENTRIES_INITIAL = 8;
     private static final int PENDING_ENTRIES_MAX = 128;
     private static final int UNKNOWN = -1;
-    private static final int GUESSES_MAX = 3;
+    private static final int INTERPOLATIONS_MAX = 3;
 
     /// Returns the sort key of an entry.
     interface Keys {
@@ -25,15 +25,15 @@ final class IndexFile {
     private final PooledFile file;
     private final int entryBytes;
     private int stored = UNKNOWN;
-    private boolean ragged;
-    private boolean fresh;
+    private boolean hasPartialEntry;
+    private boolean isNew;
     private @Nullable ByteBuffer pending;
     private @Nullable ByteBuffer window;
     private int windowFirst;
     private int windowCount;
-    private boolean firstKnown;
+    private boolean firstKeyCached;
     private long firstKey;
-    private int lastKnownOf = UNKNOWN;
+    private int lastKeyIndex = UNKNOWN;
     private long lastKey;
 
     IndexFile(PooledFile file, int entryBytes) {
@@ -50,32 +50,32 @@ final class IndexFile {
     }
 
     /// Returns true if the file exists or is new, and its size is a multiple of the entry size.
-    boolean isWhole() {
+    boolean isWellFormed() {
         storedCount();
-        return !ragged && (fresh || stored > 0 || file.exists());
+        return !hasPartialEntry && (isNew || stored > 0 || file.exists());
     }
 
     /// Starts a new, empty index and deletes any existing file.
-    void begin() {
+    void initEmpty() {
         reset();
         file.remove();
         stored = 0;
-        fresh = true;
+        isNew = true;
     }
 
     /// Returns a buffer with space for one more entry at its position. The caller writes the entry.
     ByteBuffer append() {
         storedCount();
         if (pending == null) {
-            pending = ByteBuffer.allocate(PENDING_ENTRIES_FIRST * entryBytes);
+            pending = ByteBuffer.allocate(PENDING_ENTRIES_INITIAL * entryBytes);
         }
         if (pending.remaining() < entryBytes) {
-            makeRoom();
+            growOrStore();
         }
         return pending;
     }
 
-    private void makeRoom() {
+    private void growOrStore() {
         if (pendingCount() >= PENDING_ENTRIES_MAX) {
             store();
             return;
@@ -115,9 +115,9 @@ final class IndexFile {
         }
         long lowKey = firstKey;
         long highKey = lastKey;
-        for (int i = 0; i < GUESSES_MAX && high - low > 1; i++) {
-            double share = (double) (key - lowKey) / (highKey - lowKey);
-            int guess = Math.clamp(low + (long) ((high - low) * share), low, high - 1);
+        for (int i = 0; i < INTERPOLATIONS_MAX && high - low > 1; i++) {
+            double fraction = (double) (key - lowKey) / (highKey - lowKey);
+            int guess = Math.clamp(low + (long) ((high - low) * fraction), low, high - 1);
             locate(guess);
             int from = Math.max(low, guess >= stored ? stored : windowFirst);
             int to = guess >= stored ? high : Math.min(high, windowFirst + windowCount - 1);
@@ -145,24 +145,24 @@ final class IndexFile {
     }
 
     private long firstKey(Keys keys) {
-        if (!firstKnown) {
+        if (!firstKeyCached) {
             firstKey = keys.at(0);
-            firstKnown = true;
+            firstKeyCached = true;
         }
         return firstKey;
     }
 
     private long lastKey(Keys keys, int last) {
-        if (lastKnownOf != last) {
+        if (lastKeyIndex != last) {
             lastKey = keys.at(last);
-            lastKnownOf = last;
+            lastKeyIndex = last;
         }
         return lastKey;
     }
 
-    private void forgetKeys() {
-        firstKnown = false;
-        lastKnownOf = UNKNOWN;
+    private void clearCachedKeys() {
+        firstKeyCached = false;
+        lastKeyIndex = UNKNOWN;
     }
 
     private void load(int index) {
@@ -183,7 +183,7 @@ final class IndexFile {
     }
 
     /// Frees the cached window when no further lookups are expected soon.
-    void letGoOfWindow() {
+    void releaseWindow() {
         window = null;
         windowCount = 0;
     }
@@ -210,23 +210,23 @@ final class IndexFile {
         store();
         file.create();
         pending = null;
-        letGoOfWindow();
+        releaseWindow();
     }
 
     /// Truncates the index to its first `entries` entries.
     void truncateTo(int entries) {
-        forgetKeys();
+        clearCachedKeys();
         int wasStored = storedCount();
-        if (entries >= wasStored && !ragged) {
+        if (entries >= wasStored && !hasPartialEntry) {
             if (pending != null) {
                 pending.position((entries - wasStored) * entryBytes);
             }
             return;
         }
         pending = null;
-        letGoOfWindow();
+        releaseWindow();
         stored = Math.min(entries, wasStored);
-        ragged = false;
+        hasPartialEntry = false;
         if (file.exists()) {
             file.truncate((long) stored * entryBytes);
         }
@@ -234,19 +234,19 @@ final class IndexFile {
 
     /// Discards all cached state and buffered entries.
     void reset() {
-        forgetKeys();
+        clearCachedKeys();
         stored = UNKNOWN;
-        ragged = false;
-        fresh = false;
+        hasPartialEntry = false;
+        isNew = false;
         pending = null;
-        letGoOfWindow();
+        releaseWindow();
     }
 
     private int storedCount() {
         if (stored == UNKNOWN) {
             long bytes = file.sizeOnDisk();
             stored = (int) (bytes / entryBytes);
-            ragged = bytes % entryBytes != 0;
+            hasPartialEntry = bytes % entryBytes != 0;
         }
         return stored;
     }

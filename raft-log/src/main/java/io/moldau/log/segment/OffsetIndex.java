@@ -25,12 +25,12 @@ final class OffsetIndex {
 
     void add(long lastOffset, int position) {
         var into = entries.append();
-        int before = into.position() - ENTRY_BYTES; // Negative if it is not buffered.
+        int previousAt = into.position() - ENTRY_BYTES; // Negative if it is not buffered.
         int relative = (int) (lastOffset - baseOffset);
         Invariant.check(
-                before < 0
-                        || (into.getInt(before) < relative
-                                && into.getInt(before + Integer.BYTES) < position),
+                previousAt < 0
+                        || (into.getInt(previousAt) < relative
+                                && into.getInt(previousAt + Integer.BYTES) < position),
                 "index entry for offset %s at position %s does not follow the previous entry",
                 lastOffset,
                 position);
@@ -55,7 +55,7 @@ final class OffsetIndex {
 
     /// Returns an offset after all batches that start before `position`, or -1 if no entry provides
     /// one.
-    long offsetBehind(int position) {
+    long offsetAfter(int position) {
         int low = 0;
         int high = entries.count();
         while (low < high) {
@@ -90,8 +90,8 @@ final class OffsetIndex {
 
     /// Returns true if offsets and positions increase strictly and all positions are below
     /// `sizeBytes`.
-    boolean isSane(long sizeBytes) {
-        if (!entries.isWhole()) {
+    boolean isValid(long sizeBytes) {
+        if (!entries.isWellFormed()) {
             return false;
         }
         long lastOffset = -1;

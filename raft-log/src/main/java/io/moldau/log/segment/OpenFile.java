@@ -28,8 +28,8 @@ public final class OpenFile implements ByteSource {
 
     /// Adds a reference. Returns false if the file is already closed and must not be used.
     boolean tryRetain() {
-        for (int seen = references.get(); seen > 0; seen = references.get()) {
-            if (references.compareAndSet(seen, seen + 1)) {
+        for (int current = references.get(); current > 0; current = references.get()) {
+            if (references.compareAndSet(current, current + 1)) {
                 return true;
             }
         }
@@ -100,9 +100,9 @@ public final class OpenFile implements ByteSource {
             int wanted = Math.min(into.remaining(), length);
             int limit = into.limit();
             into.limit(into.position() + wanted);
-            int came = file.read(into, position);
+            int bytesRead = file.read(into, position);
             into.limit(limit);
-            if (came < wanted) {
+            if (bytesRead < wanted) {
                 throw new UncheckedIOException(
                         new EOFException("unexpected end of file in %s".formatted(file.path)));
             }

@@ -20,43 +20,43 @@ public final class PooledFile implements ByteSource {
     private static final AtomicIntegerFieldUpdater<PooledFile> PROGRESS =
             AtomicIntegerFieldUpdater.newUpdater(PooledFile.class, "progress");
 
-    private static final int ON_THE_PLATTER = 0;
-    private static final int ON_ITS_WAY = 1;
-    private static final int WRITTEN = 2;
+    private static final int SYNCED = 0;
+    private static final int SYNCING = 1;
+    private static final int DIRTY = 2;
 
     private final Disk disk;
     private final FilePool pool;
-    private final Path folder;
+    private final Path directory;
     private final long baseOffset;
-    private final String kind;
-    private volatile String aside;
+    private final String extension;
+    private volatile String stateSuffix;
     private volatile boolean deleted;
     private volatile int progress; // The sync state of the latest write.
     private volatile int generation;
     private volatile int descriptors;
 
-    /// @param kind the file extension from [SegmentNames], such as `.log`
-    /// @param aside the suffix after the extension while the file is not yet or no longer in use
-    PooledFile(Disk disk, FilePool pool, Path folder, long baseOffset, String kind, String aside) {
+    /// @param extension the file extension from [SegmentNames], such as `.log`
+    /// @param stateSuffix the suffix after the extension while the file is not yet or no longer in use
+    PooledFile(Disk disk, FilePool pool, Path directory, long baseOffset, String extension, String stateSuffix) {
         this.disk = disk;
         this.pool = pool;
-        this.folder = folder;
+        this.directory = directory;
         this.baseOffset = baseOffset;
-        this.kind = kind;
-        this.aside = aside;
+        this.extension = extension;
+        this.stateSuffix = stateSuffix;
     }
 
     /// Returns another file of the same segment, with this file's current suffix.
-    PooledFile sibling(String otherKind) {
-        return new PooledFile(disk, pool, folder, baseOffset, otherKind, aside);
+    PooledFile sibling(String otherExtension) {
+        return new PooledFile(disk, pool, directory, baseOffset, otherExtension, stateSuffix);
     }
 
     public Path path() {
-        return path(aside);
+        return path(stateSuffix);
     }
 
     private Path path(String suffix) {
-        return folder.resolve(SegmentNames.of(baseOffset, kind) + suffix);
+        return directory.resolve(SegmentNames.of(baseOffset, extension) + suffix);
     }
 
     public Disk disk() {
@@ -74,9 +74,9 @@ public final class PooledFile implements ByteSource {
 
     /// Opens the file for the pool. Synchronized against a concurrent rename.
     synchronized OpenFile open() {
-        var fresh = new OpenFile(this, path(), disk.open(path()));
+        var opened = new OpenFile(this, path(), disk.open(path()));
         DESCRIPTORS.incrementAndGet(this);
-        return fresh;
+        return opened;
     }
 
     void onClosed() {
@@ -106,7 +106,7 @@ public final class PooledFile implements ByteSource {
         if (exists()) {
             return;
         }
-        pool.forget(this);
+        pool.evict(this);
         try {
             disk.create(path()).close();
         } catch (IOException e) {
@@ -161,9 +161,9 @@ public final class PooledFile implements ByteSource {
     public void force() {
         var file = acquire();
         try {
-            progress = ON_ITS_WAY; // This sync may not cover writes made from now on.
+            progress = SYNCING; // This sync may not cover writes made from now on.
             file.channel().force(false);
-            PROGRESS.compareAndSet(this, ON_ITS_WAY, ON_THE_PLATTER);
+            PROGRESS.compareAndSet(this, SYNCING, SYNCED);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot flush " + path(), e);
         } finally {
@@ -172,44 +172,44 @@ public final class PooledFile implements ByteSource {
     }
 
     /// Changes the file's suffix. Open descriptors remain valid.
-    synchronized void rename(String newAside) {
-        disk.rename(path(), path(newAside));
-        aside = newAside;
+    synchronized void rename(String newSuffix) {
+        disk.rename(path(), path(newSuffix));
+        stateSuffix = newSuffix;
     }
 
     /// Marks the file as needing a sync, for example because an earlier process may have written to
     /// it.
     void markUnsynced() {
-        progress = WRITTEN;
+        progress = DIRTY;
     }
 
     /// Returns true if the file has writes that no completed [#force] has covered.
     public boolean isUnsynced() {
-        return progress != ON_THE_PLATTER;
+        return progress != SYNCED;
     }
 
     /// Marks the file as deleted and, if it exists, adds the `.deleted` suffix.
     void renameForDeletion() {
         deleted = true;
-        pool.forget(this);
-        if (!aside.endsWith(SegmentNames.DELETED)) {
-            var target = aside + SegmentNames.DELETED;
+        pool.evict(this);
+        if (!stateSuffix.endsWith(SegmentNames.DELETED)) {
+            var target = stateSuffix + SegmentNames.DELETED;
             if (exists()) {
                 rename(target);
             }
-            aside = target;
+            stateSuffix = target;
         }
     }
 
     /// Evicts the file from the pool, which closes it unless it is in use.
-    void letGo() {
-        pool.forget(this);
+    void evict() {
+        pool.evict(this);
     }
 
     /// Marks the file as deleted without renaming it, because its whole directory is being deleted.
     public void abandon() {
         deleted = true;
-        pool.forget(this);
+        pool.evict(this);
     }
 
     /// Deletes the file immediately. A later file with the same name is treated as a different
@@ -221,7 +221,7 @@ public final class PooledFile implements ByteSource {
 
     /// Called when the path now refers to a different, durable file, or to none.
     void onReplaced() {
-        pool.forget(this);
-        progress = ON_THE_PLATTER;
+        pool.evict(this);
+        progress = SYNCED;
     }
 }

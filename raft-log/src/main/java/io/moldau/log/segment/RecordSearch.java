@@ -17,70 +17,70 @@ final class RecordSearch {
     /// Returns the first record at or after `fromOffset` whose timestamp is at least `timestampMs`.
     ///
     /// @param batch a scanner that is positioned on the batch
-    static Optional<RecordPoint> firstNotBefore(
+    static Optional<TimestampAndOffset> firstAtOrAfter(
             PooledFile file, BatchScanner batch, long timestampMs, long fromOffset) {
         if (batch.lastOffset() < fromOffset) {
             return Optional.empty();
         }
-        if (hasOneTime(batch)) {
+        if (hasUniformTimestamp(batch)) {
             return Optional.of(firstFrom(batch, fromOffset));
         }
-        var found = new Best(batch);
-        walk(
+        var found = new Match(batch);
+        forEachRecord(
                 read(file, batch),
                 (timestamp, offset) -> {
                     if (timestamp < timestampMs || offset < fromOffset) {
                         return true;
                     }
-                    found.take(timestamp, offset);
+                    found.set(timestamp, offset);
                     return false;
                 });
-        return found.point();
+        return found.result();
     }
 
     /// Returns the first record with the largest timestamp among those at or after `fromOffset`.
     ///
     /// @param batch a scanner that is positioned on the batch that contains the offset
-    static Optional<RecordPoint> latest(PooledFile file, BatchScanner batch, long fromOffset) {
-        if (hasOneTime(batch)) {
+    static Optional<TimestampAndOffset> withMaxTimestamp(PooledFile file, BatchScanner batch, long fromOffset) {
+        if (hasUniformTimestamp(batch)) {
             return Optional.of(firstFrom(batch, fromOffset));
         }
-        var found = new Best(batch);
-        walk(
+        var found = new Match(batch);
+        forEachRecord(
                 read(file, batch),
                 (timestamp, offset) -> {
                     if (offset >= fromOffset && timestamp > found.timestampMs) {
-                        found.take(timestamp, offset);
+                        found.set(timestamp, offset);
                     }
                     return true;
                 });
-        return found.point();
+        return found.result();
     }
 
-    private static final class Best {
+    private static final class Match {
         final int leaderEpoch;
         long timestampMs = Long.MIN_VALUE;
         long offset;
 
-        Best(BatchScanner batch) {
+        Match(BatchScanner batch) {
             leaderEpoch = BatchLayout.leaderEpoch(batch.header(), batch.headerAt());
         }
 
-        void take(long newTimestampMs, long newOffset) {
+        void set(long newTimestampMs, long newOffset) {
             timestampMs = newTimestampMs;
             offset = newOffset;
         }
 
-        Optional<RecordPoint> point() {
+        Optional<TimestampAndOffset> result() {
             return timestampMs == Long.MIN_VALUE
                     ? Optional.empty()
-                    : Optional.of(new RecordPoint(timestampMs, offset, leaderEpoch));
+                    : Optional.of(new TimestampAndOffset(timestampMs, offset, leaderEpoch));
         }
     }
 
     /// Returns true if all records share the log append time and compaction has removed none of
     /// them.
-    private static boolean hasOneTime(BatchScanner batch) {
+    private static boolean hasUniformTimestamp(BatchScanner batch) {
         var header = batch.header();
         int at = batch.headerAt();
         return BatchLayout.hasAppendTime(header, at)
@@ -88,10 +88,10 @@ final class RecordSearch {
                         == BatchLayout.lastOffsetDelta(header, at) + 1;
     }
 
-    private static RecordPoint firstFrom(BatchScanner batch, long fromOffset) {
+    private static TimestampAndOffset firstFrom(BatchScanner batch, long fromOffset) {
         int epoch = BatchLayout.leaderEpoch(batch.header(), batch.headerAt());
         long offset = Math.max(batch.baseOffset(), fromOffset);
-        return new RecordPoint(batch.maxTimestamp(), offset, epoch);
+        return new TimestampAndOffset(batch.maxTimestamp(), offset, epoch);
     }
 
     private static ByteBuffer read(PooledFile file, BatchScanner batch) {
@@ -100,8 +100,8 @@ final class RecordSearch {
         bytes.flip();
         if (bytes.remaining() < batch.sizeBytes()
                 || BatchLayout.computeCrc(bytes, 0, bytes.limit()) != BatchLayout.crc(bytes, 0)) {
-            throw new DamagedLogException(
-                    new LogDamage(
+            throw new CorruptLogException(
+                    new LogCorruption(
                             file.path(),
                             batch.position(),
                             batch.baseOffset(),
@@ -111,19 +111,19 @@ final class RecordSearch {
         return bytes;
     }
 
-    private static void walk(ByteBuffer batch, Visitor visitor) {
+    private static void forEachRecord(ByteBuffer batch, Visitor visitor) {
         boolean hasAppendTime = BatchLayout.hasAppendTime(batch, 0);
         var reader = new RecordReader();
         reader.open(batch, 0, batch.remaining());
         try {
-            boolean goesOn = true;
-            for (int i = BatchLayout.recordCount(batch, 0); goesOn && i > 0; i--) {
+            boolean proceed = true;
+            for (int i = BatchLayout.recordCount(batch, 0); proceed && i > 0; i--) {
                 reader.next();
                 long timestamp =
                         hasAppendTime
                                 ? BatchLayout.maxTimestamp(batch, 0)
                                 : BatchLayout.baseTimestamp(batch, 0) + reader.timestampDelta();
-                goesOn =
+                proceed =
                         visitor.visit(
                                 timestamp, BatchLayout.baseOffset(batch, 0) + reader.offsetDelta());
             }

@@ -18,8 +18,8 @@ public final class Segment {
     private final long baseOffset;
     private final long createdMs;
     private final PooledFile log;
-    private final OffsetIndex offsets;
-    private final TimeIndex times;
+    private final OffsetIndex offsetIndex;
+    private final TimeIndex timeIndex;
     private final SegmentFiles files;
     private final SegmentSearch search = new SegmentSearch(this);
     private int sizeBytes;
@@ -30,26 +30,26 @@ public final class Segment {
     private boolean tornTail;
 
     private Segment(
-            Disk disk, FilePool pool, Path folder, long baseOffset, String aside, long createdMs) {
+            Disk disk, FilePool pool, Path directory, long baseOffset, String suffix, long createdMs) {
         this.baseOffset = baseOffset;
         this.createdMs = createdMs;
-        this.log = new PooledFile(disk, pool, folder, baseOffset, SegmentNames.LOG, aside);
-        this.offsets = new OffsetIndex(log.sibling(SegmentNames.OFFSET_INDEX), baseOffset);
-        this.times = new TimeIndex(log.sibling(SegmentNames.TIME_INDEX), baseOffset);
-        this.files = new SegmentFiles(log, offsets.file().file(), times.file().file());
+        this.log = new PooledFile(disk, pool, directory, baseOffset, SegmentNames.LOG, suffix);
+        this.offsetIndex = new OffsetIndex(log.sibling(SegmentNames.OFFSET_INDEX), baseOffset);
+        this.timeIndex = new TimeIndex(log.sibling(SegmentNames.TIME_INDEX), baseOffset);
+        this.files = new SegmentFiles(log, offsetIndex.file().file(), timeIndex.file().file());
     }
 
     /// Opens an existing segment. Reads only the size of its file.
-    public static Segment open(Disk disk, FilePool pool, Path folder, long baseOffset, long nowMs) {
-        return openAside(disk, pool, folder, baseOffset, "", nowMs);
+    public static Segment open(Disk disk, FilePool pool, Path directory, long baseOffset, long nowMs) {
+        return openWithSuffix(disk, pool, directory, baseOffset, "", nowMs);
     }
 
     /// Like [#open], for files with a suffix.
     ///
-    /// @param aside a suffix from [SegmentNames]
-    public static Segment openAside(
-            Disk disk, FilePool pool, Path folder, long baseOffset, String aside, long nowMs) {
-        var segment = new Segment(disk, pool, folder, baseOffset, aside, nowMs);
+    /// @param suffix a suffix from [SegmentNames]
+    public static Segment openWithSuffix(
+            Disk disk, FilePool pool, Path directory, long baseOffset, String suffix, long nowMs) {
+        var segment = new Segment(disk, pool, directory, baseOffset, suffix, nowMs);
         segment.sizeBytes = (int) Math.min(segment.log.sizeOnDisk(), Integer.MAX_VALUE);
         return segment;
     }
@@ -57,19 +57,19 @@ public final class Segment {
     /// Creates a new segment. Deletes any files of the same names that an interrupted deletion
     /// left.
     public static Segment create(
-            Disk disk, FilePool pool, Path folder, long baseOffset, long nowMs) {
-        return createAside(disk, pool, folder, baseOffset, "", nowMs);
+            Disk disk, FilePool pool, Path directory, long baseOffset, long nowMs) {
+        return createWithSuffix(disk, pool, directory, baseOffset, "", nowMs);
     }
 
     /// Like [#create], for a segment that will replace others and whose files have a suffix until
     /// then.
     ///
-    /// @param aside a suffix from [SegmentNames]
-    public static Segment createAside(
-            Disk disk, FilePool pool, Path folder, long baseOffset, String aside, long nowMs) {
-        var segment = new Segment(disk, pool, folder, baseOffset, aside, nowMs);
-        segment.offsets.file().begin();
-        segment.times.file().begin();
+    /// @param suffix a suffix from [SegmentNames]
+    public static Segment createWithSuffix(
+            Disk disk, FilePool pool, Path directory, long baseOffset, String suffix, long nowMs) {
+        var segment = new Segment(disk, pool, directory, baseOffset, suffix, nowMs);
+        segment.offsetIndex.file().initEmpty();
+        segment.timeIndex.file().initEmpty();
         segment.files.transactionFile().remove();
         segment.log.remove();
         segment.log.create();
@@ -96,13 +96,13 @@ public final class Segment {
         return files;
     }
 
-    /// Truncates the transaction index to the markers below `trusted`, which were flushed.
-    public void recoverTransactions(long trusted) {
-        files.transactions().truncateTo(trusted, this::isAborted);
+    /// Truncates the transaction index to the markers below `recoveryPoint`, which were flushed.
+    public void recoverTransactions(long recoveryPoint) {
+        files.transactions().truncateTo(recoveryPoint, this::isAborted);
     }
 
     private boolean isAborted(AbortedTransaction transaction) {
-        var batch = scan(positionOf(transaction.lastOffset()), sizeBytes, Scratch.forLookup());
+        var batch = scan(positionOf(transaction.lastOffset()), sizeBytes, ScratchBuffers.forLookup());
         return batch.next()
                 && batch.baseOffset() == transaction.lastOffset()
                 && BatchLayout.isControl(batch.header(), batch.headerAt())
@@ -115,11 +115,11 @@ public final class Segment {
     /// @throws UncheckedIOException on a disk error; the segment then contains no part of the batch
     public void append(
             ByteBuffer batch, long lastOffset, long batchMaxTimestamp, int indexIntervalBytes) {
-        loadTimes();
-        mendTail();
+        loadMaxTimestamp();
+        truncateTornTail();
         if (bytesSinceEntry > indexIntervalBytes) { // Nothing may fail after the write.
-            offsets.file().append();
-            times.makeRoom();
+            offsetIndex.file().append();
+            timeIndex.reserveEntry();
         }
         int position = sizeBytes;
         int count = batch.remaining();
@@ -133,7 +133,7 @@ public final class Segment {
         if (position == 0) {
             firstTimestamp = batchMaxTimestamp;
         }
-        noteBatch(position, count, lastOffset, batchMaxTimestamp, indexIntervalBytes);
+        indexBatch(position, count, lastOffset, batchMaxTimestamp, indexIntervalBytes);
     }
 
     /// Appends batches whose offsets are already assigned, in a single write.
@@ -151,7 +151,7 @@ public final class Segment {
                     BatchLayout.recordCount(batches, at) == 0
                             ? BatchLayout.NO_TIMESTAMP
                             : BatchLayout.maxTimestamp(batches, at);
-            noteBatch(
+            indexBatch(
                     position + at - begin,
                     count,
                     BatchLayout.lastOffset(batches, at),
@@ -163,21 +163,21 @@ public final class Segment {
 
     /// Updates the max timestamp for a batch, and adds index entries if the index interval is
     /// exceeded.
-    void noteBatch(int position, int count, long lastOffset, long batchMaxTimestamp, int interval) {
+    void indexBatch(int position, int count, long lastOffset, long batchMaxTimestamp, int interval) {
         if (batchMaxTimestamp > maxTimestamp) {
             maxTimestamp = batchMaxTimestamp;
             maxTimestampOffset = lastOffset;
         }
         if (bytesSinceEntry > interval) {
-            offsets.add(lastOffset, position);
-            times.add(maxTimestamp, maxTimestampOffset);
+            offsetIndex.add(lastOffset, position);
+            timeIndex.add(maxTimestamp, maxTimestampOffset);
             bytesSinceEntry = 0;
         }
         bytesSinceEntry += count;
     }
 
     /// Truncates any bytes that a failed write left after the last batch.
-    private void mendTail() {
+    private void truncateTornTail() {
         if (tornTail) {
             log.truncate(sizeBytes);
             tornTail = false;
@@ -190,8 +190,8 @@ public final class Segment {
         return sizeBytes > 0
                 && ((long) sizeBytes + batchBytes > bytesMax
                         || lastOffset - baseOffset > Integer.MAX_VALUE
-                        || (offsets.file().count() + 1L) * OffsetIndex.ENTRY_BYTES > indexBytesMax
-                        || (times.file().count() + 1L) * TimeIndex.ENTRY_BYTES > indexBytesMax);
+                        || (offsetIndex.file().count() + 1L) * OffsetIndex.ENTRY_BYTES > indexBytesMax
+                        || (timeIndex.file().count() + 1L) * TimeIndex.ENTRY_BYTES > indexBytesMax);
     }
 
     /// Returns the age of the segment, based on record timestamps if available and otherwise on its
@@ -214,7 +214,7 @@ public final class Segment {
 
     private long firstTimestamp() {
         if (firstTimestamp == UNKNOWN) {
-            var scanner = scan(0, sizeBytes, Scratch.forLookup());
+            var scanner = scan(0, sizeBytes, ScratchBuffers.forLookup());
             firstTimestamp = scanner.next() ? scanner.maxTimestamp() : BatchLayout.NO_TIMESTAMP;
         }
         return firstTimestamp;
@@ -222,13 +222,13 @@ public final class Segment {
 
     /// Returns the largest record timestamp, or -1 if the records have none.
     public long maxTimestamp() {
-        loadTimes();
+        loadMaxTimestamp();
         return maxTimestamp;
     }
 
     /// Returns the last offset of the batch with the largest timestamp.
     long maxTimestampOffset() {
-        loadTimes();
+        loadMaxTimestamp();
         return maxTimestampOffset;
     }
 
@@ -239,44 +239,44 @@ public final class Segment {
         return largest >= 0 || !log.exists() ? largest : log.disk().lastModifiedMs(log.path());
     }
 
-    void loadTimes() {
+    void loadMaxTimestamp() {
         if (maxTimestamp != UNKNOWN) {
             return;
         }
-        if (sizeBytes > 0 && !times.file().isWhole()) {
+        if (sizeBytes > 0 && !timeIndex.file().isWellFormed()) {
             rebuildIndexes();
             return;
         }
-        maxTimestamp = times.lastTimestamp();
-        maxTimestampOffset = times.lastOffset();
+        maxTimestamp = timeIndex.lastTimestamp();
+        maxTimestampOffset = timeIndex.lastOffset();
         if (sizeBytes > 0) {
-            followTimesToTheEnd();
+            scanTailTimestamps();
         }
-        offsets.file().letGoOfWindow();
-        times.file().letGoOfWindow();
+        offsetIndex.file().releaseWindow();
+        timeIndex.file().releaseWindow();
     }
 
     /// Scans the batches from the last offset index entry on. The largest timestamp may be among
     /// them, and the time index may have lost its last entries and still look valid.
-    private void followTimesToTheEnd() {
-        int last = offsets.file().isWhole() ? offsets.file().count() - 1 : 0;
-        int start = last < 0 ? 0 : last < offsets.file().count() ? offsets.position(last) : -1;
+    private void scanTailTimestamps() {
+        int last = offsetIndex.file().isWellFormed() ? offsetIndex.file().count() - 1 : 0;
+        int start = last < 0 ? 0 : last < offsetIndex.file().count() ? offsetIndex.position(last) : -1;
         if (start < 0 || start >= sizeBytes) {
             rebuildIndexes();
             return;
         }
         var scanner = batchesFrom(start);
-        boolean entered = last >= 0; // The time index must already cover the indexed batch.
+        boolean isIndexedBatch = last >= 0; // The time index must already cover the indexed batch.
         while (scanner.next()) {
             if (scanner.maxTimestamp() > maxTimestamp) {
-                if (entered) {
+                if (isIndexedBatch) {
                     rebuildIndexes();
                     return;
                 }
                 maxTimestamp = scanner.maxTimestamp();
                 maxTimestampOffset = scanner.lastOffset();
             }
-            entered = false;
+            isIndexedBatch = false;
         }
     }
 
@@ -304,29 +304,29 @@ public final class Segment {
     /// @throws DamagedLogException if a batch header is invalid
     public void visit(long fromOffset, BatchVisitor visitor) {
         int start = positionOf(fromOffset);
-        var scanner = scan(start, sizeBytes, Scratch.forLookup());
+        var scanner = scan(start, sizeBytes, ScratchBuffers.forLookup());
         long latest = fromOffset;
         while (scanner.next()) {
             latest = Math.max(fromOffset, scanner.baseOffset());
             visitor.visit(scanner);
         }
-        if (scanner.flaw() != null) {
+        if (scanner.error() != null) {
             // The size field of the last valid batch led here, so that batch may be the corrupt
             // one.
-            throw damaged(scanner, latest);
+            throw corruptionError(scanner, latest);
         }
     }
 
     /// Returns the exception for an invalid batch that `scanner` found where records from
     /// `fromOffset` on were expected.
-    public DamagedLogException damaged(BatchScanner scanner, long fromOffset) {
-        return new DamagedLogException(
-                new LogDamage(
+    public CorruptLogException corruptionError(BatchScanner scanner, long fromOffset) {
+        return new CorruptLogException(
+                new LogCorruption(
                         log.path(),
                         scanner.position(),
                         fromOffset,
-                        scanner.flawedEndOffset(),
-                        scanner.flaw()));
+                        scanner.corruptEndOffset(),
+                        scanner.error()));
     }
 
     /// Starts a verification of the whole segment, which must be closed and end at `endOffset`.
@@ -350,11 +350,11 @@ public final class Segment {
     ///
     /// @param endOffset the end offset of the segment
     public SegmentCheck checkNear(long offset, long endOffset, LongToIntFunction epochs) {
-        mendOffsets();
-        int position = offsets.positionBefore(offset);
+        repairOffsetIndex();
+        int position = offsetIndex.positionBefore(offset);
         var batches = batchesFrom(position);
-        boolean isSane = batches.next() && batches.baseOffset() <= offset;
-        long first = isSane ? batches.baseOffset() : offset;
+        boolean isValid = batches.next() && batches.baseOffset() <= offset;
+        long first = isValid ? batches.baseOffset() : offset;
         return new SegmentCheck(
                 log.path(), log.acquire(), sizeBytes, first, endOffset, epochs, position);
     }
@@ -362,7 +362,7 @@ public final class Segment {
     /// Returns a header scanner that starts at `position`, which must be the start of a batch. It
     /// shares a thread-local buffer, so it is valid only until the next call.
     public BatchScanner batchesFrom(int position) {
-        return scan(position, sizeBytes, Scratch.forLookup());
+        return scan(position, sizeBytes, ScratchBuffers.forLookup());
     }
 
     BatchScanner scan(long start, long end, ByteBuffer scratch) {
@@ -371,42 +371,42 @@ public final class Segment {
 
     /// Completes and writes the indexes when no more batches will be appended.
     public void seal() {
-        mendTail();
+        truncateTornTail();
         if (maxTimestamp != UNKNOWN) {
-            times.add(maxTimestamp, maxTimestampOffset);
+            timeIndex.add(maxTimestamp, maxTimestampOffset);
         }
-        offsets.file().seal();
-        times.file().seal();
+        offsetIndex.file().seal();
+        timeIndex.file().seal();
     }
 
     /// Truncates the segment at `position`, the start of the batch that contains `offset`.
     public void truncateTo(long offset, int position, int indexIntervalBytes) {
         if (position < sizeBytes) {
             log.truncate(position);
-            search.forget();
+            search.clearCache();
             sizeBytes = position;
             files.transactions().truncateTo(offset);
-            new SegmentScrub(this, false, indexIntervalBytes, BatchJudge.NONE).run(offset);
+            new SegmentRecovery(this, false, indexIntervalBytes, BatchCheck.NONE).run(offset);
         }
     }
 
     /// Validates the unflushed part of the segment and truncates the file at the first invalid
     /// batch.
     ///
-    /// @param trustedBelow offsets below this were flushed
+    /// @param recoveryPoint offsets below this were flushed
     /// @param gapless true if each batch must start at the end offset of the previous one
-    /// @param judge an additional check for every batch that is read
-    public SegmentScrub.Result recover(
-            long trustedBelow, int indexIntervalBytes, boolean gapless, BatchJudge judge) {
+    /// @param batchCheck an additional check for every batch that is read
+    public SegmentRecovery.Result recover(
+            long recoveryPoint, int indexIntervalBytes, boolean gapless, BatchCheck batchCheck) {
         tornTail = false;
         files.indexes().forEach(PooledFile::markUnsynced);
-        var scrub = new SegmentScrub(this, true, indexIntervalBytes, judge);
-        return (gapless ? scrub.refusingGaps() : scrub).run(trustedBelow);
+        var recovery = new SegmentRecovery(this, true, indexIntervalBytes, batchCheck);
+        return (gapless ? recovery.rejectingGaps() : recovery).run(recoveryPoint);
     }
 
     /// Rewrites the file's content in place, so that the next sync writes all of it again.
     public void rewrite() {
-        var buffer = Scratch.forScan();
+        var buffer = ScratchBuffers.forScan();
         for (int position = 0; position < sizeBytes; position += buffer.limit()) {
             buffer.clear().limit(Math.min(buffer.capacity(), sizeBytes - position));
             log.read(buffer, position);
@@ -415,51 +415,51 @@ public final class Segment {
     }
 
     /// Rebuilds the indexes if the offset index is missing or has a partial entry.
-    void mendOffsets() {
-        if (sizeBytes > 2 * BatchLayout.HEADER_BYTES && !offsets.file().isWhole()) {
+    void repairOffsetIndex() {
+        if (sizeBytes > 2 * BatchLayout.HEADER_BYTES && !offsetIndex.file().isWellFormed()) {
             rebuildIndexes();
         }
     }
 
     /// Deletes the indexes. If they covered only the batches before a corrupt one, every lookup of
     /// a later offset would lead to the corrupt batch.
-    void forgetIndexes() {
-        offsets.clear();
-        times.clear();
-        offsets.file().file().remove();
-        times.file().file().remove();
+    void deleteIndexes() {
+        offsetIndex.clear();
+        timeIndex.clear();
+        offsetIndex.file().file().remove();
+        timeIndex.file().file().remove();
         maxTimestamp = UNKNOWN;
     }
 
     void rebuildIndexes() {
         int bytes = sizeBytes;
-        SegmentScrub.Result found;
+        SegmentRecovery.Result result;
         try {
-            found =
-                    new SegmentScrub(this, false, SegmentScrub.INTERVAL_BYTES, BatchJudge.NONE)
+            result =
+                    new SegmentRecovery(this, false, SegmentRecovery.INTERVAL_BYTES, BatchCheck.NONE)
                             .run(0);
         } finally {
-            search.forget();
+            search.clearCache();
             sizeBytes = bytes; // Restore the size even after a disk error: no records were removed.
         }
-        if (found.flaw() != null) {
-            throw new DamagedLogException(
-                    new LogDamage(
-                            log.path(), found.goodBytes(), found.soundBelow(), -1, found.flaw()));
+        if (result.error() != null) {
+            throw new CorruptLogException(
+                    new LogCorruption(
+                            log.path(), result.validBytes(), result.validEndOffset(), -1, result.error()));
         }
     }
 
-    OffsetIndex offsets() {
-        return offsets;
+    OffsetIndex offsetIndex() {
+        return offsetIndex;
     }
 
-    TimeIndex times() {
-        return times;
+    TimeIndex timeIndex() {
+        return timeIndex;
     }
 
     /// Resets the segment's state to the starting point of a recovery scan.
-    void restart(int newSizeBytes, long newMaxTimestamp, long newMaxTimestampOffset) {
-        search.forget();
+    void resetState(int newSizeBytes, long newMaxTimestamp, long newMaxTimestampOffset) {
+        search.clearCache();
         sizeBytes = newSizeBytes;
         maxTimestamp = newMaxTimestamp;
         maxTimestampOffset = newMaxTimestampOffset;
@@ -468,7 +468,7 @@ public final class Segment {
     }
 
     void resize(int newSizeBytes) {
-        search.forget();
+        search.clearCache();
         sizeBytes = newSizeBytes;
     }
 }

@@ -18,12 +18,12 @@ public final class SegmentCheck implements AutoCloseable {
     private final long endOffset;
     private final LongToIntFunction epochs;
     private final BatchVisitor visitor;
-    private boolean refusesGaps;
+    private boolean rejectsGaps;
     private long position;
     private long nextOffset;
     private long previousPosition;
     private long previousOffset;
-    private LogDamage damage;
+    private LogCorruption corruption;
 
     /// @param file an open file with one reference, which this object takes over
     SegmentCheck(
@@ -60,8 +60,8 @@ public final class SegmentCheck implements AutoCloseable {
 
     /// Treats an offset gap as corruption: if a base offset was corrupt, a truncation may have
     /// removed too much.
-    public SegmentCheck refusingGaps() {
-        refusesGaps = true;
+    public SegmentCheck rejectingGaps() {
+        rejectsGaps = true;
         return this;
     }
 
@@ -69,12 +69,12 @@ public final class SegmentCheck implements AutoCloseable {
     /// read; reading stops at the first corruption.
     public boolean read(int maxBytes) {
         long until = position + maxBytes;
-        var scanner = new BatchScanner(file, Scratch.forScan(), position, sizeBytes, true);
+        var scanner = new BatchScanner(file, ScratchBuffers.forScan(), position, sizeBytes, true);
         try {
             while (position < until && scanner.next()) {
                 if (scanner.baseOffset() < nextOffset) { // Either batch may be the corrupt one.
-                    damage =
-                            new LogDamage(
+                    corruption =
+                            new LogCorruption(
                                     path,
                                     previousPosition,
                                     previousOffset,
@@ -83,9 +83,9 @@ public final class SegmentCheck implements AutoCloseable {
                                             .formatted(scanner.baseOffset(), nextOffset - 1));
                     return false;
                 }
-                String flaw = flawOf(scanner);
-                if (flaw != null) {
-                    damage = damageAt(scanner.lastOffset() + 1, flaw);
+                String error = validate(scanner);
+                if (error != null) {
+                    corruption = corruptionAt(scanner.lastOffset() + 1, error);
                     return false;
                 }
                 visitor.visit(scanner);
@@ -94,42 +94,42 @@ public final class SegmentCheck implements AutoCloseable {
                 nextOffset = scanner.lastOffset() + 1;
                 position = scanner.position() + scanner.sizeBytes();
             }
-            if (scanner.flaw() != null) {
-                damage = damageAt(scanner.flawedEndOffset(), scanner.flaw());
+            if (scanner.error() != null) {
+                corruption = corruptionAt(scanner.corruptEndOffset(), scanner.error());
             }
         } catch (UncheckedIOException e) { // An unreadable sector counts as corruption.
-            damage = damageAt(-1, e.toString());
+            corruption = corruptionAt(-1, e.toString());
         }
-        return damage == null && position < sizeBytes;
+        return corruption == null && position < sizeBytes;
     }
 
-    private @Nullable String flawOf(BatchScanner batch) {
+    private @Nullable String validate(BatchScanner batch) {
         if (batch.lastOffset() >= endOffset) {
             return "offset %s in a segment that ends at %s"
                     .formatted(batch.lastOffset(), endOffset);
         }
-        if (refusesGaps && batch.baseOffset() > nextOffset) {
+        if (rejectsGaps && batch.baseOffset() > nextOffset) {
             return "offset %s follows offset %s".formatted(batch.baseOffset(), nextOffset - 1);
         }
-        int written = BatchLayout.leaderEpoch(batch.header(), batch.headerAt());
-        int known = epochs.applyAsInt(batch.baseOffset());
-        return written != -1 && known >= 0 && written != known
-                ? "batch has leader epoch %s, expected %s".formatted(written, known)
+        int actual = BatchLayout.leaderEpoch(batch.header(), batch.headerAt());
+        int expected = epochs.applyAsInt(batch.baseOffset());
+        return actual != -1 && expected >= 0 && actual != expected
+                ? "batch has leader epoch %s, expected %s".formatted(actual, expected)
                 : null;
     }
 
-    private LogDamage damageAt(long damagedEnd, String flaw) {
-        return new LogDamage(path, position, nextOffset, damagedEnd, flaw);
+    private LogCorruption corruptionAt(long corruptEndOffset, String error) {
+        return new LogCorruption(path, position, nextOffset, corruptEndOffset, error);
     }
 
     /// Returns the corruption that was found, or null if there is none so far.
-    public @Nullable LogDamage damage() {
-        return damage;
+    public @Nullable LogCorruption corruption() {
+        return corruption;
     }
 
     /// Returns true if the whole segment was read and is valid.
-    public boolean isWhole() {
-        return damage == null && position >= sizeBytes;
+    public boolean isVerified() {
+        return corruption == null && position >= sizeBytes;
     }
 
     /// Returns the offset after the last valid batch that was read.

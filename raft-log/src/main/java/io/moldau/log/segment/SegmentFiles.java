@@ -8,20 +8,20 @@ import java.util.List;
 /// thread.
 public final class SegmentFiles {
     private final PooledFile log;
-    private final PooledFile offsets;
-    private final PooledFile times;
+    private final PooledFile offsetIndex;
+    private final PooledFile timeIndex;
     private TransactionIndex transactions;
 
-    SegmentFiles(PooledFile log, PooledFile offsets, PooledFile times) {
+    SegmentFiles(PooledFile log, PooledFile offsetIndex, PooledFile timeIndex) {
         this.log = log;
-        this.offsets = offsets;
-        this.times = times;
+        this.offsetIndex = offsetIndex;
+        this.timeIndex = timeIndex;
     }
 
     /// Returns the offset and time index files. Recovery rebuilds them for the last segment and
     /// trusts them for earlier ones.
     public List<PooledFile> indexes() {
-        return List.of(offsets, times);
+        return List.of(offsetIndex, timeIndex);
     }
 
     /// Returns the index of the transactions whose abort marker is in this segment.
@@ -43,32 +43,32 @@ public final class SegmentFiles {
 
     /// Returns the files that a flush must sync.
     public List<PooledFile> toFlush() {
-        boolean aborted = transactions != null && transactions.file().isUnsynced();
-        return aborted ? List.of(log, transactions.file()) : List.of(log);
+        boolean txnIndexUnsynced = transactions != null && transactions.file().isUnsynced();
+        return txnIndexUnsynced ? List.of(log, transactions.file()) : List.of(log);
     }
 
     /// Syncs the log file and the offset and time indexes, but not their directory entries.
     public void force() {
         log.force();
-        offsets.force();
-        times.force();
+        offsetIndex.force();
+        timeIndex.force();
     }
 
     /// Renames the files. The `.log` file is renamed last, so its new name implies that the indexes
     /// have theirs.
     ///
-    /// @param aside a suffix from [SegmentNames]; empty for a segment in use
-    public void rename(String aside) {
-        offsets.rename(aside);
-        times.rename(aside);
-        log.rename(aside);
+    /// @param suffix a suffix from [SegmentNames]; empty for a segment in use
+    public void rename(String suffix) {
+        offsetIndex.rename(suffix);
+        timeIndex.rename(suffix);
+        log.rename(suffix);
     }
 
     /// Deletes the files immediately.
     public void remove() {
         log.remove();
-        offsets.remove();
-        times.remove();
+        offsetIndex.remove();
+        timeIndex.remove();
         transactions().file().remove();
     }
 
@@ -76,16 +76,16 @@ public final class SegmentFiles {
     /// stay readable.
     public List<PooledFile> renameForDeletion() {
         transactions(); // Resolve its path now, before the log file's suffix changes.
-        return List.of(aside(log), aside(offsets), aside(times));
+        return List.of(renamedForDeletion(log), renamedForDeletion(offsetIndex), renamedForDeletion(timeIndex));
     }
 
     /// Renames the transaction index for deletion. A crash must not restore the log file without
     /// this index.
     public PooledFile renameTransactionsForDeletion() {
-        return aside(transactions().file());
+        return renamedForDeletion(transactions().file());
     }
 
-    private static PooledFile aside(PooledFile file) {
+    private static PooledFile renamedForDeletion(PooledFile file) {
         file.renameForDeletion();
         return file;
     }
@@ -94,8 +94,8 @@ public final class SegmentFiles {
     /// have readers.
     public PooledFile abandon() {
         log.abandon();
-        offsets.abandon();
-        times.abandon();
+        offsetIndex.abandon();
+        timeIndex.abandon();
         if (transactions != null) {
             transactions.file().abandon();
         }

@@ -12,14 +12,14 @@ public final class SegmentSearch {
     private final Segment segment;
     private int foundAt = -1;
     private int foundBytes;
-    private boolean followsEntries; // True if the last batch found has its own index entry.
+    private boolean lastHitWasIndexed; // True if the last batch found has its own index entry.
 
     SegmentSearch(Segment segment) {
         this.segment = segment;
     }
 
     /// Clears the cached lookup result after batches were removed or moved.
-    void forget() {
+    void clearCache() {
         foundAt = -1;
     }
 
@@ -29,14 +29,14 @@ public final class SegmentSearch {
         if (offset <= segment.baseOffset()) {
             return 0;
         }
-        segment.mendOffsets();
+        segment.repairOffsetIndex();
         int position = findByEntries(offset);
         if (position < 0) {
             segment.rebuildIndexes();
             position = findByEntries(offset);
         }
         if (position < 0) {
-            throw damagedBefore(offset);
+            throw corruptionBefore(offset);
         }
         return position;
     }
@@ -44,21 +44,21 @@ public final class SegmentSearch {
     /// Scans from the index entry before `offset`. If batches are large, the next entry points
     /// directly to the batch, so that entry is tried first.
     private int findByEntries(long offset) {
-        var offsets = segment.offsets();
-        int entry = offsets.floor(offset);
-        if (entry < 0 || offsets.offset(entry) == offset || entry + 1 == offsets.file().count()) {
-            return findFrom(entry < 0 ? 0 : offsets.position(entry), offset);
+        var offsetIndex = segment.offsetIndex();
+        int entry = offsetIndex.floor(offset);
+        if (entry < 0 || offsetIndex.offset(entry) == offset || entry + 1 == offsetIndex.file().count()) {
+            return findFrom(entry < 0 ? 0 : offsetIndex.position(entry), offset);
         }
-        int behind = offsets.position(entry + 1);
-        if (followsEntries && holds(behind, offset)) {
-            return behind;
+        int nextEntryPosition = offsetIndex.position(entry + 1);
+        if (lastHitWasIndexed && contains(nextEntryPosition, offset)) {
+            return nextEntryPosition;
         }
-        int position = findFrom(offsets.position(entry), offset);
-        followsEntries = position == behind;
+        int position = findFrom(offsetIndex.position(entry), offset);
+        lastHitWasIndexed = position == nextEntryPosition;
         return position;
     }
 
-    private boolean holds(int position, long offset) {
+    private boolean contains(int position, long offset) {
         if (position < 0 || position >= segment.sizeBytes()) {
             return false;
         }
@@ -91,18 +91,18 @@ public final class SegmentSearch {
             }
             first = false;
         }
-        return batches.flaw() == null ? end : -1;
+        return batches.error() == null ? end : -1;
     }
 
-    private DamagedLogException damagedBefore(long offset) {
+    private CorruptLogException corruptionBefore(long offset) {
         var batches = segment.batchesFrom(0);
         long next = segment.baseOffset();
         while (batches.next()) {
             next = batches.lastOffset() + 1;
         }
-        String reason = batches.flaw() == null ? "cannot locate offset " + offset : batches.flaw();
-        return new DamagedLogException(
-                new LogDamage(segment.file().path(), batches.position(), next, -1, reason));
+        String reason = batches.error() == null ? "cannot locate offset " + offset : batches.error();
+        return new CorruptLogException(
+                new LogCorruption(segment.file().path(), batches.position(), next, -1, reason));
     }
 
     /// Returns the size of the batch that starts at `position`.
@@ -112,15 +112,15 @@ public final class SegmentSearch {
         }
         var batches = segment.batchesFrom(position);
         if (!batches.next()) {
-            throw segment.damaged(batches, segment.baseOffset());
+            throw segment.corruptionError(batches, segment.baseOffset());
         }
         return batches.sizeBytes();
     }
 
     /// Returns an offset shortly after all batches that start before `position`, or -1 if the only
     /// such bound is the end of the segment.
-    public long offsetBehind(int position) {
-        return position >= segment.sizeBytes() ? -1 : segment.offsets().offsetBehind(position);
+    public long offsetAfter(int position) {
+        return position >= segment.sizeBytes() ? -1 : segment.offsetIndex().offsetAfter(position);
     }
 
     /// Returns the segment's end offset from the headers after the last index entry, or -1 if they
@@ -132,16 +132,16 @@ public final class SegmentSearch {
         try {
             return endOffsetByHeaders();
         } finally {
-            segment.offsets().file().reset();
-            segment.offsets().file().file().letGo();
-            segment.file().letGo();
+            segment.offsetIndex().file().reset();
+            segment.offsetIndex().file().file().evict();
+            segment.file().evict();
         }
     }
 
     private long endOffsetByHeaders() {
-        var offsets = segment.offsets();
-        int last = offsets.file().isWhole() ? offsets.file().count() - 1 : -1;
-        int start = last < 0 ? 0 : offsets.position(last);
+        var offsetIndex = segment.offsetIndex();
+        int last = offsetIndex.file().isWellFormed() ? offsetIndex.file().count() - 1 : -1;
+        int start = last < 0 ? 0 : offsetIndex.position(last);
         if (start < 0 || start >= segment.sizeBytes()) {
             return -1;
         }
@@ -150,40 +150,40 @@ public final class SegmentSearch {
         while (scanner.next()) {
             end = scanner.lastOffset() + 1;
         }
-        return scanner.flaw() == null ? end : -1;
+        return scanner.error() == null ? end : -1;
     }
 
     /// Returns an offset at or shortly before `offset` that was a batch boundary when the segment
     /// was written.
-    public long offsetNotBehind(long offset) {
-        int entry = segment.offsets().floor(offset);
-        return entry < 1 ? segment.baseOffset() : segment.offsets().offset(entry - 1) + 1;
+    public long batchBoundaryBefore(long offset) {
+        int entry = segment.offsetIndex().floor(offset);
+        return entry < 1 ? segment.baseOffset() : segment.offsetIndex().offset(entry - 1) + 1;
     }
 
-    /// Returns the end offset of the records before `damage` that can be kept. The reported offset
+    /// Returns the end offset of the records before `corruption` that can be kept. The reported offset
     /// comes from the header of the preceding batch, which may itself be the corrupt one.
-    public long soundEndBefore(LogDamage damage) {
+    public long validEndBefore(LogCorruption corruption) {
         var batches = segment.batchesFrom(0);
         long next = segment.baseOffset();
-        while (batches.next() && batches.position() < damage.position()) {
-            boolean isLast = batches.position() + batches.sizeBytes() >= damage.position();
-            if (isLast && (batches.baseOffset() != next || !batches.checkWhole())) {
-                return Math.min(next, damage.fromOffset());
+        while (batches.next() && batches.position() < corruption.position()) {
+            boolean isLast = batches.position() + batches.sizeBytes() >= corruption.position();
+            if (isLast && (batches.baseOffset() != next || !batches.verifyCrc())) {
+                return Math.min(next, corruption.fromOffset());
             }
             next = batches.lastOffset() + 1;
         }
-        return damage.fromOffset();
+        return corruption.fromOffset();
     }
 
     /// Returns the first record at or after `fromOffset` whose timestamp is at least `timestampMs`.
-    public Optional<RecordPoint> firstNotBefore(long timestampMs, long fromOffset) {
-        segment.loadTimes();
-        long next = Math.max(segment.times().offsetBefore(timestampMs), fromOffset);
+    public Optional<TimestampAndOffset> firstAtOrAfter(long timestampMs, long fromOffset) {
+        segment.loadMaxTimestamp();
+        long next = Math.max(segment.timeIndex().offsetBefore(timestampMs), fromOffset);
         var batches = segment.batchesFrom(positionOf(next));
         while (batches.next()) {
             if (batches.maxTimestamp() >= timestampMs) {
                 var found =
-                        RecordSearch.firstNotBefore(
+                        RecordSearch.firstAtOrAfter(
                                 segment.file(), batches, timestampMs, fromOffset);
                 if (found.isPresent()) {
                     return found;
@@ -191,40 +191,40 @@ public final class SegmentSearch {
             }
             next = batches.lastOffset() + 1;
         }
-        if (batches.flaw() != null) {
-            throw segment.damaged(batches, next);
+        if (batches.error() != null) {
+            throw segment.corruptionError(batches, next);
         }
         return Optional.empty();
     }
 
     /// Returns the first record with the largest timestamp among those at or after `fromOffset`.
-    public Optional<RecordPoint> latestRecord(long fromOffset) {
-        long latest = segment.maxTimestamp();
+    public Optional<TimestampAndOffset> maxTimestampRecord(long fromOffset) {
+        long segmentMax = segment.maxTimestamp();
         if (fromOffset <= segment.baseOffset()) {
-            return withTime(latest, fromOffset);
+            return firstWithTimestamp(segmentMax, fromOffset);
         }
-        Optional<RecordPoint> within = Optional.empty();
-        long behind = BatchLayout.NO_TIMESTAMP;
+        Optional<TimestampAndOffset> inFirstBatch = Optional.empty();
+        long maxInLaterBatches = BatchLayout.NO_TIMESTAMP;
         var batches = segment.batchesFrom(positionOf(fromOffset));
-        while (behind < latest && batches.next()) {
+        while (maxInLaterBatches < segmentMax && batches.next()) {
             if (batches.baseOffset() < fromOffset) { // Its header covers earlier records too.
-                within = RecordSearch.latest(segment.file(), batches, fromOffset);
+                inFirstBatch = RecordSearch.withMaxTimestamp(segment.file(), batches, fromOffset);
             } else {
-                behind = Math.max(behind, batches.maxTimestamp());
+                maxInLaterBatches = Math.max(maxInLaterBatches, batches.maxTimestamp());
             }
             if (segment.maxTimestampOffset() > batches.lastOffset()) {
-                behind = latest;
+                maxInLaterBatches = segmentMax;
             }
         }
-        if (batches.flaw() != null) {
-            throw segment.damaged(batches, fromOffset);
+        if (batches.error() != null) {
+            throw segment.corruptionError(batches, fromOffset);
         }
-        return within.isPresent() && within.get().timestampMs() >= behind
-                ? within
-                : withTime(behind, fromOffset);
+        return inFirstBatch.isPresent() && inFirstBatch.get().timestampMs() >= maxInLaterBatches
+                ? inFirstBatch
+                : firstWithTimestamp(maxInLaterBatches, fromOffset);
     }
 
-    private Optional<RecordPoint> withTime(long timestampMs, long fromOffset) {
-        return timestampMs < 0 ? Optional.empty() : firstNotBefore(timestampMs, fromOffset);
+    private Optional<TimestampAndOffset> firstWithTimestamp(long timestampMs, long fromOffset) {
+        return timestampMs < 0 ? Optional.empty() : firstAtOrAfter(timestampMs, fromOffset);
     }
 }

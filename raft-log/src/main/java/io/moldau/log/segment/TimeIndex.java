@@ -13,7 +13,7 @@ final class TimeIndex {
     private final IndexFile entries;
     private final long baseOffset;
     private long lastTimestamp;
-    private boolean lastKnown;
+    private boolean lastTimestampCached;
 
     TimeIndex(PooledFile file, long baseOffset) {
         this.entries = new IndexFile(file, ENTRY_BYTES);
@@ -25,7 +25,7 @@ final class TimeIndex {
     }
 
     /// Ensures that the next [#add] does no I/O.
-    void makeRoom() {
+    void reserveEntry() {
         lastTimestamp();
         entries.append();
     }
@@ -51,10 +51,10 @@ final class TimeIndex {
 
     /// Returns -1 if the index is empty.
     long lastTimestamp() {
-        if (!lastKnown) {
+        if (!lastTimestampCached) {
             int count = entries.count();
             lastTimestamp = count == 0 ? -1 : timestamp(count - 1);
-            lastKnown = true;
+            lastTimestampCached = true;
         }
         return lastTimestamp;
     }
@@ -87,28 +87,28 @@ final class TimeIndex {
             keep--;
         }
         entries.truncateTo(keep);
-        lastKnown = false;
+        lastTimestampCached = false;
     }
 
     void clear() {
         entries.reset();
         entries.truncateTo(0);
-        lastKnown = false;
+        lastTimestampCached = false;
     }
 
     /// Returns true if timestamps and offsets increase strictly and all offsets are below
     /// `endOffset`.
-    boolean isSane(long endOffset) {
-        if (!entries.isWhole()) {
+    boolean isValid(long endOffset) {
+        if (!entries.isWellFormed()) {
             return false;
         }
-        long lastSeen = -1;
+        long previousTimestamp = -1;
         long lastOffset = -1;
         for (int i = 0; i < entries.count(); i++) {
-            if (timestamp(i) <= lastSeen || offset(i) <= lastOffset || offset(i) >= endOffset) {
+            if (timestamp(i) <= previousTimestamp || offset(i) <= lastOffset || offset(i) >= endOffset) {
                 return false;
             }
-            lastSeen = timestamp(i);
+            previousTimestamp = timestamp(i);
             lastOffset = offset(i);
         }
         return true;

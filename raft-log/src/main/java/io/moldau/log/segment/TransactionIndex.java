@@ -85,12 +85,12 @@ public final class TransactionIndex {
     /// Adds an entry, which readers see even if the write fails.
     ///
     /// @return false if the write failed; call [#store] before relying on the file
-    public boolean note(AbortedTransaction aborted) {
+    public boolean tryAdd(AbortedTransaction aborted) {
         put(entries.append(), aborted);
         try {
             entries.store();
             return true;
-        } catch (UncheckedIOException refused) {
+        } catch (UncheckedIOException error) {
             return false;
         }
     }
@@ -104,39 +104,39 @@ public final class TransactionIndex {
 
     private AbortedTransaction get(int index) {
         return new AbortedTransaction(
-                at(index, Short.BYTES),
-                at(index, FIRST_OFFSET_AT),
-                at(index, LAST_OFFSET_AT),
-                at(index, LAST_STABLE_OFFSET_AT));
+                readField(index, Short.BYTES),
+                readField(index, FIRST_OFFSET_AT),
+                readField(index, LAST_OFFSET_AT),
+                readField(index, LAST_STABLE_OFFSET_AT));
     }
 
-    private long at(int index, int field) {
+    private long readField(int index, int field) {
         int at = entries.locate(index);
         return entries.buffer(index).getLong(at + field);
     }
 
-    /// Adds to `into` the aborted transactions that overlap the offsets from `from` to `below`,
+    /// Adds to `into` the aborted transactions that overlap the offsets from `fromOffset` to `endOffset`,
     /// exclusive. Returns true if later segments cannot contain any more.
-    public boolean collect(long from, long below, List<AbortedTransaction> into) {
+    public boolean collect(long fromOffset, long endOffset, List<AbortedTransaction> into) {
         int count = entries.count();
-        for (int i = firstEndedAtOrBehind(from, count); i < count; i++) {
+        for (int i = firstEndedAtOrAfter(fromOffset, count); i < count; i++) {
             var aborted = get(i);
-            if (aborted.firstOffset() < below) {
+            if (aborted.firstOffset() < endOffset) {
                 into.add(aborted);
             }
-            if (aborted.lastStableOffset() >= below) {
+            if (aborted.lastStableOffset() >= endOffset) {
                 return true;
             }
         }
         return false;
     }
 
-    private int firstEndedAtOrBehind(long offset, int count) {
+    private int firstEndedAtOrAfter(long offset, int count) {
         int low = 0;
         int high = count;
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (at(middle, LAST_OFFSET_AT) < offset) {
+            if (readField(middle, LAST_OFFSET_AT) < offset) {
                 low = middle + 1;
             } else {
                 high = middle;
@@ -152,13 +152,13 @@ public final class TransactionIndex {
 
     /// Like [#truncateTo(long)], for a file whose last entries may have been torn by a crash.
     ///
-    /// @param isReal returns true if an entry's marker is in the log
-    void truncateTo(long offset, Predicate<AbortedTransaction> isReal) {
+    /// @param hasMarker returns true if an entry's marker is in the log
+    void truncateTo(long offset, Predicate<AbortedTransaction> hasMarker) {
         int keep = 0;
         for (long last = -1; keep < entries.count() && isBetween(keep, last, offset); keep++) {
-            last = at(keep, LAST_OFFSET_AT);
+            last = readField(keep, LAST_OFFSET_AT);
         }
-        while (keep > 0 && !isReal.test(get(keep - 1))) {
+        while (keep > 0 && !hasMarker.test(get(keep - 1))) {
             keep--;
         }
         entries.truncateTo(keep);
@@ -166,7 +166,7 @@ public final class TransactionIndex {
 
     private boolean isBetween(int index, long after, long before) {
         int at = entries.locate(index);
-        long last = at(index, LAST_OFFSET_AT);
+        long last = readField(index, LAST_OFFSET_AT);
         return entries.buffer(index).getShort(at) == VERSION && last > after && last < before;
     }
 }

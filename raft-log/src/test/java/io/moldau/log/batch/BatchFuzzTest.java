@@ -28,25 +28,25 @@ class BatchFuzzTest {
     /// The maximum growth of the live heap during the run.
     private static final long GROWTH_BYTES_MAX = 16L << 20;
 
-    private static final BatchRules OPEN =
+    private static final BatchRules PERMISSIVE_RULES =
             new BatchRules(false, false, Long.MAX_VALUE, Long.MAX_VALUE, 1 << 20, false);
 
     private final Random random = new Random(SEED);
     private final BatchValidator validator = new BatchValidator();
 
     @Test
-    void letsInOnlyWhatAClientCanRead() {
+    void acceptsOnlyBatchesThatAClientCanRead() {
         var batches = batches();
         long heapBefore = 0;
-        int letIn = 0;
+        int accepted = 0;
         long startNanos = System.nanoTime();
         for (int i = 0; i < INPUTS; i++) {
             if (i == INPUTS / 10) {
                 heapBefore = heapBytes(); // One-time allocations have happened by now.
             }
-            var batch = damaged(batches.get(random.nextInt(batches.size())));
-            if (passes(batch, i)) {
-                letIn++;
+            var batch = corrupted(batches.get(random.nextInt(batches.size())));
+            if (isAccepted(batch, i)) {
+                accepted++;
             }
         }
         double seconds = (System.nanoTime() - startNanos) / 1e9;
@@ -54,14 +54,14 @@ class BatchFuzzTest {
 
         System.out.printf(
                 "batch fuzzing: %s inputs, %.0f per second, %s accepted, heap grew by %s KiB%n",
-                INPUTS, INPUTS / seconds, letIn, grownBytes >> 10);
-        assertThat(letIn).isBetween(1, INPUTS - 1);
+                INPUTS, INPUTS / seconds, accepted, grownBytes >> 10);
+        assertThat(accepted).isBetween(1, INPUTS - 1);
         assertThat(grownBytes).isLessThan(GROWTH_BYTES_MAX);
     }
 
-    private boolean passes(ByteBuffer batch, int input) {
+    private boolean isAccepted(ByteBuffer batch, int input) {
         try {
-            if (validator.check(batch, OPEN, 1_000_000) != null) {
+            if (validator.check(batch, PERMISSIVE_RULES, 1_000_000) != null) {
                 return false;
             }
             assertReadable(batch);
@@ -92,23 +92,23 @@ class BatchFuzzTest {
     }
 
     /// Returns a copy with a few bytes changed after the CRC field, and a recomputed CRC.
-    private ByteBuffer damaged(ByteBuffer whole) {
-        var batch = ByteBuffer.allocate(whole.remaining()).put(whole.duplicate()).flip();
+    private ByteBuffer corrupted(ByteBuffer original) {
+        var batch = ByteBuffer.allocate(original.remaining()).put(original.duplicate()).flip();
         int changes = random.nextInt(1, CHANGES_MAX + 1);
         for (int i = 0; i < changes; i++) {
             int at = random.nextInt(CHECKSUM_END, batch.remaining());
             batch.put(at, (byte) random.nextInt());
         }
-        BatchLayout.sealChecksum(batch, 0, batch.remaining());
+        BatchLayout.updateCrc(batch, 0, batch.remaining());
         return batch;
     }
 
     private static void assertReadable(ByteBuffer batch) {
         int count = 0;
-        for (var kafkas : MemoryRecords.readableRecords(batch).batches()) {
-            try (var records = kafkas.streamingIterator(BufferSupplier.NO_CACHING)) {
+        for (var kafkaBatch : MemoryRecords.readableRecords(batch).batches()) {
+            try (var records = kafkaBatch.streamingIterator(BufferSupplier.NO_CACHING)) {
                 while (records.hasNext()) {
-                    assertThat(records.next().offset() - kafkas.baseOffset()).isEqualTo(count);
+                    assertThat(records.next().offset() - kafkaBatch.baseOffset()).isEqualTo(count);
                     count++;
                 }
             }

@@ -12,7 +12,7 @@ class BatchLayoutTest {
     }
 
     @Test
-    void findsTheFieldsWhereKafkaPutsThem() {
+    void readsTheSameFieldsAsKafka() {
         // given
         var bytes =
                 TestBatches.batch()
@@ -21,21 +21,21 @@ class BatchLayoutTest {
                         .timestamps(123)
                         .records(4)
                         .build();
-        var kafkas = MemoryRecords.readableRecords(bytes).batches().iterator().next();
+        var kafkaBatch = MemoryRecords.readableRecords(bytes).batches().iterator().next();
 
         // then
-        assertThat(BatchLayout.baseOffset(bytes, 0)).isEqualTo(kafkas.baseOffset()).isEqualTo(418);
-        assertThat(BatchLayout.lastOffset(bytes, 0)).isEqualTo(kafkas.lastOffset());
-        assertThat(BatchLayout.sizeBytes(bytes, 0)).isEqualTo(kafkas.sizeInBytes());
-        assertThat(BatchLayout.leaderEpoch(bytes, 0)).isEqualTo(kafkas.partitionLeaderEpoch());
-        assertThat(BatchLayout.maxTimestamp(bytes, 0)).isEqualTo(kafkas.maxTimestamp());
+        assertThat(BatchLayout.baseOffset(bytes, 0)).isEqualTo(kafkaBatch.baseOffset()).isEqualTo(418);
+        assertThat(BatchLayout.lastOffset(bytes, 0)).isEqualTo(kafkaBatch.lastOffset());
+        assertThat(BatchLayout.sizeBytes(bytes, 0)).isEqualTo(kafkaBatch.sizeInBytes());
+        assertThat(BatchLayout.leaderEpoch(bytes, 0)).isEqualTo(kafkaBatch.partitionLeaderEpoch());
+        assertThat(BatchLayout.maxTimestamp(bytes, 0)).isEqualTo(kafkaBatch.maxTimestamp());
         assertThat(BatchLayout.baseTimestamp(bytes, 0)).isEqualTo(123);
-        assertThat(BatchLayout.producerId(bytes, 0)).isEqualTo(kafkas.producerId());
-        assertThat(BatchLayout.producerEpoch(bytes, 0)).isEqualTo(kafkas.producerEpoch());
-        assertThat(BatchLayout.baseSequence(bytes, 0)).isEqualTo(kafkas.baseSequence());
+        assertThat(BatchLayout.producerId(bytes, 0)).isEqualTo(kafkaBatch.producerId());
+        assertThat(BatchLayout.producerEpoch(bytes, 0)).isEqualTo(kafkaBatch.producerEpoch());
+        assertThat(BatchLayout.baseSequence(bytes, 0)).isEqualTo(kafkaBatch.baseSequence());
         assertThat(BatchLayout.recordCount(bytes, 0)).isEqualTo(4);
-        assertThat(BatchLayout.crc(bytes, 0)).isEqualTo((int) kafkas.checksum());
+        assertThat(BatchLayout.crc(bytes, 0)).isEqualTo((int) kafkaBatch.checksum());
         assertThat(BatchLayout.computeCrc(bytes, 0, bytes.remaining()))
-                .isEqualTo((int) kafkas.checksum());
+                .isEqualTo((int) kafkaBatch.checksum());
     }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class BatchValidatorTest {
     private static final long NOW_MS = 1_000_000_000;
-    private static final BatchRules OPEN =
+    private static final BatchRules PERMISSIVE_RULES =
             new BatchRules(false, false, Long.MAX_VALUE, Long.MAX_VALUE, 1 << 20, false);
 
     private final BatchValidator validator = new BatchValidator();
@@ -29,25 +29,25 @@ class BatchValidatorTest {
                 Compression.zstd().build());
     }
 
-    private BatchFault check(ByteBuffer batch) {
-        return validator.check(batch, OPEN, NOW_MS);
+    private BatchValidationError check(ByteBuffer batch) {
+        return validator.check(batch, PERMISSIVE_RULES, NOW_MS);
     }
 
-    private void assertRefused(ByteBuffer batch, Errors error) {
-        var fault = check(batch);
-        assertThat(fault).isNotNull();
-        assertThat(fault.error()).isEqualTo(error);
+    private void assertRejected(ByteBuffer batch, Errors error) {
+        var rejection = check(batch);
+        assertThat(rejection).isNotNull();
+        assertThat(rejection.error()).isEqualTo(error);
     }
 
     /// Recomputes the CRC of a modified batch, so that only the modification can cause a rejection.
-    private static ByteBuffer sealed(ByteBuffer batch) {
-        BatchLayout.sealChecksum(batch, 0, batch.remaining());
+    private static ByteBuffer withValidCrc(ByteBuffer batch) {
+        BatchLayout.updateCrc(batch, 0, batch.remaining());
         return batch;
     }
 
     @ParameterizedTest
     @MethodSource("codecs")
-    void acceptsWhatKafkasProducerBuilds(Compression codec) {
+    void acceptsBatchesFromTheKafkaProducer(Compression codec) {
         // given
         var batch =
                 batch().compressed(codec)
@@ -58,15 +58,15 @@ class BatchValidatorTest {
                         .build();
 
         // when
-        var fault = check(batch);
+        var rejection = check(batch);
 
         // then
-        assertThat(fault).isNull();
+        assertThat(rejection).isNull();
         assertThat(validator.maxTimestampMs()).isEqualTo(9);
     }
 
     @Test
-    void acceptsAValueThatEndsWithTheReadersWindow() {
+    void acceptsAValueThatEndsAtTheReaderWindowBoundary() {
         for (int size = 16_300; size < 16_400; size++) {
             assertThat(check(batch().record("x".repeat(size)).build())).isNull();
             var header = new RecordHeader("h", new byte[size]);
@@ -75,61 +75,61 @@ class BatchValidatorTest {
     }
 
     @Test
-    void refusesAnEmptyBuffer() {
-        assertRefused(ByteBuffer.allocate(0), Errors.INVALID_RECORD);
+    void rejectsAnEmptyBuffer() {
+        assertRejected(ByteBuffer.allocate(0), Errors.INVALID_RECORD);
     }
 
     @ParameterizedTest
     @ValueSource(bytes = {0, 1})
-    void refusesOldFormats(byte magic) {
-        assertRefused(batch().records(1).build().put(16, magic), Errors.INVALID_RECORD);
+    void rejectsOldFormats(byte magic) {
+        assertRejected(batch().records(1).build().put(16, magic), Errors.INVALID_RECORD);
     }
 
     @ParameterizedTest
     @ValueSource(bytes = {-1, 3, 127})
-    void refusesUnknownFormats(byte magic) {
-        assertRefused(batch().records(1).build().put(16, magic), Errors.CORRUPT_MESSAGE);
+    void rejectsUnknownFormats(byte magic) {
+        assertRejected(batch().records(1).build().put(16, magic), Errors.CORRUPT_MESSAGE);
     }
 
     @Test
-    void refusesEveryTruncation() {
+    void rejectsEveryTruncation() {
         // given
         var whole = batch().records(3).build();
 
         for (int length = 0; length < whole.remaining(); length++) {
             // when
-            var fault = check(whole.slice(0, length));
+            var rejection = check(whole.slice(0, length));
 
             // then
-            assertThat(fault).as("length %s", length).isNotNull();
-            assertThat(fault.error()).isEqualTo(Errors.INVALID_RECORD);
+            assertThat(rejection).as("length %s", length).isNotNull();
+            assertThat(rejection.error()).isEqualTo(Errors.INVALID_RECORD);
         }
     }
 
     @Test
-    void refusesTwoBatchesAtOnce() {
+    void rejectsMultipleBatches() {
         // given
         var one = batch().records(1).build();
         var two = ByteBuffer.allocate(2 * one.remaining()).put(one.duplicate()).put(one).flip();
 
         // then
-        assertRefused(two, Errors.INVALID_RECORD);
+        assertRejected(two, Errors.INVALID_RECORD);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {Integer.MIN_VALUE, -1, 0, 48})
-    void refusesImpossibleSizes(int length) {
-        assertRefused(batch().records(1).build().putInt(8, length), Errors.CORRUPT_MESSAGE);
+    void rejectsInvalidSizes(int length) {
+        assertRejected(batch().records(1).build().putInt(8, length), Errors.CORRUPT_MESSAGE);
     }
 
     @Test
-    void refusesASizeBeyondTheBuffer() {
-        assertRefused(
+    void rejectsASizeBeyondTheBuffer() {
+        assertRejected(
                 batch().records(1).build().putInt(8, Integer.MAX_VALUE), Errors.INVALID_RECORD);
     }
 
     @Test
-    void refusesEverySingleFlippedBitThatTheChecksumCovers() {
+    void rejectsEverySingleBitFlipCoveredByTheCrc() {
         // given
         var good = batch().records(2).build();
 
@@ -140,7 +140,7 @@ class BatchValidatorTest {
                 bad.put(at, (byte) (bad.get(at) ^ 1 << bit));
 
                 // then
-                assertRefused(bad, Errors.CORRUPT_MESSAGE);
+                assertRejected(bad, Errors.CORRUPT_MESSAGE);
             }
         }
     }
@@ -176,10 +176,10 @@ class BatchValidatorTest {
     void limitsTheSizeOfADecompressedBatch() {
         var batch = batch().compressed(Compression.gzip().build()).records(1000).build();
 
-        var fault = validator.check(batch, rulesWith(new DecompressionLimits(1000, 2000)), NOW_MS);
+        var rejection = validator.check(batch, rulesWith(new DecompressionLimits(1000, 2000)), NOW_MS);
 
-        assertThat(fault.error()).isEqualTo(Errors.INVALID_RECORD);
-        assertThat(fault.message()).contains("max.decompressed.batch.bytes 2000");
+        assertThat(rejection.error()).isEqualTo(Errors.INVALID_RECORD);
+        assertThat(rejection.message()).contains("max.decompressed.batch.bytes 2000");
     }
 
     private static BatchRules rulesWith(DecompressionLimits limits) {
@@ -187,76 +187,76 @@ class BatchValidatorTest {
     }
 
     @Test
-    void refusesABatchThatIsTooLarge() {
+    void rejectsABatchThatIsTooLarge() {
         // given
         var batch = batch().record("x".repeat(1000)).build();
         var rules = new BatchRules(false, false, Long.MAX_VALUE, Long.MAX_VALUE, 1000, false);
 
         // when
-        var fault = validator.check(batch, rules, NOW_MS);
+        var rejection = validator.check(batch, rules, NOW_MS);
 
         // then
-        assertThat(fault.error()).isEqualTo(Errors.MESSAGE_TOO_LARGE);
+        assertThat(rejection.error()).isEqualTo(Errors.MESSAGE_TOO_LARGE);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {-1, 0, 2, 4, Integer.MAX_VALUE})
-    void refusesACountThatIsNotThatOfTheRecords(int count) {
-        var batch = sealed(batch().records(3).build().putInt(57, count));
-        assertRefused(batch, Errors.INVALID_RECORD);
+    void rejectsAWrongRecordCount(int count) {
+        var batch = withValidCrc(batch().records(3).build().putInt(57, count));
+        assertRejected(batch, Errors.INVALID_RECORD);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {2, 4, Integer.MAX_VALUE})
-    void refusesACountThatOnlyTheHeaderAgreesWith(int count) {
+    void rejectsAWrongRecordCountThatMatchesTheLastOffsetDelta(int count) {
         var batch = batch().records(3).build().putInt(57, count).putInt(23, count - 1);
-        assertRefused(sealed(batch), Errors.INVALID_RECORD);
+        assertRejected(withValidCrc(batch), Errors.INVALID_RECORD);
     }
 
     @Test
-    void refusesControlRecords() {
+    void rejectsControlRecords() {
         var batch = batch().records(1).build();
         BatchLayoutTest.setAttribute(batch, BatchLayout.CONTROL_FLAG);
-        assertRefused(sealed(batch), Errors.INVALID_RECORD);
+        assertRejected(withValidCrc(batch), Errors.INVALID_RECORD);
     }
 
     @Test
-    void refusesTransactionalBatches() {
+    void rejectsTransactionalBatchesOutsideATransaction() {
         var batch = batch().producer(1, 0, 0).transactional().records(1).build();
-        assertRefused(batch, Errors.INVALID_TXN_STATE);
+        assertRejected(batch, Errors.INVALID_TXN_STATE);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {5, 6, 7})
-    void refusesUnknownCodecs(int codec) {
+    void rejectsUnknownCodecs(int codec) {
         var batch = batch().records(1).build();
         BatchLayoutTest.setAttribute(batch, codec);
-        assertRefused(sealed(batch), Errors.UNSUPPORTED_COMPRESSION_TYPE);
+        assertRejected(withValidCrc(batch), Errors.UNSUPPORTED_COMPRESSION_TYPE);
     }
 
     @Test
-    void refusesAProducerWithoutSequence() {
+    void rejectsAProducerIdWithoutSequence() {
         var batch = batch().records(1).build().putLong(43, 7);
-        assertRefused(sealed(batch), Errors.INVALID_RECORD);
+        assertRejected(withValidCrc(batch), Errors.INVALID_RECORD);
     }
 
     @Test
-    void refusesATimestampTypeThatIsTheBrokersToSet() {
+    void rejectsLogAppendTimeSetByTheProducer() {
         var batch = batch().records(1).build();
         BatchLayoutTest.setAttribute(batch, BatchLayout.APPEND_TIME_FLAG);
-        assertRefused(sealed(batch), Errors.INVALID_TIMESTAMP);
+        assertRejected(withValidCrc(batch), Errors.INVALID_TIMESTAMP);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4})
-    void refusesAPayloadThatItsCodecCannotRead(int codec) {
+    void rejectsAPayloadThatCannotBeDecompressed(int codec) {
         var batch = batch().record("not compressed at all".repeat(10)).build();
         BatchLayoutTest.setAttribute(batch, codec);
-        assertRefused(sealed(batch), Errors.INVALID_RECORD);
+        assertRejected(withValidCrc(batch), Errors.INVALID_RECORD);
     }
 
     @Test
-    void refusesSnappyFramesThatClaimHalfAGigabyte() {
+    void rejectsSnappyFramesThatDeclareHalfAGigabyte() {
         // given
         var batch = batch().compressed(Compression.snappy().build()).records(50).build();
 
@@ -264,11 +264,11 @@ class BatchValidatorTest {
         batch.putInt(61 + 16, 0x1fffffff);
 
         // then
-        assertRefused(sealed(batch), Errors.INVALID_RECORD);
+        assertRejected(withValidCrc(batch), Errors.INVALID_RECORD);
     }
 
     @Test
-    void refusesEverySingleChangedByteOfARecordsFrame() {
+    void rejectsEveryChangeOfARecordLengthField() {
         // given
         var good = batch().record(1_000, "k", "v").build();
         int lengthAt = 61;
@@ -286,13 +286,13 @@ class BatchValidatorTest {
                 bad.put(at, (byte) value);
 
                 // then
-                assertRefused(sealed(bad), Errors.INVALID_RECORD);
+                assertRejected(withValidCrc(bad), Errors.INVALID_RECORD);
             }
         }
     }
 
     @Test
-    void refusesOffsetDeltasThatDoNotCountUp() {
+    void rejectsNonConsecutiveOffsetDeltas() {
         // given
         var batch = batch().record(1_000, "k", "v").build();
 
@@ -300,11 +300,11 @@ class BatchValidatorTest {
         batch.put(61 + 3, (byte) 2); // Zigzag for 1.
 
         // then
-        assertRefused(sealed(batch), Errors.INVALID_RECORD);
+        assertRejected(withValidCrc(batch), Errors.INVALID_RECORD);
     }
 
     @Test
-    void refusesNumbersThatNeverEnd() {
+    void rejectsUnterminatedVarints() {
         // given
         var batch = batch().record("x".repeat(40)).build();
 
@@ -314,25 +314,25 @@ class BatchValidatorTest {
         }
 
         // then
-        assertRefused(sealed(batch), Errors.INVALID_RECORD);
+        assertRejected(withValidCrc(batch), Errors.INVALID_RECORD);
     }
 
     @Test
-    void namesEachRecordWithoutAKeyOnACompactedTopic() {
+    void reportsEachRecordWithoutAKeyOnACompactedTopic() {
         // given
         var rules = new BatchRules(true, false, Long.MAX_VALUE, Long.MAX_VALUE, 1 << 20, false);
         var batch = batch().record(1, "k", "v").record(1, null, "v").record(1, null, "v").build();
 
         // when
-        var fault = validator.check(batch, rules, NOW_MS);
+        var rejection = validator.check(batch, rules, NOW_MS);
 
         // then
-        assertThat(fault.error()).isEqualTo(Errors.INVALID_RECORD);
-        assertThat(fault.records()).extracting(BatchFault.RecordFault::index).containsExactly(1, 2);
+        assertThat(rejection.error()).isEqualTo(Errors.INVALID_RECORD);
+        assertThat(rejection.records()).extracting(BatchValidationError.RecordError::index).containsExactly(1, 2);
     }
 
     @Test
-    void namesEachRecordWhoseTimeIsTooFarAway() {
+    void reportsEachRecordWithAnOutOfRangeTimestamp() {
         // given
         var rules = new BatchRules(false, false, 100, 10, 1 << 20, false);
         var batch =
@@ -344,34 +344,34 @@ class BatchValidatorTest {
                         .build();
 
         // when
-        var fault = validator.check(batch, rules, NOW_MS);
+        var rejection = validator.check(batch, rules, NOW_MS);
 
         // then
-        assertThat(fault.error()).isEqualTo(Errors.INVALID_TIMESTAMP);
-        assertThat(fault.records()).extracting(BatchFault.RecordFault::index).containsExactly(0, 3);
+        assertThat(rejection.error()).isEqualTo(Errors.INVALID_TIMESTAMP);
+        assertThat(rejection.records()).extracting(BatchValidationError.RecordError::index).containsExactly(0, 3);
     }
 
     @Test
-    void doesNotMindTheProducersTimeWhereTheBrokerStamps() {
+    void ignoresProducerTimestampsWithLogAppendTime() {
         // given
         var rules = new BatchRules(false, true, 100, 10, 1 << 20, false);
 
         // when
-        var fault = validator.check(batch().record(5, "k", "v").build(), rules, NOW_MS);
+        var rejection = validator.check(batch().record(5, "k", "v").build(), rules, NOW_MS);
 
         // then
-        assertThat(fault).isNull();
+        assertThat(rejection).isNull();
     }
 
     @Test
-    void isAsGoodAfterABadBatchAsBefore() {
+    void acceptsAValidBatchAfterAnInvalidOne() {
         // given
         var broken = batch().compressed(Compression.lz4().build()).records(100).build();
         var good = batch().compressed(Compression.lz4().build()).records(100).build();
         broken.putInt(57, 99).putInt(23, 98);
 
         // when
-        assertRefused(sealed(broken), Errors.INVALID_RECORD);
+        assertRejected(withValidCrc(broken), Errors.INVALID_RECORD);
 
         // then
         assertThat(check(good)).isNull();

@@ -18,7 +18,7 @@ import net.jqwik.api.Tuple;
 /// are longer than necessary.
 class RecordReaderPropertyTest {
     /// @param padded a bit mask of the varints that are one byte longer than necessary
-    record Written(
+    record RecordSpec(
             long timeDelta,
             int offsetDelta,
             int keyLength,
@@ -27,7 +27,7 @@ class RecordReaderPropertyTest {
             int padded) {}
 
     @Provide
-    Arbitrary<List<Written>> records() {
+    Arbitrary<List<RecordSpec>> records() {
         var length =
                 Arbitraries.oneOf(
                         Arbitraries.integers().between(-1, 3),
@@ -51,14 +51,14 @@ class RecordReaderPropertyTest {
                         Tuple.of(3, Arbitraries.just(0)),
                         Tuple.of(1, Arbitraries.integers().between(0, 63)));
         return Combinators.combine(time, offset, length, length, headers, padded)
-                .as(Written::new)
+                .as(RecordSpec::new)
                 .list()
                 .ofMinSize(1)
                 .ofMaxSize(8);
     }
 
     @Property(tries = 200)
-    void readsWhatWasWritten(@ForAll("records") List<Written> records) {
+    void readsWhatWasWritten(@ForAll("records") List<RecordSpec> records) {
         var batch = batch(records);
         var reader = new RecordReader();
         reader.open(batch, 0, batch.remaining());
@@ -83,7 +83,7 @@ class RecordReaderPropertyTest {
     }
 
     @Property(tries = 200)
-    void tellsWhereThePartsOfARecordAre(@ForAll("records") List<Written> records) {
+    void reportsTheFieldPositionsOfARecord(@ForAll("records") List<RecordSpec> records) {
         var bytes = batch(records).array();
         var reader = new RecordReader();
         reader.open(bytes, BatchLayout.HEADER_BYTES, bytes.length);
@@ -98,7 +98,7 @@ class RecordReaderPropertyTest {
             assertThat(reader.timestampAt()).isEqualTo(at + body + 1);
             assertThat(reader.timestampEnd())
                     .isEqualTo(
-                            at + body + 1 + numberBytes(record.timeDelta(), record.padded() & 1));
+                            at + body + 1 + varintBytes(record.timeDelta(), record.padded() & 1));
             assertThat(reader.keyLength()).isEqualTo(record.keyLength());
             assertThat(reader.hasValue()).isEqualTo(record.valueLength() >= 0);
             for (int i = 0; i < record.keyLength(); i++) {
@@ -109,50 +109,50 @@ class RecordReaderPropertyTest {
         assertThat(reader.atEnd()).isTrue();
     }
 
-    private static int numberBytes(long value, int padded) {
+    private static int varintBytes(long value, int padded) {
         var out = new ByteArrayOutputStream();
-        number(out, value, padded);
+        writeVarint(out, value, padded);
         return out.size();
     }
 
-    private static ByteBuffer batch(List<Written> records) {
+    private static ByteBuffer batch(List<RecordSpec> records) {
         var bytes = new ByteArrayOutputStream();
         bytes.writeBytes(new byte[BatchLayout.HEADER_BYTES]);
         records.forEach(record -> bytes.writeBytes(encoded(record)));
         return ByteBuffer.wrap(bytes.toByteArray());
     }
 
-    private static ByteArrayOutputStream body(Written record) {
+    private static ByteArrayOutputStream body(RecordSpec record) {
         var body = new ByteArrayOutputStream();
         body.write(0);
-        number(body, record.timeDelta(), record.padded() & 1);
-        number(body, record.offsetDelta(), record.padded() & 2);
-        field(body, record.keyLength(), record.padded() & 4);
-        field(body, record.valueLength(), record.padded() & 8);
-        number(body, record.headers(), record.padded() & 16);
+        writeVarint(body, record.timeDelta(), record.padded() & 1);
+        writeVarint(body, record.offsetDelta(), record.padded() & 2);
+        writeField(body, record.keyLength(), record.padded() & 4);
+        writeField(body, record.valueLength(), record.padded() & 8);
+        writeVarint(body, record.headers(), record.padded() & 16);
         for (int i = 0; i < record.headers(); i++) {
-            field(body, i, 0);
-            field(body, i - 1, 0);
+            writeField(body, i, 0);
+            writeField(body, i - 1, 0);
         }
         return body;
     }
 
-    private static byte[] encoded(Written record) {
+    private static byte[] encoded(RecordSpec record) {
         var body = body(record);
         var whole = new ByteArrayOutputStream();
-        number(whole, body.size(), record.padded() & 32);
+        writeVarint(whole, body.size(), record.padded() & 32);
         whole.writeBytes(body.toByteArray());
         return whole.toByteArray();
     }
 
-    private static void field(ByteArrayOutputStream out, int length, int padded) {
-        number(out, length, padded);
+    private static void writeField(ByteArrayOutputStream out, int length, int padded) {
+        writeVarint(out, length, padded);
         for (int i = 0; i < length; i++) {
             out.write(i * 31);
         }
     }
 
-    private static void number(ByteArrayOutputStream out, long value, int padded) {
+    private static void writeVarint(ByteArrayOutputStream out, long value, int padded) {
         long left = (value << 1) ^ (value >> 63);
         boolean isPadded = padded != 0 && Long.numberOfLeadingZeros(left) > 40;
         while ((left & ~0x7fL) != 0) {

@@ -47,8 +47,8 @@ public final class TestBatches {
         return builder.build();
     }
 
-    public TestBatches compressed(Compression with) {
-        compression = with;
+    public TestBatches compressed(Compression codec) {
+        compression = codec;
         return this;
     }
 

@@ -24,43 +24,43 @@ class CleanPlanTest {
     }
 
     @Test
-    void takesAllThatIsClosedWhereNothingWasCleaned() {
+    void includesAllClosedSegmentsOfANeverCompactedLog() {
         assertThat(plan(0, 30, RULES)).isEqualTo(new CleanPlan(3, 0, 0, 300, false, true));
     }
 
     @Test
-    void waitsUntilEnoughIsDirty() {
+    void isDueOnlyAboveTheMinDirtyRatio() {
         assertThat(plan(20, 30, RULES).due()).isFalse();
         assertThat(plan(20, 30, new Rules(0.3, 0, Long.MAX_VALUE)).due()).isTrue();
         assertThat(plan(20, 30, RULES).dirtyRatio()).isEqualTo(1.0 / 3);
     }
 
     @Test
-    void endsBeforeTheSegmentThatIsNotYetStable() {
+    void excludesUnstableSegments() {
         assertThat(plan(0, 29, RULES).segments()).isEqualTo(2);
         assertThat(plan(20, 29, RULES).segments()).isZero();
     }
 
     @Test
-    void endsBeforeTheSegmentWithARecordYoungerThanTheLag() {
+    void excludesSegmentsWithinTheMinLag() {
         assertThat(plan(0, 30, new Rules(0.5, 1_500, Long.MAX_VALUE)).segments()).isEqualTo(2);
         assertThat(plan(0, 30, new Rules(0.5, 5_000, Long.MAX_VALUE)).segments()).isZero();
     }
 
     @Test
-    void doesNotWaitLongerThanTheMaximalLag() {
+    void isDueAfterTheMaxLag() {
         assertThat(plan(20, 30, new Rules(1, 0, 999)).due()).isTrue();
         assertThat(plan(20, 30, new Rules(1, 0, 1_000)).due()).isFalse();
     }
 
     @Test
-    void hasNothingToDoWhereAllIsClean() {
+    void isEmptyForACleanLog() {
         assertThat(plan(30, 30, RULES)).isEqualTo(CleanPlan.NOTHING);
         assertThat(CleanPlan.of(List.of(), 0, 30, RULES, NOW)).isEqualTo(CleanPlan.NOTHING);
     }
 
     @Test
-    void beginsWhereTheLogBegins() {
+    void firstDirtyOffsetIsNotBelowTheFirstSegment() {
         var later = CLOSED.subList(1, 3);
         assertThat(CleanPlan.of(later, 0, 30, RULES, NOW).firstDirty()).isEqualTo(10);
     }

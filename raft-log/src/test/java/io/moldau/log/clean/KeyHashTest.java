@@ -41,7 +41,7 @@ class KeyHashTest {
     }
 
     /// A straightforward implementation that follows the paper.
-    private static final class Dull {
+    private static final class ReferenceSipHash {
         private long v0;
         private long v1;
         private long v2;
@@ -84,18 +84,18 @@ class KeyHashTest {
     }
 
     @Property(tries = 300)
-    void isThatOfThePaperWhereverTheKeyLies(
+    void matchesTheReferenceAtAnyArrayOffset(
             @ForAll @Size(max = 40) byte[] key,
             @ForAll @IntRange(max = 9) int before,
-            @ForAll @IntRange(max = 9) int behind,
+            @ForAll @IntRange(max = 9) int after,
             @ForAll long k0,
             @ForAll long k1) {
-        var bytes = new byte[before + key.length + behind];
+        var bytes = new byte[before + key.length + after];
         Arrays.fill(bytes, (byte) 0x5a);
         System.arraycopy(key, 0, bytes, before, key.length);
 
         long low = new KeyHash(k0, k1).low(bytes, before, key.length);
 
-        assertThat(low).isEqualTo(new Dull().low(k0, k1, key));
+        assertThat(low).isEqualTo(new ReferenceSipHash().low(k0, k1, key));
     }
 }

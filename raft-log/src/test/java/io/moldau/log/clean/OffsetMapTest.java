@@ -28,35 +28,35 @@ class OffsetMapTest {
     }
 
     @Property(tries = 100)
-    void knowsWhatAHashMapWouldKnow(
+    void behavesLikeAHashMap(
             @ForAll @Size(max = 300) List<@IntRange(min = 0, max = 150) Integer> keys) {
         var map = new OffsetMap(151, 1 << 20, 0.9);
-        var dull = new HashMap<Integer, Long>();
+        var model = new HashMap<Integer, Long>();
 
         for (int i = 0; i < keys.size(); i++) {
             assertThat(put(map, keys.get(i), i)).isTrue();
-            dull.put(keys.get(i), (long) i);
+            model.put(keys.get(i), (long) i);
         }
 
-        assertThat(map.size()).isEqualTo(dull.size());
+        assertThat(map.size()).isEqualTo(model.size());
         for (int key = 0; key <= 150; key++) {
-            assertThat(get(map, key)).isEqualTo(dull.getOrDefault(key, -1L));
+            assertThat(get(map, key)).isEqualTo(model.getOrDefault(key, -1L));
         }
     }
 
     @Test
-    void refusesAKeyBeyondItsMemoryAndKeepsTheOthers() {
+    void rejectsNewKeysWhenFullAndKeepsExistingOnes() {
         // given: 100 slots, of which 90 may be occupied
         var map = new OffsetMap(1_000_000, 100 * OffsetMap.SLOT_BYTES, 0.9);
 
         // when
-        int taken = 0;
-        while (put(map, taken, taken)) {
-            taken++;
+        int inserted = 0;
+        while (put(map, inserted, inserted)) {
+            inserted++;
         }
 
         // then
-        assertThat(taken).isEqualTo(90);
+        assertThat(inserted).isEqualTo(90);
         assertThat(map.sizeBytes()).isEqualTo(100 * OffsetMap.SLOT_BYTES);
         assertThat(get(map, 89)).isEqualTo(89);
         assertThat(get(map, 90)).isEqualTo(-1);
@@ -65,7 +65,7 @@ class OffsetMapTest {
     }
 
     @Test
-    void takesNoMoreMemoryThanTheKeysNeed() {
+    void allocatesNoMoreMemoryThanTheKeysNeed() {
         assertThat(new OffsetMap(1_000, 128 << 20, 0.9).sizeBytes()).isLessThan(30_000);
     }
 }

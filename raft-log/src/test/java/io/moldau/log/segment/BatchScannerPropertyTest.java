@@ -29,32 +29,32 @@ class BatchScannerPropertyTest {
     }
 
     @Property(tries = 200)
-    void stepsFromBatchToBatch(@ForAll("sizes") List<Integer> sizes) {
-        var file = new CountedFile(file(sizes));
+    void iteratesOverAllBatches(@ForAll("sizes") List<Integer> sizes) {
+        var file = new CountingFile(file(sizes));
 
         assertThat(steps(file, sizes.size() + 1)).isEqualTo(expected(sizes));
         assertThat(file.reads).isLessThanOrEqualTo(sizes.size() + 1);
     }
 
     @Property(tries = 200)
-    void saysThatTheFileEndsWithinABatch(
-            @ForAll("sizes") List<Integer> sizes, @ForAll @IntRange(min = 1, max = 60) int cut) {
+    void reportsATruncatedBatch(
+            @ForAll("sizes") List<Integer> sizes, @ForAll @IntRange(min = 1, max = 60) int truncatedBytes) {
         if (sizes.isEmpty()) {
             return;
         }
         var bytes = file(sizes);
-        var file = new CountedFile(bytes.slice(0, bytes.limit() - cut));
-        var scanner = scanner(file, bytes.limit() - cut);
+        var file = new CountingFile(bytes.slice(0, bytes.limit() - truncatedBytes));
+        var scanner = scanner(file, bytes.limit() - truncatedBytes);
 
         for (int i = 0; i < sizes.size() - 1; i++) {
             assertThat(scanner.next()).isTrue();
         }
         assertThat(scanner.next()).isFalse();
-        assertThat(scanner.flaw()).isNotNull();
+        assertThat(scanner.error()).isNotNull();
         assertThat(scanner.position()).isEqualTo(bytes.limit() - sizes.getLast());
     }
 
-    private static List<String> steps(CountedFile file, int stepsMax) {
+    private static List<String> steps(CountingFile file, int stepsMax) {
         var scanner = scanner(file, file.bytes.limit());
         var seen = new ArrayList<String>();
         for (int i = 0; i < stepsMax && scanner.next(); i++) {
@@ -63,7 +63,7 @@ class BatchScannerPropertyTest {
                             .formatted(
                                     scanner.baseOffset(), scanner.position(), scanner.sizeBytes()));
         }
-        assertThat(scanner.flaw()).isNull();
+        assertThat(scanner.error()).isNull();
         return seen;
     }
 
@@ -77,7 +77,7 @@ class BatchScannerPropertyTest {
         return expected;
     }
 
-    private static BatchScanner scanner(CountedFile file, int end) {
+    private static BatchScanner scanner(CountingFile file, int end) {
         return new BatchScanner(file, ByteBuffer.allocate(SCRATCH_BYTES), 0, end, false);
     }
 
@@ -93,11 +93,11 @@ class BatchScannerPropertyTest {
         return bytes;
     }
 
-    private static final class CountedFile implements ByteSource {
+    private static final class CountingFile implements ByteSource {
         private final ByteBuffer bytes;
         private int reads;
 
-        private CountedFile(ByteBuffer bytes) {
+        private CountingFile(ByteBuffer bytes) {
             this.bytes = bytes;
         }
 

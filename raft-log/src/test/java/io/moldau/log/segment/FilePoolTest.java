@@ -17,21 +17,21 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class FilePoolTest {
-    private static final Path FOLDER = Path.of("/segments");
+    private static final Path DIRECTORY = Path.of("/segments");
 
     private final AtomicLong nanos = new AtomicLong();
     private final FilePool pool = new FilePool(8, nanos::get);
-    private final SimDisk real = new SimDisk(1);
-    private final Disk disk = tellingOfOpens();
-    private volatile Watcher beforeOpen = _ -> {};
-    private volatile Watcher afterOpen = _ -> {};
+    private final SimDisk delegate = new SimDisk(1);
+    private final Disk disk = diskWithOpenListeners();
+    private volatile OpenListener beforeOpen = _ -> {};
+    private volatile OpenListener afterOpen = _ -> {};
 
     /// Called on the thread that opens a file.
-    private interface Watcher {
+    private interface OpenListener {
         void on(Path path) throws Exception;
     }
 
-    private Disk tellingOfOpens() {
+    private Disk diskWithOpenListeners() {
         return (Disk)
                 Proxy.newProxyInstance(
                         Disk.class.getClassLoader(),
@@ -41,7 +41,7 @@ class FilePoolTest {
                             if (opens) {
                                 beforeOpen.on((Path) arguments[0]);
                             }
-                            var result = method.invoke(real, arguments);
+                            var result = method.invoke(delegate, arguments);
                             if (opens) {
                                 afterOpen.on((Path) arguments[0]);
                             }
@@ -50,28 +50,28 @@ class FilePoolTest {
     }
 
     private PooledFile file(long baseOffset) {
-        disk.createDirectories(FOLDER);
-        var file = new PooledFile(disk, pool, FOLDER, baseOffset, SegmentNames.LOG, "");
+        disk.createDirectories(DIRECTORY);
+        var file = new PooledFile(disk, pool, DIRECTORY, baseOffset, SegmentNames.LOG, "");
         file.create();
         file.write(ByteBuffer.wrap(new byte[] {7}), 0);
         return file;
     }
 
-    private void pass(Duration time) {
+    private void advanceTime(Duration time) {
         nanos.addAndGet(time.toNanos());
         pool.closeIdle();
     }
 
     @Test
-    void closesWhatNobodyHasUsedForAWhile() {
+    void closesIdleFiles() {
         // given
         var used = file(0);
         var idle = file(1);
 
         // when
-        pass(Duration.ofSeconds(20));
+        advanceTime(Duration.ofSeconds(20));
         used.read(ByteBuffer.allocate(1), 0);
-        pass(Duration.ofSeconds(20));
+        advanceTime(Duration.ofSeconds(20));
 
         // then
         assertThat(pool.count()).isEqualTo(1);
@@ -80,13 +80,13 @@ class FilePoolTest {
     }
 
     @Test
-    void leavesASliceReadableThatIsOnItsWay() {
+    void evictedFileStaysReadableWhileInUse() {
         // given
         var file = file(0);
         var open = file.acquire();
 
         // when
-        pass(Duration.ofMinutes(1));
+        advanceTime(Duration.ofMinutes(1));
 
         // then
         assertThat(pool.count()).isZero();
@@ -96,26 +96,26 @@ class FilePoolTest {
     }
 
     @Test
-    void aFileThatTheDiskIsSlowToOpenKeepsNobodyElseWaiting() {
+    void slowOpenDoesNotBlockOtherFiles() {
         // given
         var slow = file(0);
         var others = LongStream.rangeClosed(1, 100).mapToObj(this::file).toList();
         var opening = new CountDownLatch(1);
-        var letGo = new CountDownLatch(1);
+        var unblock = new CountDownLatch(1);
         beforeOpen =
                 path -> {
                     if (path.equals(slow.path())) {
                         opening.countDown();
-                        letGo.await();
+                        unblock.await();
                     }
                 };
-        slow.letGo();
-        var waiting = aside(() -> slow.read(ByteBuffer.allocate(1), 0));
+        slow.evict();
+        var waiting = runInBackground(() -> slow.read(ByteBuffer.allocate(1), 0));
 
         // when
         var served =
-                aside(() -> {
-                    assertThat(opens(opening)).isTrue();
+                runInBackground(() -> {
+                    assertThat(awaitOpening(opening)).isTrue();
                     return others.stream()
                             .mapToInt(file -> file.read(ByteBuffer.allocate(1), 0))
                             .sum();
@@ -123,16 +123,16 @@ class FilePoolTest {
 
         // then
         assertThat(served).succeedsWithin(Duration.ofSeconds(20)).isEqualTo(100);
-        letGo.countDown();
+        unblock.countDown();
         assertThat(waiting).succeedsWithin(Duration.ofSeconds(20)).isEqualTo(1);
     }
 
-    private static CompletableFuture<Integer> aside(Supplier<Integer> work) {
+    private static CompletableFuture<Integer> runInBackground(Supplier<Integer> work) {
         return CompletableFuture.supplyAsync(
                 work, task -> Thread.ofPlatform().daemon(true).start(task));
     }
 
-    private static boolean opens(CountDownLatch opening) {
+    private static boolean awaitOpening(CountDownLatch opening) {
         try {
             return opening.await(20, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
@@ -142,10 +142,10 @@ class FilePoolTest {
 
     /// A flush may open a file while its owner is replacing it.
     @Test
-    void aFileThatIsReplacedWhileItIsOpenedIsOpenedAgain() {
+    void reopensAFileThatIsReplacedDuringOpen() {
         // given
         var file = file(0);
-        file.letGo();
+        file.evict();
         afterOpen =
                 _ -> {
                     afterOpen = _ -> {};

@@ -16,7 +16,7 @@ import net.jqwik.api.constraints.IntRange;
 /// Tests that interpolation search returns the same entry as a sorted map, for any distribution of
 /// keys.
 class IndexSearchPropertyTest {
-    private static final Path FOLDER = Path.of("/index");
+    private static final Path DIRECTORY = Path.of("/index");
     private static final long BASE = 1_000;
 
     @Provide
@@ -32,16 +32,16 @@ class IndexSearchPropertyTest {
     }
 
     @Property(tries = 100)
-    void findsWhatASortedMapFinds(
+    void matchesASortedMap(
             @ForAll("steps") List<Integer> steps,
-            @ForAll List<@IntRange(min = -5, max = 400_000) Integer> asked,
-            @ForAll boolean cut) {
+            @ForAll List<@IntRange(min = -5, max = 400_000) Integer> lookups,
+            @ForAll boolean truncate) {
         var disk = new SimDisk(1);
-        disk.createDirectories(FOLDER);
+        disk.createDirectories(DIRECTORY);
         var file =
-                new PooledFile(disk, new FilePool(4), FOLDER, BASE, SegmentNames.OFFSET_INDEX, "");
+                new PooledFile(disk, new FilePool(4), DIRECTORY, BASE, SegmentNames.OFFSET_INDEX, "");
         var index = new OffsetIndex(file, BASE);
-        index.file().begin();
+        index.file().initEmpty();
         var expected = new TreeMap<Long, Integer>();
         long offset = BASE;
         for (int i = 0; i < steps.size(); i++) {
@@ -49,7 +49,7 @@ class IndexSearchPropertyTest {
             index.add(offset, i * 4096);
             expected.put(offset, i);
         }
-        if (cut && !expected.isEmpty()) { // Truncation must invalidate the cached last key.
+        if (truncate && !expected.isEmpty()) { // Truncation must invalidate the cached last key.
             assertThat(index.floor(Long.MAX_VALUE)).isEqualTo(steps.size() - 1);
             index.truncateToPosition((steps.size() - 1) * 4096);
             expected.pollLastEntry();
@@ -57,9 +57,9 @@ class IndexSearchPropertyTest {
             expected.put(offset + 7, steps.size() - 1);
         }
 
-        for (int ask : asked) {
-            var floor = expected.floorEntry(BASE + ask);
-            assertThat(index.floor(BASE + ask)).isEqualTo(floor == null ? -1 : floor.getValue());
+        for (int lookup : lookups) {
+            var floor = expected.floorEntry(BASE + lookup);
+            assertThat(index.floor(BASE + lookup)).isEqualTo(floor == null ? -1 : floor.getValue());
         }
         for (var entry : expected.entrySet()) {
             assertThat(index.floor(entry.getKey())).isEqualTo(entry.getValue());

@@ -11,11 +11,11 @@ interface Assignor {
     /// @param partitionCounts the partition count of every subscribed topic
     /// @return the partitions by member id, with an entry for every subscriber
     Map<String, Set<PartitionId>> assign(
-            List<Subscriber> subscribers, Map<Uuid, Integer> partitionCounts, Racks racks);
+            List<Subscriber> subscribers, Map<Uuid, Integer> partitionCounts, RackTopology racks);
 
     /// @param memberId arbitrary; used only as a key and for ordering
     /// @param topics the subscribed topics that exist
-    /// @param present the current target assignment, which may include topics that the member no
+    /// @param currentTarget the current target assignment, which may include topics that the member no
     ///     longer subscribes to
-    record Subscriber(String memberId, Set<Uuid> topics, Set<PartitionId> present) {}
+    record Subscriber(String memberId, Set<Uuid> topics, Set<PartitionId> currentTarget) {}
 }

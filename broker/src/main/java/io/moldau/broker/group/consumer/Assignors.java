@@ -14,11 +14,11 @@ public record Assignors(List<String> names) {
 
     public static final Assignors ALL = new Assignors(List.of("uniform", "range"));
 
-    /// @param set names of built-in assignors, or Kafka's class names for them
+    /// @param configured names of built-in assignors, or Kafka's class names for them
     /// @throws IllegalArgumentException for any other name
-    public static Assignors of(List<String> set) {
-        var known =
-                set.stream()
+    public static Assignors of(List<String> configured) {
+        var resolved =
+                configured.stream()
                         .map(name ->
                                 switch (name.strip()) {
                                     case "org.apache.kafka.coordinator.group.assignor.UniformAssignor" ->
@@ -29,28 +29,28 @@ public record Assignors(List<String> names) {
                                 })
                         .distinct()
                         .toList();
-        if (!KNOWN.keySet().containsAll(known)) {
-            throw new IllegalArgumentException("unknown assignor in " + set);
+        if (!KNOWN.keySet().containsAll(resolved)) {
+            throw new IllegalArgumentException("unknown assignor in " + configured);
         }
-        return known.isEmpty() ? ALL : new Assignors(known);
+        return resolved.isEmpty() ? ALL : new Assignors(resolved);
     }
 
-    boolean include(String name) {
+    boolean contains(String name) {
         return names.contains(name);
     }
 
     /// Returns the assignor that most members request.
     String chosenBy(Collection<ConsumerMember> members) {
         var chosen = names.getFirst();
-        long most = 0;
+        long mostVotes = 0;
         for (var name : names) {
             long votes =
                     members.stream()
                             .filter(member -> member.assignor.filter(name::equals).isPresent())
                             .count();
-            if (votes > most) {
+            if (votes > mostVotes) {
                 chosen = name;
-                most = votes;
+                mostVotes = votes;
             }
         }
         return chosen;

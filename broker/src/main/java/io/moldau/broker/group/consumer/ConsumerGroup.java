@@ -2,10 +2,10 @@ package io.moldau.broker.group.consumer;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
-import io.moldau.broker.group.story.Cause;
-import io.moldau.broker.group.story.Cause.Kind;
-import io.moldau.broker.group.story.Episode;
-import io.moldau.broker.group.story.Moves;
+import io.moldau.broker.group.history.MovedPartitions;
+import io.moldau.broker.group.history.RebalanceEvent;
+import io.moldau.broker.group.history.RebalanceReason;
+import io.moldau.broker.group.history.RebalanceReason.Kind;
 import io.moldau.metadata.ConsumerGroupImage;
 import io.moldau.metadata.MetadataCommand.ChangeConsumerGroup;
 import io.moldau.metadata.PartitionId;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// A consumer group (KIP-848). Members send heartbeats and receive their assignments in the
 /// responses.
 ///
-/// A change of members, subscriptions or topics increments the group epoch, and a new [Target] is
+/// A change of members, subscriptions or topics increments the group epoch, and a new [TargetAssignment] is
 /// computed. Each member reconciles independently through its heartbeats: it revokes the partitions
 /// that it loses, acknowledges that, and receives its new partitions once their previous owners
 /// have revoked them. There is no group-wide synchronization barrier.
@@ -33,22 +33,22 @@ public final class ConsumerGroup {
 
     private final String groupId;
     private final ConsumerMembers members = new ConsumerMembers();
-    private final Target target;
-    private final Sessions sessions;
-    private final Handover handover;
-    private final ClassicMembers classics;
+    private final TargetAssignment target;
+    private final MemberTimeouts timeouts;
+    private final AssignmentReconciler reconciler;
+    private final ClassicProtocolMembers classicMembers;
     private final RegexSubscriptions regexes = new RegexSubscriptions(members);
     private final OffsetFencing offsetFencing = new OffsetFencing(members);
-    private final Diary diary = new Diary();
+    private final PendingRebalanceReasons pendingReasons = new PendingRebalanceReasons();
     private ConsumerGroupSettings settings = ConsumerGroupSettings.defaults();
     private long stateSinceMs;
 
     private ConsumerGroup(String groupId, int epoch, long stateSinceMs) {
         this.groupId = groupId;
-        this.target = new Target(members, Math.max(INITIAL_EPOCH, epoch));
-        this.sessions = new Sessions(members);
-        this.handover = new Handover(members, target, sessions);
-        this.classics = new ClassicMembers(members, sessions, handover);
+        this.target = new TargetAssignment(members, Math.max(INITIAL_EPOCH, epoch));
+        this.timeouts = new MemberTimeouts(members);
+        this.reconciler = new AssignmentReconciler(members, target, timeouts);
+        this.classicMembers = new ClassicProtocolMembers(members, timeouts, reconciler);
         this.stateSinceMs = stateSinceMs;
     }
 
@@ -56,44 +56,44 @@ public final class ConsumerGroup {
     /// sessions restart.
     public static ConsumerGroup restored(
             ConsumerGroupImage saved, ConsumerGroupSettings settings, long nowMs) {
-        var group = known(saved, settings, nowMs);
+        var group = fromImage(saved, settings, nowMs);
         group.members.beginSave();
-        group.members.decided(true);
+        group.members.onSaveCompleted(true);
         return group;
     }
 
     /// Creates a group that is new or was upgraded from a classic group. Unlike in [#restored],
     /// none of its state is saved yet.
-    public static ConsumerGroup movedOver(
-            ConsumerGroupImage former, ConsumerGroupSettings settings, long nowMs) {
-        var group = known(former, settings, nowMs);
+    public static ConsumerGroup newOrUpgraded(
+            ConsumerGroupImage image, ConsumerGroupSettings settings, long nowMs) {
+        var group = fromImage(image, settings, nowMs);
         if (!group.isEmpty()) {
-            var why = "upgraded to a consumer group: the first consumer protocol member joined";
-            group.outdate(Cause.of(Kind.PROTOCOL, why));
+            var text = "upgraded to a consumer group: the first consumer protocol member joined";
+            group.bumpGroupEpoch(RebalanceReason.of(Kind.PROTOCOL, text));
         }
         return group;
     }
 
-    private static ConsumerGroup known(
-            ConsumerGroupImage known, ConsumerGroupSettings settings, long nowMs) {
-        var group = new ConsumerGroup(known.groupId(), known.epoch(), known.stateTimestampMs());
-        known.members().values().stream()
+    private static ConsumerGroup fromImage(
+            ConsumerGroupImage image, ConsumerGroupSettings settings, long nowMs) {
+        var group = new ConsumerGroup(image.groupId(), image.epoch(), image.stateTimestampMs());
+        image.members().values().stream()
                 .map(ConsumerMember::restored)
                 .forEach(member -> {
                     group.members.add(member);
                     group.target.restore(member);
-                    group.sessions.renew(member, settings, nowMs);
+                    group.timeouts.renewSession(member, settings, nowMs);
                 });
         return group;
     }
 
     // ---- members ----
 
-    /// The regular expression that the member has once `beat` is processed.
-    public Optional<String> regexOf(Heartbeat beat) {
-        var holder = members.ofInstance(beat.instanceId());
-        var member = holder == null ? members.get(beat.memberId()) : holder;
-        return beat.regexOr(member == null ? Optional.empty() : member.subscription.regex());
+    /// The regular expression that the member has once `heartbeat` is processed.
+    public Optional<String> regexOf(ConsumerHeartbeat heartbeat) {
+        var staticMember = members.byInstanceId(heartbeat.instanceId());
+        var member = staticMember == null ? members.get(heartbeat.memberId()) : staticMember;
+        return heartbeat.regexOr(member == null ? Optional.empty() : member.subscription.regex());
     }
 
     /// Whether the member's last resolution was for an equal query.
@@ -107,18 +107,18 @@ public final class ConsumerGroup {
     /// Processes a heartbeat whose fields have been validated.
     ///
     /// @param resolved the topics of the regular expression; null to keep the last result
-    public Answer heartbeat(
-            Heartbeat beat,
+    public ConsumerHeartbeatResult heartbeat(
+            ConsumerHeartbeat heartbeat,
             @Nullable ResolvedRegex resolved,
-            Topics topics,
+            TopicsSnapshot topics,
             ConsumerGroupSettings current,
             long nowMs) {
         settings = current;
         try {
-            return switch (beat.memberEpoch()) {
-                case Heartbeat.LEAVING, Heartbeat.AWAY -> onLeave(beat, topics, nowMs);
-                case Heartbeat.JOINING -> onJoin(beat, resolved, topics, nowMs);
-                default -> onReport(beat, resolved, topics, nowMs);
+            return switch (heartbeat.memberEpoch()) {
+                case ConsumerHeartbeat.LEAVING, ConsumerHeartbeat.LEAVING_TEMPORARILY -> onLeave(heartbeat, topics, nowMs);
+                case ConsumerHeartbeat.JOINING -> onJoin(heartbeat, resolved, topics, nowMs);
+                default -> onRegularHeartbeat(heartbeat, resolved, topics, nowMs);
             };
         } finally {
             target.endRequest();
@@ -126,7 +126,7 @@ public final class ConsumerGroup {
     }
 
     /// Runs one request. Its changes, and those of the topics, increment the group epoch once.
-    public <T> T inOneEpoch(Topics topics, Supplier<T> request) {
+    public <T> T inOneEpoch(TopicsSnapshot topics, Supplier<T> request) {
         try {
             refreshTopics(topics);
             return request.get();
@@ -136,24 +136,24 @@ public final class ConsumerGroup {
     }
 
     /// May increment the group epoch, so it must not be called for a rejected request.
-    private void refreshTopics(Topics topics) {
-        if (!target.hasSeenTopics()) {
+    private void refreshTopics(TopicsSnapshot topics) {
+        if (!target.hasTopics()) {
             regexes.estimate(topics);
         }
-        target.see(topics).ifPresent(this::outdate);
+        target.updateTopics(topics).ifPresent(this::bumpGroupEpoch);
     }
 
-    private Answer onJoin(
-            Heartbeat beat, @Nullable ResolvedRegex resolved, Topics topics, long nowMs) {
-        var refusal = refusal(beat);
-        if (refusal.isPresent()) {
-            return refusal.get();
+    private ConsumerHeartbeatResult onJoin(
+            ConsumerHeartbeat heartbeat, @Nullable ResolvedRegex resolved, TopicsSnapshot topics, long nowMs) {
+        var rejection = validateAssignorAndRegex(heartbeat);
+        if (rejection.isPresent()) {
+            return rejection.get();
         }
-        var holder = members.ofInstance(beat.instanceId());
-        var known = holder == null ? members.get(beat.memberId()) : holder;
-        if (known == null) {
+        var staticMember = members.byInstanceId(heartbeat.instanceId());
+        var member = staticMember == null ? members.get(heartbeat.memberId()) : staticMember;
+        if (member == null) {
             if (members.size() >= settings.maxSize()) {
-                return Answer.refused(
+                return ConsumerHeartbeatResult.rejected(
                         Errors.GROUP_MAX_SIZE_REACHED,
                         "The group has reached its maximum size of %s members.".formatted(members.size()));
             }
@@ -161,101 +161,101 @@ public final class ConsumerGroup {
             if (members.size() == 0) {
                 stateSinceMs = nowMs;
             }
-            known = new ConsumerMember(beat.memberId(), beat.instanceId());
-            members.add(known);
-            if (updateMember(known, beat, resolved, topics)) {
-                outdate(known.cause(Kind.JOINED, "joined"));
+            member = new ConsumerMember(heartbeat.memberId(), heartbeat.instanceId());
+            members.add(member);
+            if (updateMember(member, heartbeat, resolved, topics)) {
+                bumpGroupEpoch(member.rebalanceReason(Kind.JOINED, "joined"));
             }
-            return reconcile(known, beat, nowMs);
+            return reconcile(member, heartbeat, nowMs);
         }
-        if (!known.id.equals(beat.memberId())) {
+        if (!member.id.equals(heartbeat.memberId())) {
             // The classic protocol has no temporary leave, so a static member is replaced without
             // one if either member uses that protocol.
-            if (!known.isAway() && !known.isClassic() && beat.classic().isEmpty()) {
-                return Answer.refused(
+            if (!member.hasLeftTemporarily() && !member.isClassic() && heartbeat.classic().isEmpty()) {
+                return ConsumerHeartbeatResult.rejected(
                         Errors.UNRELEASED_INSTANCE_ID,
                         "The static member %s is in use by %s."
-                                .formatted(beat.instanceId().orElse(""), known.id));
+                                .formatted(heartbeat.instanceId().orElse(""), member.id));
             }
             refreshTopics(topics);
-            known = replace(known, beat.memberId());
+            member = replaceStaticMember(member, heartbeat.memberId());
         }
-        return go(known, beat, resolved, topics, nowMs);
+        return updateAndReconcile(member, heartbeat, resolved, topics, nowMs);
     }
 
-    private ConsumerMember replace(ConsumerMember old, String heirId) {
-        var heir = new ConsumerMember(heirId, old.instanceId);
-        heir.inherit(old);
+    private ConsumerMember replaceStaticMember(ConsumerMember old, String newMemberId) {
+        var replacement = new ConsumerMember(newMemberId, old.instanceId);
+        replacement.inherit(old);
         members.remove(old);
-        members.add(heir);
-        target.inherit(old, heir);
-        return heir;
+        members.add(replacement);
+        target.inherit(old, replacement);
+        return replacement;
     }
 
-    private Answer onReport(
-            Heartbeat beat, @Nullable ResolvedRegex resolved, Topics topics, long nowMs) {
-        var error = members.refusal(beat.memberId(), beat.instanceId());
+    private ConsumerHeartbeatResult onRegularHeartbeat(
+            ConsumerHeartbeat heartbeat, @Nullable ResolvedRegex resolved, TopicsSnapshot topics, long nowMs) {
+        var error = members.validateMember(heartbeat.memberId(), heartbeat.instanceId());
         if (error != Errors.NONE) {
-            return Answer.refused(error, "The member is not in the group and must rejoin.");
+            return ConsumerHeartbeatResult.rejected(error, "The member is not in the group and must rejoin.");
         }
-        var member = members.get(beat.memberId());
+        var member = members.get(heartbeat.memberId());
         if (member.isClassic()) {
-            return Answer.refused(Errors.UNKNOWN_MEMBER_ID, "The member joined with the classic protocol and must rejoin with the consumer protocol.");
+            return ConsumerHeartbeatResult.rejected(Errors.UNKNOWN_MEMBER_ID, "The member joined with the classic protocol and must rejoin with the consumer protocol.");
         }
         // The previous epoch is accepted because the member may have missed the last response.
-        if (beat.memberEpoch() != member.epoch && beat.memberEpoch() != member.previousEpoch) {
-            return Answer.refused(
+        if (heartbeat.memberEpoch() != member.epoch && heartbeat.memberEpoch() != member.previousEpoch) {
+            return ConsumerHeartbeatResult.rejected(
                     Errors.FENCED_MEMBER_EPOCH,
                     "The member epoch is %s, but the request has epoch %s; the member must rejoin."
-                            .formatted(member.epoch, beat.memberEpoch()));
+                            .formatted(member.epoch, heartbeat.memberEpoch()));
         }
-        return refusal(beat).orElseGet(() -> go(member, beat, resolved, topics, nowMs));
+        return validateAssignorAndRegex(heartbeat).orElseGet(() -> updateAndReconcile(member, heartbeat, resolved, topics, nowMs));
     }
 
-    private Optional<Answer> refusal(Heartbeat beat) {
-        if (beat.assignor().isPresent() && !settings.assignors().include(beat.assignor().get())) {
+    private Optional<ConsumerHeartbeatResult> validateAssignorAndRegex(ConsumerHeartbeat heartbeat) {
+        if (heartbeat.assignor().isPresent() && !settings.assignors().contains(heartbeat.assignor().get())) {
             return Optional.of(
-                    Answer.refused(
+                    ConsumerHeartbeatResult.rejected(
                             Errors.UNSUPPORTED_ASSIGNOR,
                             "Assignor '%s' is not supported; the supported assignors are %s."
                                     .formatted(
-                                            beat.assignor().get(),
+                                            heartbeat.assignor().get(),
                                             String.join(" and ", settings.assignors().names()))));
         }
         try {
-            beat.topicRegex().ifPresent(Pattern::compile);
+            heartbeat.topicRegex().ifPresent(Pattern::compile);
             return Optional.empty();
-        } catch (PatternSyntaxException broken) {
+        } catch (PatternSyntaxException invalid) {
             return Optional.of(
-                    Answer.refused(
+                    ConsumerHeartbeatResult.rejected(
                             Errors.INVALID_REGULAR_EXPRESSION,
                             "The regular expression '%s' is not valid RE2 syntax: %s."
-                                    .formatted(beat.topicRegex().get(), broken.getDescription())));
+                                    .formatted(heartbeat.topicRegex().get(), invalid.getDescription())));
         }
     }
 
-    private Answer go(
+    private ConsumerHeartbeatResult updateAndReconcile(
             ConsumerMember member,
-            Heartbeat beat,
+            ConsumerHeartbeat heartbeat,
             @Nullable ResolvedRegex resolved,
-            Topics topics,
+            TopicsSnapshot topics,
             long nowMs) {
         refreshTopics(topics);
         var before = member.subscription;
         var assignorBefore = member.assignor;
-        if (updateMember(member, beat, resolved, topics)) {
+        if (updateMember(member, heartbeat, resolved, topics)) {
             boolean isRequested =
                     !before.topics().equals(member.subscription.topics())
                             || !before.regex().equals(member.subscription.regex())
                             || !assignorBefore.equals(member.assignor);
-            outdate(
+            bumpGroupEpoch(
                     isRequested
-                            ? member.cause(Kind.SUBSCRIPTION, "changed its subscription or assignor")
-                            : Cause.of(
+                            ? member.rebalanceReason(Kind.SUBSCRIPTION, "changed its subscription or assignor")
+                            : RebalanceReason.of(
                                     Kind.TOPICS,
                                     "a regular expression resolves to different topics after a change of topics or ACLs"));
         }
-        return reconcile(member, beat, nowMs);
+        return reconcile(member, heartbeat, nowMs);
     }
 
     /// Applies the member's own fields.
@@ -263,17 +263,17 @@ public final class ConsumerGroup {
     /// @return whether a new target assignment is needed
     private boolean updateMember(
             ConsumerMember member,
-            Heartbeat beat,
+            ConsumerHeartbeat heartbeat,
             @Nullable ResolvedRegex resolved,
-            Topics topics) {
+            TopicsSnapshot topics) {
         var before = member.subscription;
         boolean mayChangeAssignor =
-                beat.classic().isPresent()
+                heartbeat.classic().isPresent()
                         ? member.assignor.isPresent()
-                        : beat.assignor().isPresent() && !beat.assignor().equals(member.assignor);
+                        : heartbeat.assignor().isPresent() && !heartbeat.assignor().equals(member.assignor);
         var assignorBefore = mayChangeAssignor ? assignorName() : null;
-        if (member.learn(beat)) {
-            members.changed(member);
+        if (member.update(heartbeat)) {
+            members.markChanged(member);
         }
         regexes.update(member, resolved, topics);
         if (resolved != null || !before.equals(member.subscription)) {
@@ -283,24 +283,24 @@ public final class ConsumerGroup {
                 || (mayChangeAssignor && !assignorName().equals(assignorBefore));
     }
 
-    private Answer reconcile(ConsumerMember member, Heartbeat beat, long nowMs) {
-        boolean isBehind = beat.memberEpoch() != member.epoch || member.isToldByOthers;
-        member.isToldByOthers = false;
-        sessions.renew(member, settings, nowMs);
+    private ConsumerHeartbeatResult reconcile(ConsumerMember member, ConsumerHeartbeat heartbeat, long nowMs) {
+        boolean isBehind = heartbeat.memberEpoch() != member.epoch || member.needsFullAssignment;
+        member.needsFullAssignment = false;
+        timeouts.renewSession(member, settings, nowMs);
         assign(nowMs);
-        int heardEpoch = member.isClassic() ? member.epoch : beat.memberEpoch();
-        boolean moved = handover.advance(member, beat.owned(), heardEpoch, nowMs);
+        int acknowledgedEpoch = member.isClassic() ? member.epoch : heartbeat.memberEpoch();
+        boolean isAssignmentChanged = reconciler.reconcile(member, heartbeat.owned(), acknowledgedEpoch, nowMs);
         if (member.isClassic()) {
-            sessions.awaitRelease(member, nowMs); // Runs until it sends SyncGroup.
+            timeouts.startRebalanceTimeout(member, nowMs); // Runs until it sends SyncGroup.
         }
-        boolean waits = member.waits || target.isOutdated();
-        return new Answer(
+        boolean isWaiting = member.hasUnreleasedPartitions || target.isOutdated();
+        return new ConsumerHeartbeatResult(
                 Errors.NONE,
                 "",
                 member.id,
                 member.epoch,
-                waits ? settings.waitingIntervalMs() : settings.heartbeatIntervalMs(),
-                moved || isBehind || beat.isWhole()
+                isWaiting ? settings.waitingIntervalMs() : settings.heartbeatIntervalMs(),
+                isAssignmentChanged || isBehind || heartbeat.isFullRequest()
                         ? Optional.of(member.assigned())
                         : Optional.empty());
     }
@@ -312,61 +312,61 @@ public final class ConsumerGroup {
         }
         var assignor = Assignors.get(assignorName());
         target.assign(assignor, settings.assignmentIntervalMs(), nowMs)
-                .ifPresent(moves -> diary.close(nowMs, target.epoch(), members.size(), moves));
+                .ifPresent(movedPartitions -> pendingReasons.completeRebalance(nowMs, target.epoch(), members.size(), movedPartitions));
     }
 
-    private Answer onLeave(Heartbeat goodbye, Topics topics, long nowMs) {
-        var error = members.refusal(goodbye.memberId(), goodbye.instanceId());
+    private ConsumerHeartbeatResult onLeave(ConsumerHeartbeat leave, TopicsSnapshot topics, long nowMs) {
+        var error = members.validateMember(leave.memberId(), leave.instanceId());
         if (error != Errors.NONE) {
-            return Answer.refused(error, "The member is not in the group.");
+            return ConsumerHeartbeatResult.rejected(error, "The member is not in the group.");
         }
-        var member = members.get(goodbye.memberId());
-        if (goodbye.memberEpoch() == Heartbeat.AWAY && member.instanceId.isPresent()) {
+        var member = members.get(leave.memberId());
+        if (leave.memberEpoch() == ConsumerHeartbeat.LEAVING_TEMPORARILY && member.instanceId.isPresent()) {
             // The member keeps its partitions until its session times out.
-            member.epoch = Heartbeat.AWAY;
+            member.epoch = ConsumerHeartbeat.LEAVING_TEMPORARILY;
             member.previousEpoch = 0;
-            members.release(member, member.leaving);
-            member.leaving = Set.of();
-            sessions.onFollowed(member);
+            members.release(member, member.pendingRevocation);
+            member.pendingRevocation = Set.of();
+            timeouts.maybeCancelRebalanceTimeout(member);
             member.assignmentEpochs.replaceAll((_, _) -> 0);
-            members.changed(member);
+            members.markChanged(member);
         } else {
             refreshTopics(topics);
-            remove(member, member.cause(Kind.LEFT, "left"), nowMs);
+            remove(member, member.rebalanceReason(Kind.LEFT, "left"), nowMs);
         }
-        return Answer.gone(goodbye);
+        return ConsumerHeartbeatResult.left(leave);
     }
 
-    private void remove(ConsumerMember member, Cause why, long nowMs) {
+    private void remove(ConsumerMember member, RebalanceReason reason, long nowMs) {
         members.remove(member);
         target.onSubscriptionChanged();
-        outdate(why);
+        bumpGroupEpoch(reason);
         if (members.size() == 0) {
             target.onEmpty();
             stateSinceMs = nowMs;
-            diary.close(nowMs, target.groupEpoch(), 0, Moves.NONE);
+            pendingReasons.completeRebalance(nowMs, target.groupEpoch(), 0, MovedPartitions.NONE);
         }
     }
 
-    private void outdate(Cause why) {
-        target.outdate();
-        diary.note(why);
+    private void bumpGroupEpoch(RebalanceReason reason) {
+        target.bumpGroupEpoch();
+        pendingReasons.add(reason);
     }
 
     /// Removes the members whose session timeout or rebalance timeout has elapsed.
     public void expire(long nowMs) {
-        for (var member : sessions.takeExpired(nowMs)) {
-            remove(member, whyExpired(member, nowMs), nowMs);
+        for (var member : timeouts.takeExpired(nowMs)) {
+            remove(member, timeoutReason(member, nowMs), nowMs);
             target.endRequest();
         }
     }
 
-    private Cause whyExpired(ConsumerMember member, long nowMs) {
+    private RebalanceReason timeoutReason(ConsumerMember member, long nowMs) {
         return member.sessionDeadlineMs <= nowMs
-                ? member.cause(
+                ? member.rebalanceReason(
                         Kind.SILENT,
                         "timed out: no heartbeat for %s ms".formatted(member.sessionTimeoutMs(settings)))
-                : member.cause(
+                : member.rebalanceReason(
                         Kind.STOPPED_POLLING,
                         "did not acknowledge an assignment change within %s ms"
                                 .formatted(member.rebalanceTimeoutMs));
@@ -378,9 +378,9 @@ public final class ConsumerGroup {
     ///
     /// @return [Errors#REBALANCE_IN_PROGRESS] if the member must rejoin
     public Errors classicHeartbeat(
-            GenerationMember who, Topics topics, ConsumerGroupSettings current, long nowMs) {
+            ClassicMemberIdentity identity, TopicsSnapshot topics, ConsumerGroupSettings current, long nowMs) {
         settings = current;
-        var error = classics.check(who);
+        var error = classicMembers.validate(identity);
         if (error != Errors.NONE) {
             return error;
         }
@@ -388,18 +388,18 @@ public final class ConsumerGroup {
                 topics,
                 () -> {
                     assign(nowMs);
-                    return classics.heartbeat(who, settings, nowMs);
+                    return classicMembers.heartbeat(identity, settings, nowMs);
                 });
     }
 
     /// Processes the SyncGroup request of a classic protocol member. [#assigned(String)] returns
     /// its assignment.
-    public Errors classicSync(GenerationMember who, long nowMs) {
-        return classics.sync(who, settings, nowMs);
+    public Errors classicSync(ClassicMemberIdentity identity, long nowMs) {
+        return classicMembers.sync(identity, settings, nowMs);
     }
 
-    public ClassicMembers classics() {
-        return classics;
+    public ClassicProtocolMembers classicMembers() {
+        return classicMembers;
     }
 
     /// Returns the member's current assignment, without the partitions pending revocation.
@@ -412,29 +412,29 @@ public final class ConsumerGroup {
     /// client. Must be called within [#inOneEpoch].
     ///
     /// @param memberId may be empty for a static member
-    /// @param why completes a sentence whose subject is the member
-    public Errors takeOut(
-            String memberId, Optional<String> instanceId, Kind kind, String why, long nowMs) {
-        var member = memberId.isEmpty() ? members.ofInstance(instanceId) : members.get(memberId);
+    /// @param action completes a sentence whose subject is the member
+    public Errors removeMember(
+            String memberId, Optional<String> instanceId, Kind kind, String action, long nowMs) {
+        var member = memberId.isEmpty() ? members.byInstanceId(instanceId) : members.get(memberId);
         if (member == null) {
             return Errors.UNKNOWN_MEMBER_ID;
         }
-        var error = members.refusal(member.id, instanceId);
+        var error = members.validateMember(member.id, instanceId);
         if (error == Errors.NONE) {
-            remove(member, member.cause(kind, why), nowMs);
+            remove(member, member.rebalanceReason(kind, action), nowMs);
         }
         return error;
     }
 
     /// Returns the rebalances since the last call.
-    public List<Episode> takeEpisodes() {
-        return diary.take();
+    public List<RebalanceEvent> takeRebalanceEvents() {
+        return pendingReasons.takeEvents();
     }
 
     /// Returns the time by which [#expire(long)] must be called, or [Long#MAX_VALUE] if no timeout
     /// is pending.
     public long wakeAtMs() {
-        return sessions.wakeAtMs();
+        return timeouts.wakeAtMs();
     }
 
     // ---- offsets ----
@@ -444,8 +444,8 @@ public final class ConsumerGroup {
     }
 
     /// The names of the topics that the members subscribe to; empty while they are not known.
-    public Optional<Set<String>> subscribed() {
-        return target.subscribed();
+    public Optional<Set<String>> subscribedTopics() {
+        return target.subscribedTopics();
     }
 
     // ---- saving ----
@@ -471,7 +471,7 @@ public final class ConsumerGroup {
         return members.mayBeginSave();
     }
 
-    /// Returns the changes since the last save. No other save may begin until [#decided(boolean)]
+    /// Returns the changes since the last save. No other save may begin until [#onSaveCompleted(boolean)]
     /// is called.
     public ChangeConsumerGroup beginSave(int coordinatorEpoch) {
         var ids = members.beginSave();
@@ -481,7 +481,7 @@ public final class ConsumerGroup {
                 stateSinceMs,
                 members.all().stream()
                         .filter(member -> ids.contains(member.id))
-                        .map(ConsumerMember::saved)
+                        .map(ConsumerMember::toImage)
                         .toList(),
                 ids.stream().filter(id -> members.get(id) == null).sorted().toList(),
                 members.isNew(),
@@ -490,8 +490,8 @@ public final class ConsumerGroup {
 
     /// @param saved false if the save was rejected or its outcome is unknown; its changes are then
     ///     included in the next save
-    public void decided(boolean saved) {
-        members.decided(saved);
+    public void onSaveCompleted(boolean saved) {
+        members.onSaveCompleted(saved);
     }
 
     // ---- views ----
@@ -504,7 +504,7 @@ public final class ConsumerGroup {
         if (target.isOutdated()) {
             return "Assigning";
         }
-        return members.all().stream().allMatch(handover::isThere) ? "Stable" : "Reconciling";
+        return members.all().stream().allMatch(reconciler::isReconciled) ? "Stable" : "Reconciling";
     }
 
     public ConsumerGroupView view() {
@@ -516,7 +516,7 @@ public final class ConsumerGroup {
                 assignorName(),
                 members.all().stream()
                         .map(member ->
-                                new ConsumerGroupView.Member(member.saved(), target.of(member)))
+                                new ConsumerGroupView.Member(member.toImage(), target.of(member)))
                         .toList());
     }
 

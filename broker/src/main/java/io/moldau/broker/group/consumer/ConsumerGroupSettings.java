@@ -32,20 +32,20 @@ public record ConsumerGroupSettings(
                 Assignors.ALL);
     }
 
-    /// @param ofGroup the group's validated config overrides, by their Kafka names
-    public ConsumerGroupSettings with(Map<String, String> ofGroup) {
+    /// @param groupConfigs the group's validated config overrides, by their Kafka names
+    public ConsumerGroupSettings withOverrides(Map<String, String> groupConfigs) {
         return new ConsumerGroupSettings(
-                of(ofGroup, "consumer.session.timeout.ms", sessionTimeoutMs),
-                of(ofGroup, "consumer.heartbeat.interval.ms", heartbeatIntervalMs),
-                of(ofGroup, "consumer.assignment.interval.ms", assignmentIntervalMs),
+                intConfig(groupConfigs, "consumer.session.timeout.ms", sessionTimeoutMs),
+                intConfig(groupConfigs, "consumer.heartbeat.interval.ms", heartbeatIntervalMs),
+                intConfig(groupConfigs, "consumer.assignment.interval.ms", assignmentIntervalMs),
                 maxSize,
                 migration,
                 assignors);
     }
 
-    private static int of(Map<String, String> ofGroup, String name, int otherwise) {
-        var set = ofGroup.get(name);
-        return set == null ? otherwise : Integer.parseInt(set.strip());
+    private static int intConfig(Map<String, String> groupConfigs, String name, int defaultValue) {
+        var value = groupConfigs.get(name);
+        return value == null ? defaultValue : Integer.parseInt(value.strip());
     }
 
     int waitingIntervalMs() {

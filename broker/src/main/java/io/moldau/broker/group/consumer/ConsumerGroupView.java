@@ -17,7 +17,7 @@ public record ConsumerGroupView(
         String assignorName,
         List<Member> members) {
 
-    /// @param known its partitions include those pending revocation
+    /// @param image its partitions include those pending revocation
     /// @param target its target assignment
-    public record Member(ConsumerGroupImage.Member known, Set<PartitionId> target) {}
+    public record Member(ConsumerGroupImage.Member image, Set<PartitionId> target) {}
 }

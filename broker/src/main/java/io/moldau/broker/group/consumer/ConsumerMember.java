@@ -1,7 +1,7 @@
 package io.moldau.broker.group.consumer;
 
-import io.moldau.broker.group.story.Cause;
-import io.moldau.broker.group.story.Cause.Kind;
+import io.moldau.broker.group.history.RebalanceReason;
+import io.moldau.broker.group.history.RebalanceReason.Kind;
 import io.moldau.metadata.ConsumerGroupImage;
 import io.moldau.metadata.ConsumerGroupImage.Classic;
 import io.moldau.metadata.PartitionId;
@@ -27,7 +27,7 @@ final class ConsumerMember {
     String clientId = "";
     String clientHost = "";
     int rebalanceTimeoutMs;
-    Subscription subscription = Subscription.NONE;
+    MemberSubscription subscription = MemberSubscription.NONE;
 
     /// The last resolution of its regular expression with its own principal, on this coordinator.
     @Nullable ResolvedRegex resolvedRegex;
@@ -49,18 +49,18 @@ final class ConsumerMember {
     final Set<PartitionId> partitions = assignmentEpochs.keySet();
 
     /// The partitions that the member has been asked to revoke.
-    Set<PartitionId> leaving = Set.of();
+    Set<PartitionId> pendingRevocation = Set.of();
 
     /// True after a coordinator failover, until the next response. The previous coordinator may
     /// have asked the member to revoke partitions that it now keeps, so that response must contain
     /// the full assignment.
-    boolean isToldByOthers;
+    boolean needsFullAssignment;
 
     /// True if other members still own partitions of this member's target assignment.
-    boolean waits;
+    boolean hasUnreleasedPartitions;
 
     long sessionDeadlineMs = NEVER;
-    long releaseDeadlineMs = NEVER;
+    long revocationDeadlineMs = NEVER;
 
     ConsumerMember(String id, Optional<String> instanceId) {
         this.id = id;
@@ -75,7 +75,7 @@ final class ConsumerMember {
         member.clientHost = saved.clientHost();
         member.rebalanceTimeoutMs = saved.rebalanceTimeoutMs();
         member.subscription =
-                new Subscription(
+                new MemberSubscription(
                         Set.copyOf(saved.topics()),
                         Optional.ofNullable(saved.topicRegex()),
                         Set.of());
@@ -89,11 +89,11 @@ final class ConsumerMember {
                     partition, saved.assignmentEpochs().getOrDefault(partition, fallback));
         }
         member.classic = Optional.ofNullable(saved.classic());
-        member.isToldByOthers = true;
+        member.needsFullAssignment = true;
         return member;
     }
 
-    ConsumerGroupImage.Member saved() {
+    ConsumerGroupImage.Member toImage() {
         return new ConsumerGroupImage.Member(
                 id,
                 instanceId.orElse(null),
@@ -127,15 +127,15 @@ final class ConsumerMember {
     }
 
     /// Returns true if the heartbeat changes the subscription or the requested assignor.
-    private boolean wantsOther(Heartbeat beat) {
-        return !wanted(beat).equals(subscription)
-                || (beat.assignor().isPresent() && !beat.assignor().equals(assignor));
+    private boolean changesSubscriptionOrAssignor(ConsumerHeartbeat heartbeat) {
+        return !subscriptionAfter(heartbeat).equals(subscription)
+                || (heartbeat.assignor().isPresent() && !heartbeat.assignor().equals(assignor));
     }
 
-    private Subscription wanted(Heartbeat beat) {
-        var regex = beat.regexOr(subscription.regex());
-        return new Subscription(
-                beat.topics().map(Set::copyOf).orElse(subscription.topics()),
+    private MemberSubscription subscriptionAfter(ConsumerHeartbeat heartbeat) {
+        var regex = heartbeat.regexOr(subscription.regex());
+        return new MemberSubscription(
+                heartbeat.topics().map(Set::copyOf).orElse(subscription.topics()),
                 regex,
                 regex.equals(subscription.regex()) ? subscription.regexTopics() : Set.of());
     }
@@ -143,44 +143,44 @@ final class ConsumerMember {
     /// Applies the member's fields from a heartbeat.
     ///
     /// @return whether any field changed
-    boolean learn(Heartbeat beat) {
-        var speaks = beat.memberEpoch() == Heartbeat.JOINING ? beat.classic() : classic;
-        boolean isNews =
-                wantsOther(beat)
-                        || !speaks.equals(classic)
-                        || (beat.rackId().isPresent() && !beat.rackId().equals(rackId))
-                        || (beat.rebalanceTimeoutMs() >= 0
-                                && beat.rebalanceTimeoutMs() != rebalanceTimeoutMs)
-                        || !beat.clientId().equals(clientId)
-                        || !beat.clientHost().equals(clientHost);
-        subscription = wanted(beat);
-        classic = speaks;
-        assignor = isClassic() ? Optional.empty() : beat.assignor().or(() -> assignor);
-        rackId = beat.rackId().or(() -> rackId);
+    boolean update(ConsumerHeartbeat heartbeat) {
+        var newClassic = heartbeat.memberEpoch() == ConsumerHeartbeat.JOINING ? heartbeat.classic() : classic;
+        boolean isChanged =
+                changesSubscriptionOrAssignor(heartbeat)
+                        || !newClassic.equals(classic)
+                        || (heartbeat.rackId().isPresent() && !heartbeat.rackId().equals(rackId))
+                        || (heartbeat.rebalanceTimeoutMs() >= 0
+                                && heartbeat.rebalanceTimeoutMs() != rebalanceTimeoutMs)
+                        || !heartbeat.clientId().equals(clientId)
+                        || !heartbeat.clientHost().equals(clientHost);
+        subscription = subscriptionAfter(heartbeat);
+        classic = newClassic;
+        assignor = isClassic() ? Optional.empty() : heartbeat.assignor().or(() -> assignor);
+        rackId = heartbeat.rackId().or(() -> rackId);
         rebalanceTimeoutMs =
-                beat.rebalanceTimeoutMs() >= 0 ? beat.rebalanceTimeoutMs() : rebalanceTimeoutMs;
-        clientId = beat.clientId();
-        clientHost = beat.clientHost();
-        return isNews;
+                heartbeat.rebalanceTimeoutMs() >= 0 ? heartbeat.rebalanceTimeoutMs() : rebalanceTimeoutMs;
+        clientId = heartbeat.clientId();
+        clientHost = heartbeat.clientHost();
+        return isChanged;
     }
 
     /// Returns the owned partitions that are not pending revocation.
     Set<PartitionId> assigned() {
-        if (leaving.isEmpty()) {
+        if (pendingRevocation.isEmpty()) {
             return PartitionId.copyOf(partitions);
         }
         var assigned = new HashSet<>(partitions);
-        assigned.removeAll(leaving);
+        assigned.removeAll(pendingRevocation);
         return Collections.unmodifiableSet(assigned);
     }
 
     /// Creates a rebalance reason that names this member.
-    Cause cause(Kind kind, String what) {
-        return new Cause(kind, id, clientId, described() + " " + what);
+    RebalanceReason rebalanceReason(Kind kind, String action) {
+        return new RebalanceReason(kind, id, clientId, description() + " " + action);
     }
 
-    boolean isAway() {
-        return epoch == Heartbeat.AWAY;
+    boolean hasLeftTemporarily() {
+        return epoch == ConsumerHeartbeat.LEAVING_TEMPORARILY;
     }
 
     boolean isClassic() {
@@ -189,10 +189,10 @@ final class ConsumerMember {
 
     /// Returns true if the member supports this classic protocol. Always true for a consumer
     /// protocol member.
-    boolean offers(String protocol) {
-        return classic.map(said ->
-                        said.protocols().stream()
-                                .anyMatch(offered -> offered.name().equals(protocol)))
+    boolean supportsProtocol(String protocol) {
+        return classic.map(metadata ->
+                        metadata.protocols().stream()
+                                .anyMatch(supported -> supported.name().equals(protocol)))
                 .orElse(true);
     }
 
@@ -202,7 +202,7 @@ final class ConsumerMember {
     }
 
     /// Identifies the member in log messages and rebalance reasons.
-    String described() {
+    String description() {
         return "%s (client %s %s%s)"
                 .formatted(
                         id, clientId, clientHost, instanceId.map(i -> ", static " + i).orElse(""));

@@ -24,7 +24,7 @@ final class ConsumerMembers {
     /// The ids of the members that were added, changed or removed since the last save began.
     private final Set<String> unsaved = new HashSet<>();
 
-    private Set<String> underWay = Set.of();
+    private Set<String> inFlight = Set.of();
 
     /// True until the first save succeeds. Until then the store may contain another group with the
     /// same id.
@@ -33,7 +33,7 @@ final class ConsumerMembers {
     void add(ConsumerMember member) {
         members.put(member.id, member);
         member.instanceId.ifPresent(instance -> byInstance.put(instance, member));
-        member.partitions.forEach(partition -> own(partition, member));
+        member.partitions.forEach(partition -> setOwner(partition, member));
         unsaved.add(member.id);
     }
 
@@ -44,7 +44,7 @@ final class ConsumerMembers {
         unsaved.add(member.id);
     }
 
-    private void own(PartitionId partition, ConsumerMember member) {
+    private void setOwner(PartitionId partition, ConsumerMember member) {
         var other = owners.put(partition, member);
         check(
                 other == null || other.equals(member),
@@ -57,11 +57,11 @@ final class ConsumerMembers {
     /// Assigns the partition to the member unless it has an owner.
     ///
     /// @return whether the partition was assigned
-    boolean take(ConsumerMember member, PartitionId partition, int assignmentEpoch) {
+    boolean tryAssign(ConsumerMember member, PartitionId partition, int assignmentEpoch) {
         if (owners.containsKey(partition)) {
             return false;
         }
-        own(partition, member);
+        setOwner(partition, member);
         member.assignmentEpochs.put(partition, assignmentEpoch);
         unsaved.add(member.id);
         return true;
@@ -77,7 +77,7 @@ final class ConsumerMembers {
         unsaved.add(member.id);
     }
 
-    void changed(ConsumerMember member) {
+    void markChanged(ConsumerMember member) {
         unsaved.add(member.id);
     }
 
@@ -85,18 +85,18 @@ final class ConsumerMembers {
         return members.get(id);
     }
 
-    @Nullable ConsumerMember ofInstance(Optional<String> instanceId) {
+    @Nullable ConsumerMember byInstanceId(Optional<String> instanceId) {
         return instanceId.map(byInstance::get).orElse(null);
     }
 
     /// Validates the member id and the instance id of a request.
-    Errors refusal(String memberId, Optional<String> instanceId) {
+    Errors validateMember(String memberId, Optional<String> instanceId) {
         if (instanceId.isPresent()) {
-            var holder = ofInstance(instanceId);
-            if (holder == null) {
+            var staticMember = byInstanceId(instanceId);
+            if (staticMember == null) {
                 return Errors.UNKNOWN_MEMBER_ID;
             }
-            if (!holder.id.equals(memberId)) {
+            if (!staticMember.id.equals(memberId)) {
                 return Errors.FENCED_INSTANCE_ID;
             }
         }
@@ -109,7 +109,7 @@ final class ConsumerMembers {
     }
 
     /// Returns a copy, so that members can be removed during iteration.
-    List<ConsumerMember> listed() {
+    List<ConsumerMember> snapshot() {
         return List.copyOf(members.values());
     }
 
@@ -125,7 +125,7 @@ final class ConsumerMembers {
 
     /// Returns true if the member's current state, or its removal, is saved.
     boolean isSaved(String memberId) {
-        return !unsaved.contains(memberId) && !underWay.contains(memberId);
+        return !unsaved.contains(memberId) && !inFlight.contains(memberId);
     }
 
     Set<String> unsaved() {
@@ -133,12 +133,12 @@ final class ConsumerMembers {
     }
 
     boolean isSaved() {
-        return unsaved.isEmpty() && underWay.isEmpty();
+        return unsaved.isEmpty() && inFlight.isEmpty();
     }
 
     /// Returns true if there are unsaved changes and no save is in flight.
     boolean mayBeginSave() {
-        return !unsaved.isEmpty() && underWay.isEmpty();
+        return !unsaved.isEmpty() && inFlight.isEmpty();
     }
 
     /// Returns true if the next save contains all members and replaces the stored group.
@@ -146,20 +146,20 @@ final class ConsumerMembers {
         return isNew;
     }
 
-    /// Starts a save and returns the ids of its members. [#decided(boolean)] completes it.
+    /// Starts a save and returns the ids of its members. [#onSaveCompleted(boolean)] completes it.
     Set<String> beginSave() {
-        check(underWay.isEmpty(), "a save of %s members is already in flight", underWay.size());
-        underWay = Set.copyOf(unsaved);
+        check(inFlight.isEmpty(), "a save of %s members is already in flight", inFlight.size());
+        inFlight = Set.copyOf(unsaved);
         unsaved.clear();
-        return underWay;
+        return inFlight;
     }
 
-    void decided(boolean saved) {
+    void onSaveCompleted(boolean saved) {
         if (saved) {
             isNew = false;
         } else {
-            unsaved.addAll(underWay);
+            unsaved.addAll(inFlight);
         }
-        underWay = Set.of();
+        inFlight = Set.of();
     }
 }

@@ -22,63 +22,63 @@ final class RangeAssignor implements Assignor {
 
     @Override
     public Map<String, Set<PartitionId>> assign(
-            List<Subscriber> subscribers, Map<Uuid, Integer> partitionCounts, Racks racks) {
-        var ranks = new HashMap<Uuid, TreeMap<Integer, String>>();
-        var firsts = new HashMap<String, Integer>();
-        var shares = new HashMap<String, Set<PartitionId>>();
+            List<Subscriber> subscribers, Map<Uuid, Integer> partitionCounts, RackTopology racks) {
+        var ownersByTopic = new HashMap<Uuid, TreeMap<Integer, String>>();
+        var firstPartitions = new HashMap<String, Integer>();
+        var assignments = new HashMap<String, Set<PartitionId>>();
         for (var member : subscribers) {
-            shares.put(member.memberId(), new HashSet<>());
-            for (var partition : member.present()) {
+            assignments.put(member.memberId(), new HashSet<>());
+            for (var partition : member.currentTarget()) {
                 int index = partition.partition();
-                firsts.merge(member.memberId(), index, Math::min);
-                ranks.computeIfAbsent(partition.topicId(), _ -> new TreeMap<>())
+                firstPartitions.merge(member.memberId(), index, Math::min);
+                ownersByTopic.computeIfAbsent(partition.topicId(), _ -> new TreeMap<>())
                         .put(index, member.memberId());
             }
         }
-        var inOrder = new ArrayList<>(subscribers);
-        inOrder.sort(
+        var sortedMembers = new ArrayList<>(subscribers);
+        sortedMembers.sort(
                 Comparator.comparingInt((Subscriber member) ->
-                                firsts.getOrDefault(member.memberId(), Integer.MAX_VALUE))
+                                firstPartitions.getOrDefault(member.memberId(), Integer.MAX_VALUE))
                         .thenComparing(Subscriber::memberId));
-        readers(inOrder)
-                .forEach((topic, readers) -> {
-                    var present = ranks.getOrDefault(topic, new TreeMap<>()).values();
+        membersByTopic(sortedMembers)
+                .forEach((topic, memberIds) -> {
+                    var currentOwners = ownersByTopic.getOrDefault(topic, new TreeMap<>()).values();
                     int count = partitionCounts.get(topic);
-                    cut(topic, count, ranked(readers, present, count), shares);
+                    assignRanges(topic, count, ranked(memberIds, currentOwners, count), assignments);
                 });
-        return shares;
+        return assignments;
     }
 
     /// Returns the subscribers of each topic, in order. Usually all topics have the same
     /// subscribers.
-    private static Map<Uuid, Set<String>> readers(List<Subscriber> inOrder) {
-        var readers = new HashMap<Uuid, Set<String>>();
-        if (UniformAssignor.areAlike(inOrder)) {
+    private static Map<Uuid, Set<String>> membersByTopic(List<Subscriber> sortedMembers) {
+        var byTopic = new HashMap<Uuid, Set<String>>();
+        if (UniformAssignor.isHomogeneous(sortedMembers)) {
             var all = new LinkedHashSet<String>();
-            inOrder.forEach(member -> all.add(member.memberId()));
-            inOrder.stream()
+            sortedMembers.forEach(member -> all.add(member.memberId()));
+            sortedMembers.stream()
                     .limit(1)
-                    .forEach(member -> member.topics().forEach(topic -> readers.put(topic, all)));
-            return readers;
+                    .forEach(member -> member.topics().forEach(topic -> byTopic.put(topic, all)));
+            return byTopic;
         }
-        for (var member : inOrder) {
+        for (var member : sortedMembers) {
             for (var topic : member.topics()) {
-                readers.computeIfAbsent(topic, _ -> new LinkedHashSet<>()).add(member.memberId());
+                byTopic.computeIfAbsent(topic, _ -> new LinkedHashSet<>()).add(member.memberId());
             }
         }
-        return readers;
+        return byTopic;
     }
 
     /// Selects at most one member per partition. Members that already have partitions of the topic
     /// come first, in partition order.
-    private static List<String> ranked(Set<String> readers, Iterable<String> present, int count) {
+    private static List<String> ranked(Set<String> memberIds, Iterable<String> currentOwners, int count) {
         var ranked = new LinkedHashSet<String>();
-        for (var memberId : present) {
-            if (readers.contains(memberId)) {
+        for (var memberId : currentOwners) {
+            if (memberIds.contains(memberId)) {
                 ranked.add(memberId);
             }
         }
-        for (var memberId : readers) {
+        for (var memberId : memberIds) {
             if (ranked.size() >= count) {
                 break;
             }
@@ -87,19 +87,19 @@ final class RangeAssignor implements Assignor {
         return List.copyOf(ranked);
     }
 
-    private static void cut(
-            Uuid topic, int count, List<String> readers, Map<String, Set<PartitionId>> shares) {
+    private static void assignRanges(
+            Uuid topic, int count, List<String> memberIds, Map<String, Set<PartitionId>> assignments) {
         if (count == 0) {
             return;
         }
-        int least = count / readers.size();
-        int withOneMore = count % readers.size();
+        int minQuota = count / memberIds.size();
+        int extraPartitions = count % memberIds.size();
         int next = 0;
-        for (int i = 0; i < readers.size() && next < count; i++) {
-            int end = next + least + (i < withOneMore ? 1 : 0);
-            var share = shares.get(readers.get(i));
+        for (int i = 0; i < memberIds.size() && next < count; i++) {
+            int end = next + minQuota + (i < extraPartitions ? 1 : 0);
+            var assignment = assignments.get(memberIds.get(i));
             while (next < end) {
-                share.add(new PartitionId(topic, next++));
+                assignment.add(new PartitionId(topic, next++));
             }
         }
     }

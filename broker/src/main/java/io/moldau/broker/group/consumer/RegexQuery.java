@@ -7,7 +7,7 @@ import java.util.Set;
 ///
 /// @param principal of the member's connection; empty without an authorizer
 /// @param aclVersion changes whenever the authorizer may decide differently
-public record RegexQuery(String regex, Topics topics, String principal, long aclVersion) {
+public record RegexQuery(String regex, TopicsSnapshot topics, String principal, long aclVersion) {
     /// The names of the matching topics, before authorization.
     public Set<String> matches() {
         return topics.matching(regex);

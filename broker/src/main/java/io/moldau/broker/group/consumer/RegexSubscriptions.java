@@ -20,7 +20,7 @@ final class RegexSubscriptions {
     }
 
     /// Estimates the topics of restored members: the matching topics that the group consumes.
-    void estimate(Topics topics) {
+    void estimate(TopicsSnapshot topics) {
         var consumed = names(members.owned(), topics);
         for (var member : members.all()) {
             member.subscription
@@ -33,7 +33,7 @@ final class RegexSubscriptions {
     /// Sets the topics of a member during its heartbeat.
     ///
     /// @param resolved null if the previous result still applies, or if the authorizer failed
-    void update(ConsumerMember member, @Nullable ResolvedRegex resolved, Topics topics) {
+    void update(ConsumerMember member, @Nullable ResolvedRegex resolved, TopicsSnapshot topics) {
         var regex = member.subscription.regex().orElse(null);
         var previous = isFor(regex, member.resolvedRegex) ? member.resolvedRegex : null;
         var current = isFor(regex, resolved) ? resolved : previous;
@@ -74,7 +74,7 @@ final class RegexSubscriptions {
         member.subscription = member.subscription.withRegexTopics(topics);
     }
 
-    private static Set<String> names(Collection<PartitionId> partitions, Topics topics) {
+    private static Set<String> names(Collection<PartitionId> partitions, TopicsSnapshot topics) {
         return partitions.stream()
                 .map(partition -> topics.nameOf(partition.topicId()))
                 .filter(Objects::nonNull)

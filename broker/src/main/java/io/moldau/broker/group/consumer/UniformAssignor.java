@@ -12,83 +12,83 @@ import org.apache.kafka.common.Uuid;
 
 /// Assigns each member the same number of partitions, within one, and moves as few partitions as
 /// possible. A partition that moves preferably goes to a member in a rack with one of its replicas.
-/// [UnlikeShares] handles groups whose members have different subscriptions.
+/// [HeterogeneousAssignmentBuilder] handles groups whose members have different subscriptions.
 final class UniformAssignor implements Assignor {
-    static final Comparator<PartitionId> IN_ORDER =
+    static final Comparator<PartitionId> PARTITION_ORDER =
             Comparator.comparingInt(PartitionId::partition).thenComparing(PartitionId::topicId);
 
     @Override
     public Map<String, Set<PartitionId>> assign(
-            List<Subscriber> subscribers, Map<Uuid, Integer> partitionCounts, Racks racks) {
+            List<Subscriber> subscribers, Map<Uuid, Integer> partitionCounts, RackTopology racks) {
         if (subscribers.isEmpty()) {
             return Map.of();
         }
-        return areAlike(subscribers)
-                ? evenShares(subscribers, partitionCounts, racks)
-                : new UnlikeShares(subscribers, partitionCounts).assign();
+        return isHomogeneous(subscribers)
+                ? assignHomogeneous(subscribers, partitionCounts, racks)
+                : new HeterogeneousAssignmentBuilder(subscribers, partitionCounts).assign();
     }
 
-    static boolean areAlike(List<Subscriber> subscribers) {
+    static boolean isHomogeneous(List<Subscriber> subscribers) {
         return subscribers.stream()
                 .allMatch(member -> member.topics().equals(subscribers.getFirst().topics()));
     }
 
-    private static Map<String, Set<PartitionId>> evenShares(
-            List<Subscriber> subscribers, Map<Uuid, Integer> partitionCounts, Racks racks) {
-        var free = new HashSet<PartitionId>();
+    private static Map<String, Set<PartitionId>> assignHomogeneous(
+            List<Subscriber> subscribers, Map<Uuid, Integer> partitionCounts, RackTopology racks) {
+        var unassigned = new HashSet<PartitionId>();
         for (var topic : subscribers.getFirst().topics()) {
             for (int i = 0; i < partitionCounts.get(topic); i++) {
-                free.add(new PartitionId(topic, i));
+                unassigned.add(new PartitionId(topic, i));
             }
         }
-        int least = free.size() / subscribers.size();
-        int withOneMore = free.size() % subscribers.size();
-        var shares = new HashMap<String, Set<PartitionId>>();
+        int minQuota = unassigned.size() / subscribers.size();
+        int extraPartitions = unassigned.size() % subscribers.size();
+        var assignments = new HashMap<String, Set<PartitionId>>();
         for (var member : subscribers) {
-            var present = member.present().stream().filter(free::contains).toList();
+            var current = member.currentTarget().stream().filter(unassigned::contains).toList();
             // A member above the minimum keeps one extra partition while extras remain, because
             // giving that to another member would cost a move.
-            boolean oneMore = present.size() > least && withOneMore > 0;
-            withOneMore -= oneMore ? 1 : 0;
-            int size = oneMore ? least + 1 : least;
+            boolean keepsExtra = current.size() > minQuota && extraPartitions > 0;
+            extraPartitions -= keepsExtra ? 1 : 0;
+            int quota = keepsExtra ? minQuota + 1 : minQuota;
             var kept =
-                    present.size() <= size
-                            ? present
-                            : present.stream()
-                                    .sorted(nearFirst(member.memberId(), racks))
-                                    .limit(size)
+                    current.size() <= quota
+                            ? current
+                            : current.stream()
+                                    .sorted(rackLocalFirst(member.memberId(), racks))
+                                    .limit(quota)
                                     .toList();
-            kept.forEach(free::remove);
-            shares.put(member.memberId(), new HashSet<>(kept));
+            kept.forEach(unassigned::remove);
+            assignments.put(member.memberId(), new HashSet<>(kept));
         }
-        deal(free, subscribers, shares, least, withOneMore, racks);
-        return shares;
+        distribute(unassigned, subscribers, assignments, minQuota, extraPartitions, racks);
+        return assignments;
     }
 
     /// A member above its quota keeps its rack-local partitions first.
-    private static Comparator<PartitionId> nearFirst(String memberId, Racks racks) {
-        return Comparator.comparing((PartitionId p) -> !racks.areNear(memberId, p))
-                .thenComparing(IN_ORDER);
+    private static Comparator<PartitionId> rackLocalFirst(String memberId, RackTopology racks) {
+        return Comparator.comparing((PartitionId p) -> !racks.isRackLocal(memberId, p))
+                .thenComparing(PARTITION_ORDER);
     }
 
-    private static void deal(
-            Set<PartitionId> free,
+    private static void distribute(
+            Set<PartitionId> unassigned,
             List<Subscriber> subscribers,
-            Map<String, Set<PartitionId>> shares,
-            int least,
-            int withOneMore,
-            Racks racks) {
-        var dealer = new Dealer(racks);
-        int more = withOneMore;
+            Map<String, Set<PartitionId>> assignments,
+            int minQuota,
+            int extraPartitions,
+            RackTopology racks) {
+        var distributor = new RoundRobinDistributor(racks);
+        int remainingExtra = extraPartitions;
         for (var member : subscribers) {
-            var share = shares.get(member.memberId());
-            if (share.size() <= least) {
-                dealer.seat(member.memberId(), share, more > 0 ? least + 1 : least);
-                more--;
+            var assignment = assignments.get(member.memberId());
+            if (assignment.size() <= minQuota) {
+                distributor.addMember(member.memberId(), assignment, remainingExtra > 0 ? minQuota + 1 : minQuota);
+                remainingExtra--;
             }
         }
-        var cards = new ArrayList<>(free);
-        cards.sort(Comparator.comparing(PartitionId::topicId).thenComparing(IN_ORDER));
-        dealer.deal(cards);
+        var partitions = new ArrayList<>(unassigned);
+        partitions.sort(Comparator.comparing(PartitionId::topicId).thenComparing(PARTITION_ORDER));
+        distributor.distribute(partitions);
     }
 }

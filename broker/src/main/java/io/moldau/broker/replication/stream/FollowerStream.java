@@ -37,24 +37,24 @@ final class FollowerStream implements StreamObserver<FollowerFrame> {
     private static final OutgoingFrame EMPTY =
             new OutgoingFrame(LeaderHeader.getDefaultInstance(), Unpooled.EMPTY_BUFFER);
 
-    private final SendingSide side;
+    private final ReplicationSender replicationSender;
     private final ServerCallStreamObserver<RecordsFrame> call;
-    private final Map<Integer, Cursor> cursors = new ConcurrentHashMap<>();
+    private final Map<Integer, FollowerCursor> cursors = new ConcurrentHashMap<>();
     private final Map<Shard, ShardSender> senders = new ConcurrentHashMap<>();
     private final ConcurrentLinkedQueue<OutgoingFrame> outbox = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger toSend = new AtomicInteger();
-    private final AtomicInteger sentUnsettled = new AtomicInteger();
+    private final AtomicInteger queuedFrames = new AtomicInteger();
+    private final AtomicInteger inFlightBytes = new AtomicInteger();
     private long consumedBytes;
-    private final AtomicBoolean ended = new AtomicBoolean();
+    private final AtomicBoolean closed = new AtomicBoolean();
     private volatile Hello hello;
-    private volatile @Nullable Status refusal;
+    private volatile @Nullable Status errorStatus;
 
-    FollowerStream(SendingSide side, ServerCallStreamObserver<RecordsFrame> call) {
-        this.side = side;
+    FollowerStream(ReplicationSender replicationSender, ServerCallStreamObserver<RecordsFrame> call) {
+        this.replicationSender = replicationSender;
         this.call = call;
         call.setOnReadyThreshold(READY_BYTES);
         call.setOnReadyHandler(this::unblock);
-        call.setOnCancelHandler(this::end);
+        call.setOnCancelHandler(this::closeStream);
         send(EMPTY); // Tells the follower that the stream is established.
     }
 
@@ -68,76 +68,76 @@ final class FollowerStream implements StreamObserver<FollowerFrame> {
 
     /// Returns the record bytes that may be sent now. May be called from any thread.
     int credit() {
-        return call.isReady() ? side.windowBytes() - sentUnsettled.get() : 0;
+        return call.isReady() ? replicationSender.windowBytes() - inFlightBytes.get() : 0;
     }
 
     /// Sends `frame` after all earlier frames and releases it. The thread that finds the queue idle
     /// drains it for all threads. May be called from any thread.
     void send(OutgoingFrame frame) {
-        sentUnsettled.addAndGet(frame.recordsBytes());
+        inFlightBytes.addAndGet(frame.recordsBytes());
         outbox.add(frame);
-        if (toSend.getAndIncrement() > 0) {
+        if (queuedFrames.getAndIncrement() > 0) {
             return;
         }
         do {
             sendNow(outbox.poll());
-        } while (toSend.decrementAndGet() > 0);
+        } while (queuedFrames.decrementAndGet() > 0);
     }
 
     private void sendNow(OutgoingFrame frame) {
-        if (!ended.get()) {
+        if (!closed.get()) {
             call.onNext(frame);
             return;
         }
         frame.close();
-        if (refusal != null) {
-            call.onError(refusal.asRuntimeException());
-            refusal = null;
+        if (errorStatus != null) {
+            call.onError(errorStatus.asRuntimeException());
+            errorStatus = null;
         }
     }
 
     @Override
     public void onNext(FollowerFrame frame) {
-        if (frame.hasHello() && !begin(frame.getHello())) {
+        if (frame.hasHello() && !onHello(frame.getHello())) {
             return;
         }
         if (hello == null) {
             fail("the first frame must identify the follower");
             return;
         }
-        frame.getDoubtsList().forEach(this::doubt); // Before the handles are closed.
+        frame.getDoubtsList().forEach(this::onInvalidRecordsReport); // Before the handles are closed.
         frame.getClosedList().forEach(this::close);
         frame.getOpensList().forEach(this::open);
         acknowledge(frame.getAcksList());
-        settle(frame.getConsumedBytes());
+        releaseCredit(frame.getConsumedBytes());
     }
 
-    private boolean begin(Hello first) {
-        var refusal = side.refusalOf(first);
-        if (refusal != null) {
-            fail(refusal);
+    private boolean onHello(Hello first) {
+        var rejectionReason = replicationSender.rejectionReason(first);
+        if (rejectionReason != null) {
+            fail(rejectionReason);
             return false;
         }
         hello = first;
-        side.onBegun(this);
+        replicationSender.onStreamStarted(this);
         return true;
     }
 
     private void open(Open open) {
         var topicId = new Uuid(open.getTopicId().getHigh(), open.getTopicId().getLow());
-        var partition = side.partitions().find(topicId, open.getPartition());
+        var partition = replicationSender.partitions().find(topicId, open.getPartition());
         if (partition == null) {
-            send(refusal(open.getHandle(), Errors.UNKNOWN_TOPIC_ID));
+            send(rejectionFrame(open.getHandle(), Errors.UNKNOWN_TOPIC_ID));
             return;
         }
         var shard = partition.shard();
         var sender = senders.computeIfAbsent(shard, key -> new ShardSender(key, this));
-        var cursor = new Cursor(this, sender, partition, open.getHandle(), side.nextSession());
+        var cursor = new FollowerCursor(this, sender, partition, open.getHandle(), replicationSender.nextSession());
         cursors.put(open.getHandle(), cursor);
         shard.offer(() -> {
             // Once the follower has a newer stream, a late request on this one must not replace its
             // cursor.
-            if (!ended.get()) {
+            if (!closed.get()) {
                 partition.onOpened(
                         cursor,
                         open.getLeaderEpoch(),
@@ -145,14 +145,14 @@ final class FollowerStream implements StreamObserver<FollowerFrame> {
                         open.getLastFetchedEpoch());
             }
         });
-        if (ended.get()) { // The stream may have closed without seeing this cursor.
+        if (closed.get()) { // The stream may have closed without seeing this cursor.
             close(open.getHandle());
         }
     }
 
-    private static OutgoingFrame refusal(int handle, Errors error) {
-        var refused = Refused.newBuilder().setError(error.code()).setLeaderEpoch(-1);
-        var update = Update.newBuilder().setHandle(handle).setLeaderEpoch(-1).setRefused(refused);
+    private static OutgoingFrame rejectionFrame(int handle, Errors error) {
+        var rejection = Refused.newBuilder().setError(error.code()).setLeaderEpoch(-1);
+        var update = Update.newBuilder().setHandle(handle).setLeaderEpoch(-1).setRefused(rejection);
         return new OutgoingFrame(
                 LeaderHeader.newBuilder().addUpdates(update).build(), Unpooled.EMPTY_BUFFER);
     }
@@ -162,7 +162,7 @@ final class FollowerStream implements StreamObserver<FollowerFrame> {
             var ack = acks.getFirst();
             var cursor = cursors.get(ack.getHandle());
             if (cursor != null) {
-                cursor.partition().shard().offer(() -> acknowledged(cursor, ack));
+                cursor.partition().shard().offer(() -> deliverAck(cursor, ack));
             }
             return;
         }
@@ -174,41 +174,41 @@ final class FollowerStream implements StreamObserver<FollowerFrame> {
                         .add(ack);
             }
         }
-        byShard.forEach((shard, some) ->
+        byShard.forEach((shard, shardAcks) ->
                 shard.offer(() -> {
-                    for (var ack : some) {
+                    for (var ack : shardAcks) {
                         var cursor = cursors.get(ack.getHandle());
                         if (cursor != null) {
-                            acknowledged(cursor, ack);
+                            deliverAck(cursor, ack);
                         }
                     }
                 }));
     }
 
-    private static void acknowledged(Cursor cursor, Ack ack) {
-        if (!cursor.isEnded()) {
-            cursor.forgotBelow(ack.getLogStartOffset());
+    private static void deliverAck(FollowerCursor cursor, Ack ack) {
+        if (!cursor.isClosed()) {
+            cursor.updateLogStartOffset(ack.getLogStartOffset());
             cursor.partition().onAcknowledged(cursor, ack.getLogEndOffset());
         }
     }
 
-    private void doubt(Doubt doubt) {
-        var cursor = cursors.get(doubt.getHandle());
+    private void onInvalidRecordsReport(Doubt report) {
+        var cursor = cursors.get(report.getHandle());
         if (cursor != null) {
             var partition = cursor.partition();
             partition
                     .shard()
                     .offer(() -> {
-                        if (!cursor.isEnded()) {
-                            partition.onDoubted(cursor, doubt.getOffset());
+                        if (!cursor.isClosed()) {
+                            partition.onInvalidRecordsReported(cursor, report.getOffset());
                         }
                     });
         }
     }
 
-    private void settle(long totalBytes) {
+    private void releaseCredit(long totalBytes) {
         if (totalBytes > consumedBytes) {
-            sentUnsettled.addAndGet((int) (consumedBytes - totalBytes));
+            inFlightBytes.addAndGet((int) (consumedBytes - totalBytes));
             consumedBytes = totalBytes;
             unblock();
         }
@@ -221,34 +221,34 @@ final class FollowerStream implements StreamObserver<FollowerFrame> {
     private void close(int handle) {
         var cursor = cursors.remove(handle);
         if (cursor != null) {
-            cursor.partition().shard().offer(() -> lose(cursor));
+            cursor.partition().shard().offer(() -> closeCursor(cursor));
         }
     }
 
-    private static void lose(Cursor cursor) {
-        cursor.end();
-        cursor.partition().onLost(cursor);
+    private static void closeCursor(FollowerCursor cursor) {
+        cursor.close();
+        cursor.partition().onDisconnected(cursor);
     }
 
     /// Fails the stream. The error goes through the queue, because only the draining thread may
     /// close the call.
-    private void fail(String why) {
-        refusal = Status.FAILED_PRECONDITION.withDescription(why);
-        end();
+    private void fail(String reason) {
+        errorStatus = Status.FAILED_PRECONDITION.withDescription(reason);
+        closeStream();
         send(EMPTY);
     }
 
     /// Closes the stream from this side, because the follower has a newer stream or this node is
     /// shutting down.
-    void cut() {
-        if (!ended.get()) {
+    void disconnect() {
+        if (!closed.get()) {
             fail("the stream was replaced or the leader is shutting down");
         }
     }
 
     @Override
     public void onError(Throwable failure) {
-        end();
+        closeStream();
     }
 
     @Override
@@ -258,12 +258,12 @@ final class FollowerStream implements StreamObserver<FollowerFrame> {
 
     /// Notifies all partitions immediately that the follower has disconnected. The draining thread
     /// releases the frames that are still queued.
-    private void end() {
-        if (!ended.compareAndSet(false, true)) {
+    private void closeStream() {
+        if (!closed.compareAndSet(false, true)) {
             return;
         }
         if (hello != null) {
-            side.onEnded(this);
+            replicationSender.onStreamClosed(this);
         }
         List.copyOf(cursors.keySet()).forEach(this::close);
     }

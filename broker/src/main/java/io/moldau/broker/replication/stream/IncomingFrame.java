@@ -21,18 +21,18 @@ final class IncomingFrame implements RecordsFrame {
             WireFormat.WIRETYPE_LENGTH_DELIMITED | LeaderFrame.RECORDS_FIELD_NUMBER << 3;
 
     /// A per-thread buffer for records that span several network buffers.
-    private static final ThreadLocal<ByteBuffer> JOINED =
+    private static final ThreadLocal<ByteBuffer> COPY_BUFFER =
             ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(64 * 1024));
 
     private final LeaderHeader header;
-    private final List<ByteBuffer> pieces;
+    private final List<ByteBuffer> buffers;
     private final int recordsBytes;
     private final InputStream memory;
 
     private IncomingFrame(
-            LeaderHeader header, List<ByteBuffer> pieces, int recordsBytes, InputStream memory) {
+            LeaderHeader header, List<ByteBuffer> buffers, int recordsBytes, InputStream memory) {
         this.header = header;
-        this.pieces = pieces;
+        this.buffers = buffers;
         this.recordsBytes = recordsBytes;
         this.memory = memory;
     }
@@ -63,8 +63,8 @@ final class IncomingFrame implements RecordsFrame {
                 && in instanceof Detachable detachable
                 && source.byteBufferSupported()
                 && in.markSupported()) {
-            var pieces = pieces(in, source, length);
-            return new IncomingFrame(header, pieces, length, detachable.detach());
+            var buffers = buffers(in, source, length);
+            return new IncomingFrame(header, buffers, length, detachable.detach());
         }
         var copy = ByteBuffer.wrap(in.readNBytes(length));
         return new IncomingFrame(header, List.of(copy), length, InputStream.nullInputStream());
@@ -80,20 +80,20 @@ final class IncomingFrame implements RecordsFrame {
 
     /// Returns slices of the network buffers. The mark prevents skipped buffers from being
     /// released.
-    private static List<ByteBuffer> pieces(InputStream in, HasByteBuffer source, int length)
+    private static List<ByteBuffer> buffers(InputStream in, HasByteBuffer source, int length)
             throws IOException {
-        var pieces = new ArrayList<ByteBuffer>();
+        var buffers = new ArrayList<ByteBuffer>();
         in.mark(length);
         int left = length;
         while (left > 0) {
             var next = source.getByteBuffer();
             int count = Math.min(next.remaining(), left);
-            pieces.add(next.slice(next.position(), count));
+            buffers.add(next.slice(next.position(), count));
             in.skipNBytes(count);
             left -= count;
         }
         in.reset();
-        return pieces;
+        return buffers;
     }
 
     @Override
@@ -115,28 +115,28 @@ final class IncomingFrame implements RecordsFrame {
         }
         int index = 0;
         int start = 0;
-        while (offset >= start + pieces.get(index).remaining()) {
-            start += pieces.get(index++).remaining();
+        while (offset >= start + buffers.get(index).remaining()) {
+            start += buffers.get(index++).remaining();
         }
-        var first = pieces.get(index);
+        var first = buffers.get(index);
         int at = offset - start;
         return at + length <= first.remaining()
                 ? first.slice(at, length)
-                : joined(index, at, length);
+                : copyRange(index, at, length);
     }
 
-    private ByteBuffer joined(int firstPiece, int firstAt, int length) {
-        var into = JOINED.get();
+    private ByteBuffer copyRange(int firstBuffer, int firstPosition, int length) {
+        var into = COPY_BUFFER.get();
         if (into.capacity() < length) {
             into = ByteBuffer.allocateDirect(Math.max(length, 2 * into.capacity()));
-            JOINED.set(into);
+            COPY_BUFFER.set(into);
         }
         into.clear();
-        int at = firstAt;
-        for (int i = firstPiece; into.position() < length; i++) {
-            var piece = pieces.get(i);
-            int count = Math.min(piece.remaining() - at, length - into.position());
-            into.put(into.position(), piece, at, count);
+        int at = firstPosition;
+        for (int i = firstBuffer; into.position() < length; i++) {
+            var buffer = buffers.get(i);
+            int count = Math.min(buffer.remaining() - at, length - into.position());
+            into.put(into.position(), buffer, at, count);
             into.position(into.position() + count);
             at = 0;
         }

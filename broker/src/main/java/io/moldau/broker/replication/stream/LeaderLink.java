@@ -18,20 +18,20 @@ import org.slf4j.LoggerFactory;
 /// node, and reconnects the stream as long as there are any.
 final class LeaderLink {
     private static final Logger LOGGER = LoggerFactory.getLogger(LeaderLink.class);
-    private static final long FIRST_PAUSE_MS = 20;
-    private static final long LONGEST_PAUSE_MS = 500;
+    private static final long RECONNECT_BACKOFF_MS_MIN = 20;
+    private static final long RECONNECT_BACKOFF_MS_MAX = 500;
 
-    private final ReceivingSide side;
+    private final ReplicationReceiver receiver;
     private final int leaderId;
-    private final Set<FollowedPartition> partitions = ConcurrentHashMap.newKeySet();
-    private @Nullable LeaderStream dialled;
-    private long dialledEpoch;
-    private volatile @Nullable LeaderStream standing;
-    private boolean waiting;
-    private long pauseMs = FIRST_PAUSE_MS;
+    private final Set<FollowerPartition> partitions = ConcurrentHashMap.newKeySet();
+    private @Nullable LeaderStream currentStream;
+    private long streamNodeEpoch;
+    private volatile @Nullable LeaderStream establishedStream;
+    private boolean reconnectScheduled;
+    private long backoffMs = RECONNECT_BACKOFF_MS_MIN;
 
-    LeaderLink(ReceivingSide side, int leaderId) {
-        this.side = side;
+    LeaderLink(ReplicationReceiver receiver, int leaderId) {
+        this.receiver = receiver;
         this.leaderId = leaderId;
     }
 
@@ -40,114 +40,114 @@ final class LeaderLink {
     }
 
     Shard anyShard() {
-        return side.anyShard();
+        return receiver.anyShard();
     }
 
     /// Must run on the partition's shard thread.
-    void add(FollowedPartition partition) {
+    void add(FollowerPartition partition) {
         partitions.add(partition);
-        var stream = standing;
+        var stream = establishedStream;
         if (stream == null) {
-            dial();
+            connect();
         } else {
             partition.onConnected(stream);
         }
     }
 
-    void remove(FollowedPartition partition) {
+    void remove(FollowerPartition partition) {
         partitions.remove(partition);
     }
 
     /// Resets the backoff and connects now, because a change may let a connection attempt succeed.
-    synchronized void hurry() {
-        pauseMs = FIRST_PAUSE_MS;
-        dial();
+    synchronized void reconnectNow() {
+        backoffMs = RECONNECT_BACKOFF_MS_MIN;
+        connect();
     }
 
     /// Closes the stream if it was opened under an earlier node epoch of this node. The next stream
     /// reports the current epoch.
-    synchronized void renew() {
-        if (dialled != null && dialledEpoch != side.nodeEpoch()) {
-            pauseMs = FIRST_PAUSE_MS;
-            dialled.cut();
+    synchronized void closeIfEpochStale() {
+        if (currentStream != null && streamNodeEpoch != receiver.nodeEpoch()) {
+            backoffMs = RECONNECT_BACKOFF_MS_MIN;
+            currentStream.disconnect();
         }
     }
 
-    private synchronized void dial() {
-        if (dialled != null || partitions.isEmpty() || side.isClosed()) {
+    private synchronized void connect() {
+        if (currentStream != null || partitions.isEmpty() || receiver.isClosed()) {
             return;
         }
-        Channel channel = side.channelTo(leaderId);
-        long nodeEpoch = side.nodeEpoch();
+        Channel channel = receiver.channelTo(leaderId);
+        long nodeEpoch = receiver.nodeEpoch();
         if (channel == null || nodeEpoch < 0) {
-            dialLater();
+            scheduleReconnect();
             return;
         }
-        dialledEpoch = nodeEpoch;
-        dialled = new LeaderStream(this, side.nextSession(), channel);
-        dialled.start(
+        streamNodeEpoch = nodeEpoch;
+        currentStream = new LeaderStream(this, receiver.nextSession(), channel);
+        currentStream.start(
                 Hello.newBuilder()
-                        .setClusterId(side.clusterId())
-                        .setNodeId(side.nodeId())
+                        .setClusterId(receiver.clusterId())
+                        .setNodeId(receiver.nodeId())
                         .setLeaderId(leaderId)
                         .setNodeEpoch(nodeEpoch)
                         .build());
     }
 
-    private synchronized void dialLater() {
-        if (!waiting) {
-            waiting = true;
-            anyShard().schedule(pauseMs, this::dialNow);
-            pauseMs = Math.min(2 * pauseMs, LONGEST_PAUSE_MS);
+    private synchronized void scheduleReconnect() {
+        if (!reconnectScheduled) {
+            reconnectScheduled = true;
+            anyShard().schedule(backoffMs, this::onReconnectTimer);
+            backoffMs = Math.min(2 * backoffMs, RECONNECT_BACKOFF_MS_MAX);
         }
     }
 
-    private synchronized void dialNow() {
-        waiting = false;
-        dial();
+    private synchronized void onReconnectTimer() {
+        reconnectScheduled = false;
+        connect();
     }
 
-    void onStands(LeaderStream stream) {
+    void onEstablished(LeaderStream stream) {
         synchronized (this) {
-            pauseMs = FIRST_PAUSE_MS;
-            standing = stream;
+            backoffMs = RECONNECT_BACKOFF_MS_MIN;
+            establishedStream = stream;
         }
-        tellAll(partition -> partition.onConnected(stream));
+        notifyPartitions(partition -> partition.onConnected(stream));
     }
 
-    void onEnded(LeaderStream stream, Status why) {
-        boolean stood;
+    void onClosed(LeaderStream stream, Status status) {
+        boolean wasEstablished;
         synchronized (this) {
-            stood = stream.equals(standing);
-            standing = null;
-            dialled = null;
+            wasEstablished = stream.equals(establishedStream);
+            establishedStream = null;
+            currentStream = null;
         }
-        if (stood) {
-            tellAll(partition -> partition.onDisconnected(stream));
+        if (wasEstablished) {
+            notifyPartitions(partition -> partition.onDisconnected(stream));
         }
-        if (side.isClosed()) {
+        if (receiver.isClosed()) {
             return;
         }
         LOGGER.atDebug()
                 .addKeyValue("leader", leaderId)
-                .addKeyValue("status", why)
+                .addKeyValue("status", status)
                 .log("replication stream ended");
         if (!partitions.isEmpty()) {
-            dialLater();
+            scheduleReconnect();
         }
     }
 
-    private void tellAll(Consumer<FollowedPartition> what) {
-        var byShard = new IdentityHashMap<Shard, List<FollowedPartition>>();
+    private void notifyPartitions(Consumer<FollowerPartition> action) {
+        var byShard = new IdentityHashMap<Shard, List<FollowerPartition>>();
         for (var partition : partitions) {
             byShard.computeIfAbsent(partition.shard(), _ -> new ArrayList<>()).add(partition);
         }
-        byShard.forEach((shard, some) -> shard.offer(() -> some.forEach(what)));
+        byShard.forEach((shard, shardPartitions) -> shard.offer(() -> shardPartitions.forEach(action)));
     }
 
     synchronized void close() {
-        if (dialled != null) {
-            dialled.cut();
+        if (currentStream != null) {
+            currentStream.disconnect();
         }
     }
 }

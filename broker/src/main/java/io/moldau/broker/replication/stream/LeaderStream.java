@@ -32,21 +32,21 @@ public final class LeaderStream {
     private final LeaderLink link;
     private final long session;
     private final ClientCall<FollowerFrame, RecordsFrame> call;
-    private final Map<Integer, FollowedPartition> opened = new ConcurrentHashMap<>();
+    private final Map<Integer, FollowerPartition> opened = new ConcurrentHashMap<>();
     private final AtomicInteger handles = new AtomicInteger();
     private final AtomicLong consumedBytes = new AtomicLong();
-    private final AtomicBoolean flushDue = new AtomicBoolean();
-    private final Object sending = new Object();
+    private final AtomicBoolean flushScheduled = new AtomicBoolean();
+    private final Object sendLock = new Object();
     private FollowerFrame.Builder pending = FollowerFrame.newBuilder();
-    private boolean ended;
-    private volatile boolean stands;
+    private boolean closed;
+    private volatile boolean established;
 
     LeaderStream(LeaderLink link, long session, Channel channel) {
         this.link = link;
         this.session = session;
         this.call =
                 channel.newCall(
-                        Wire.FOLLOW,
+                        ReplicationMethod.FOLLOW,
                         CallOptions.DEFAULT
                                 .withExecutor(Runnable::run)
                                 // A single batch can be as large as its topic allows.
@@ -68,16 +68,16 @@ public final class LeaderStream {
         return link.leaderId();
     }
 
-    boolean stands() {
-        return stands;
+    boolean isEstablished() {
+        return established;
     }
 
     /// Requests a partition's records, and returns the handle that identifies its updates from now
     /// on. The caller must first [#close] the partition's previous handle.
-    public int open(FollowedPartition partition, Open.Builder request) {
+    public int open(FollowerPartition partition, Open.Builder request) {
         int handle = handles.incrementAndGet();
         opened.put(handle, partition);
-        synchronized (sending) {
+        synchronized (sendLock) {
             pending.addOpens(request.setHandle(handle));
         }
         flushSoon(partition.shard());
@@ -93,7 +93,7 @@ public final class LeaderStream {
     }
 
     public void acknowledge(Shard shard, int handle, long logEndOffset, long logStartOffset) {
-        synchronized (sending) {
+        synchronized (sendLock) {
             pending.addAcks(
                     Ack.newBuilder()
                             .setHandle(handle)
@@ -104,8 +104,8 @@ public final class LeaderStream {
     }
 
     /// Reports to the leader that the records received under this handle at `offset` are invalid.
-    public void doubt(Shard shard, int handle, long offset) {
-        synchronized (sending) {
+    public void reportInvalidRecords(Shard shard, int handle, long offset) {
+        synchronized (sendLock) {
             pending.addDoubts(Doubt.newBuilder().setHandle(handle).setOffset(offset));
         }
         flushSoon(shard);
@@ -114,7 +114,7 @@ public final class LeaderStream {
     /// Stops the updates for this handle.
     public void close(Shard shard, int handle) {
         if (opened.remove(handle) != null) {
-            synchronized (sending) {
+            synchronized (sendLock) {
                 pending.addClosed(handle);
             }
             flushSoon(shard);
@@ -124,15 +124,15 @@ public final class LeaderStream {
     /// Schedules a flush after the shard's queued tasks, many of which add messages to the same
     /// frame.
     private void flushSoon(Shard shard) {
-        if (!flushDue.getAndSet(true) && !shard.offer(this::flush)) {
-            flushDue.set(false);
+        if (!flushScheduled.getAndSet(true) && !shard.offer(this::flush)) {
+            flushScheduled.set(false);
         }
     }
 
     private void flush() {
-        flushDue.set(false);
-        synchronized (sending) {
-            if (ended) {
+        flushScheduled.set(false);
+        synchronized (sendLock) {
+            if (closed) {
                 return;
             }
             var frame = pending.setConsumedBytes(consumedBytes.get()).build();
@@ -141,18 +141,18 @@ public final class LeaderStream {
         }
     }
 
-    void cut() {
-        end();
+    void disconnect() {
+        markClosed();
         call.cancel("the follower closed the stream", null);
     }
 
-    private void end() {
-        synchronized (sending) {
-            ended = true;
+    private void markClosed() {
+        synchronized (sendLock) {
+            closed = true;
         }
     }
 
-    private void consumed(Shard shard, int bytes) {
+    private void onConsumed(Shard shard, int bytes) {
         if (bytes > 0) {
             consumedBytes.addAndGet(bytes);
             flushSoon(shard);
@@ -163,18 +163,18 @@ public final class LeaderStream {
         @Override
         public void onMessage(RecordsFrame message) {
             call.request(1);
-            if (!stands) {
-                stands = true;
-                link.onStands(LeaderStream.this);
+            if (!established) {
+                established = true;
+                link.onEstablished(LeaderStream.this);
             }
             new Delivery((IncomingFrame) message).start();
         }
 
         @Override
         public void onClose(Status status, Metadata trailers) {
-            stands = false;
-            end();
-            link.onEnded(LeaderStream.this, status);
+            established = false;
+            markClosed();
+            link.onClosed(LeaderStream.this, status);
         }
     }
 
@@ -190,12 +190,12 @@ public final class LeaderStream {
         void start() {
             var byShard = new IdentityHashMap<Shard, List<Item>>(4);
             int offset = 0;
-            Shard any = null;
+            Shard lastShard = null;
             for (var update : frame.updates()) {
                 var partition = opened.get(update.getHandle());
                 if (partition != null) {
-                    any = partition.shard();
-                    byShard.computeIfAbsent(any, _ -> new ArrayList<>())
+                    lastShard = partition.shard();
+                    byShard.computeIfAbsent(lastShard, _ -> new ArrayList<>())
                             .add(new Item(partition, update, offset));
                 }
                 offset += update.getRecordsBytes();
@@ -206,7 +206,7 @@ public final class LeaderStream {
                     onShardDone(shard);
                 }
             });
-            onShardDone(any == null ? link.anyShard() : any);
+            onShardDone(lastShard == null ? link.anyShard() : lastShard);
         }
 
         private void deliver(Shard shard, List<Item> items) {
@@ -224,7 +224,7 @@ public final class LeaderStream {
                 ByteBuffer records = frame.records(item.offset, update.getRecordsBytes());
                 item.partition.onUpdate(LeaderStream.this, update.getHandle(), update, records);
             } catch (RuntimeException | Error e) {
-                item.partition.onMissed(
+                item.partition.onUpdateFailed(
                         LeaderStream.this, update.getHandle(), Tasks.asException(e));
             }
         }
@@ -232,10 +232,10 @@ public final class LeaderStream {
         private void onShardDone(Shard shard) {
             if (shardsLeft.decrementAndGet() == 0) {
                 frame.close();
-                consumed(shard, frame.recordsBytes());
+                onConsumed(shard, frame.recordsBytes());
             }
         }
     }
 
-    private record Item(FollowedPartition partition, Update update, int offset) {}
+    private record Item(FollowerPartition partition, Update update, int offset) {}
 }

@@ -11,12 +11,12 @@ final class ShardSender {
     private static final int FRAME_BYTES_MAX = 1024 * 1024;
 
     /// The time that an update without records waits to be sent together with records.
-    private static final long SOON_MS = 5;
+    private static final long LINGER_MS = 5;
 
     private final Shard shard;
     private final FollowerStream stream;
-    private final ArrayDeque<Cursor> ready = new ArrayDeque<>();
-    private List<Cursor> soon = new ArrayList<>();
+    private final ArrayDeque<FollowerCursor> ready = new ArrayDeque<>();
+    private List<FollowerCursor> delayed = new ArrayList<>();
     private boolean scheduled;
     private volatile boolean blocked;
 
@@ -30,7 +30,7 @@ final class ShardSender {
     }
 
     /// Queues a cursor. Cursors that are queued within one round of shard tasks share a frame.
-    void enqueue(Cursor cursor) {
+    void enqueue(FollowerCursor cursor) {
         ready.add(cursor);
         if (!scheduled && !blocked) {
             scheduled = true;
@@ -38,17 +38,17 @@ final class ShardSender {
         }
     }
 
-    void enqueueSoon(Cursor cursor) {
-        soon.add(cursor);
-        if (soon.size() == 1) {
-            shard.schedule(SOON_MS, this::enqueueLate);
+    void enqueueDelayed(FollowerCursor cursor) {
+        delayed.add(cursor);
+        if (delayed.size() == 1) {
+            shard.schedule(LINGER_MS, this::onLingerExpired);
         }
     }
 
-    private void enqueueLate() {
-        var due = soon;
-        soon = new ArrayList<>();
-        due.forEach(Cursor::onSoon);
+    private void onLingerExpired() {
+        var due = delayed;
+        delayed = new ArrayList<>();
+        due.forEach(FollowerCursor::onDelayExpired);
     }
 
     /// Resumes sending, because credit may be available again. May be called from any thread.
@@ -62,7 +62,7 @@ final class ShardSender {
         scheduled = true;
         blocked = false;
         try {
-            while (!ready.isEmpty() && hasRoom()) {
+            while (!ready.isEmpty() && hasCredit()) {
                 sendOne();
             }
         } finally {
@@ -71,18 +71,18 @@ final class ShardSender {
     }
 
     private void sendOne() {
-        var draft = new FrameDraft(Math.min(FRAME_BYTES_MAX, stream.credit()));
-        fill(draft);
-        if (draft.isEmpty()) {
-            draft.drop();
+        var frame = new FrameBuilder(Math.min(FRAME_BYTES_MAX, stream.credit()));
+        fill(frame);
+        if (frame.isEmpty()) {
+            frame.discard();
         } else {
-            stream.send(draft.finish());
+            stream.send(frame.build());
         }
     }
 
     /// Checks the credit again after setting the flag, so that either this thread sees new credit
     /// or the thread that adds it sees the flag.
-    private boolean hasRoom() {
+    private boolean hasCredit() {
         if (stream.credit() > 0) {
             return true;
         }
@@ -94,12 +94,12 @@ final class ShardSender {
         return true;
     }
 
-    private void fill(FrameDraft draft) {
-        for (int i = ready.size(); i > 0 && !draft.isFull(); i--) {
+    private void fill(FrameBuilder frame) {
+        for (int i = ready.size(); i > 0 && !frame.isFull(); i--) {
             var cursor = ready.poll();
-            cursor.dequeued();
-            if (!cursor.isEnded()) {
-                cursor.partition().fill(cursor, draft);
+            cursor.onDequeued();
+            if (!cursor.isClosed()) {
+                cursor.partition().fill(cursor, frame);
             }
         }
     }

@@ -13,27 +13,27 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Epochs, and the state of a member between two assignments, as in Kafka 4.4.0.
 class AssignmentEpochTest {
-    private final ConsumerRig rig = ConsumerRig.settled(4, "anne");
-    private final ConsumerRig.Client anne = rig.clients.getFirst();
+    private final ConsumerGroupFixture fixture = ConsumerGroupFixture.stable(4, "anne");
+    private final ConsumerGroupFixture.Client anne = fixture.clients.getFirst();
 
     private Errors commit(int epoch, Set<PartitionId> partitions) {
-        return rig.group.offsetFencing().validateCommit("anne", epoch, partitions);
+        return fixture.group.offsetFencing().validateCommit("anne", epoch, partitions);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void anOldEpochCommitsOnlyPartitionsOwnedWithoutInterruption(boolean failsOver) {
         int first = anne.epoch;
-        var bert = rig.client("bert");
-        rig.settle();
+        var bert = fixture.client("bert");
+        fixture.reconcileAll();
         var kept = Set.copyOf(anne.owned);
         var regained = Set.copyOf(bert.owned);
         int second = anne.epoch;
         bert.leaves();
-        rig.settle();
+        fixture.reconcileAll();
 
         if (failsOver) {
-            rig.takeOver();
+            fixture.failOver();
         }
 
         assertThat(anne.epoch).isEqualTo(first + 2);
@@ -48,26 +48,26 @@ class AssignmentEpochTest {
     void aPartitionPendingRevocationIsDescribedAndCanBeCommitted() {
         int first = anne.epoch;
         var all = Set.copyOf(anne.owned);
-        var other = rig.client("other");
+        var other = fixture.client("other");
         other.topics = List.of("missing");
-        rig.settle();
-        rig.client("bert").reports();
+        fixture.reconcileAll();
+        fixture.client("bert").heartbeats();
 
-        anne.reports();
+        anne.heartbeats();
 
         assertThat(anne.owned).hasSize(2);
         assertThat(anne.epoch).isGreaterThan(first);
         assertThat(commit(first, all)).isEqualTo(Errors.NONE);
-        assertThat(rig.group.view().members().getFirst().known().partitions()).isEqualTo(all);
+        assertThat(fixture.group.view().members().getFirst().image().partitions()).isEqualTo(all);
     }
 
     @Test
     void anOffsetFetchNeedsTheCurrentEpoch() {
         int first = anne.epoch;
-        rig.client("bert");
-        rig.settle();
+        fixture.client("bert");
+        fixture.reconcileAll();
 
-        var fencing = rig.group.offsetFencing();
+        var fencing = fixture.group.offsetFencing();
 
         assertThat(fencing.validateFetch("anne", first)).isEqualTo(Errors.STALE_MEMBER_EPOCH);
         assertThat(fencing.validateFetch("anne", anne.epoch)).isEqualTo(Errors.NONE);
@@ -75,22 +75,22 @@ class AssignmentEpochTest {
 
     @Test
     void everyChangeIncrementsTheGroupEpochAndAnEmptyGroupIsAssigned() {
-        var bert = rig.client("bert").reports();
+        var bert = fixture.client("bert").heartbeats();
 
         anne.leaves();
         bert.leaves();
 
-        assertThat(rig.group.view().epoch()).isEqualTo(5);
-        assertThat(rig.group.view().assignmentEpoch()).isEqualTo(5);
-        assertThat(rig.client("carl").reports().epoch).isEqualTo(6);
+        assertThat(fixture.group.view().epoch()).isEqualTo(5);
+        assertThat(fixture.group.view().assignmentEpoch()).isEqualTo(5);
+        assertThat(fixture.client("carl").heartbeats().epoch).isEqualTo(6);
     }
 
     @Test
     void aPendingRevocationCompletesAlthoughTheTargetChangesBack() {
         int first = anne.epoch;
-        var bert = rig.client("bert").reports();
-        anne.keepsAll = true;
-        anne.tellsAll = true;
+        var bert = fixture.client("bert").heartbeats();
+        anne.ignoresAssignments = true;
+        anne.sendsFullRequest = true;
         var assigned = new HashSet<>(anne.send(first).assignment().orElseThrow());
         bert.leaves();
 
@@ -103,31 +103,31 @@ class AssignmentEpochTest {
 
     @Test
     void anUnsubscribedTopicIsRevokedBeforeTheNextAssignment() {
-        rig.settings = ConsumerGroupSettings.defaults();
+        fixture.settings = ConsumerGroupSettings.defaults();
         anne.topics = List.of("u");
-        anne.tellsAll = true;
+        anne.sendsFullRequest = true;
 
-        anne.reports();
+        anne.heartbeats();
 
-        assertThat(rig.group.stateName()).isEqualTo("Assigning");
+        assertThat(fixture.group.stateName()).isEqualTo("Assigning");
         assertThat(anne.owned).isEmpty();
     }
 
     @Test
-    void aGroupIsReconcilingWhileAStaticMemberIsAway() {
-        var bert = rig.staticClient("bert", "static");
-        rig.settle();
+    void aGroupIsReconcilingWhileAStaticMemberHasLeftTemporarily() {
+        var bert = fixture.staticClient("bert", "static");
+        fixture.reconcileAll();
 
-        bert.leavesForAWhile();
+        bert.leavesTemporarily();
 
-        assertThat(rig.group.stateName()).isEqualTo("Reconciling");
+        assertThat(fixture.group.stateName()).isEqualTo("Reconciling");
     }
 
     @Test
     void aNewCoordinatorDescribesTargetsAndSubscriptionsBeforeTheFirstHeartbeat() {
-        rig.takeOver();
+        fixture.failOver();
 
-        assertThat(rig.group.view().members().getFirst().target()).isEqualTo(anne.owned);
-        assertThat(rig.group.subscribed()).contains(Set.of("t"));
+        assertThat(fixture.group.view().members().getFirst().target()).isEqualTo(anne.owned);
+        assertThat(fixture.group.subscribedTopics()).contains(Set.of("t"));
     }
 }

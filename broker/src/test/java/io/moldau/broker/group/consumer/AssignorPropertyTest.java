@@ -31,30 +31,30 @@ class AssignorPropertyTest {
     /// Random topics, and members with a random current assignment that leaves some partitions
     /// unassigned.
     private record Case(Map<Uuid, Integer> counts, List<Subscriber> members) {
-        static Case of(int memberCount, int topicCount, boolean alike, long seed) {
+        static Case of(int memberCount, int topicCount, boolean homogeneous, long seed) {
             var random = new Random(seed);
             var counts = new HashMap<Uuid, Integer>();
             for (int i = 0; i < topicCount; i++) {
                 counts.put(new Uuid(7, i), random.nextInt(12));
             }
             var topics = new ArrayList<Set<Uuid>>();
-            var present = new ArrayList<Set<PartitionId>>();
+            var current = new ArrayList<Set<PartitionId>>();
             for (int i = 0; i < memberCount; i++) {
-                var wanted = new HashSet<>(counts.keySet());
-                wanted.removeIf(_ -> !alike && random.nextInt(3) == 0);
-                topics.add(wanted);
-                present.add(new HashSet<>());
+                var subscribed = new HashSet<>(counts.keySet());
+                subscribed.removeIf(_ -> !homogeneous && random.nextInt(3) == 0);
+                topics.add(subscribed);
+                current.add(new HashSet<>());
             }
-            int favourite = random.nextInt(memberCount);
+            int preferred = random.nextInt(memberCount);
             for (var partition : all(counts)) {
                 int owner = random.nextInt(2 * memberCount);
                 if (owner < memberCount) {
-                    present.get(random.nextBoolean() ? owner : favourite).add(partition);
+                    current.get(random.nextBoolean() ? owner : preferred).add(partition);
                 }
             }
             var members = new ArrayList<Subscriber>();
             for (int i = 0; i < memberCount; i++) {
-                members.add(new Subscriber("m" + i, topics.get(i), present.get(i)));
+                members.add(new Subscriber("m" + i, topics.get(i), current.get(i)));
             }
             return new Case(counts, members);
         }
@@ -70,72 +70,72 @@ class AssignorPropertyTest {
         }
 
         /// Returns the case in which the members have the computed assignment.
-        Case after(Map<String, Set<PartitionId>> shares) {
+        Case after(Map<String, Set<PartitionId>> assignments) {
             return new Case(
                     counts,
                     members.stream()
                             .map(m ->
                                     new Subscriber(
-                                            m.memberId(), m.topics(), shares.get(m.memberId())))
+                                            m.memberId(), m.topics(), assignments.get(m.memberId())))
                             .toList());
         }
 
-        Set<PartitionId> wanted() {
-            var wanted = all(counts);
-            wanted.removeIf(p -> members.stream().noneMatch(m -> m.topics().contains(p.topicId())));
-            return wanted;
+        Set<PartitionId> subscribedPartitions() {
+            var subscribed = all(counts);
+            subscribed.removeIf(p -> members.stream().noneMatch(m -> m.topics().contains(p.topicId())));
+            return subscribed;
         }
     }
 
-    private static void assertEachOnceToWhoWantsIt(
-            Case given, Map<String, Set<PartitionId>> shares) {
+    private static void assertEachAssignedOnceToASubscriber(
+            Case given, Map<String, Set<PartitionId>> assignments) {
         var seen = new ArrayList<PartitionId>();
-        shares.values().forEach(seen::addAll);
+        assignments.values().forEach(seen::addAll);
         assertThat(seen)
                 .doesNotHaveDuplicates()
-                .containsExactlyInAnyOrderElementsOf(given.wanted());
+                .containsExactlyInAnyOrderElementsOf(given.subscribedPartitions());
         for (var member : given.members()) {
-            assertThat(shares.get(member.memberId()))
+            assertThat(assignments.get(member.memberId()))
                     .allMatch(partition -> member.topics().contains(partition.topicId()));
         }
     }
 
     @Property(tries = 200)
-    void uniformGivesAlikeMembersTheSameWithAsFewMovesAsCanBe(
+    void uniformBalancesHomogeneousSubscriptionsWithMinimalMoves(
             @ForAll @IntRange(min = 1, max = 9) int members,
             @ForAll @IntRange(min = 1, max = 4) int topics,
             @ForAll long seed) {
         var given = Case.of(members, topics, true, seed);
 
-        var shares = uniform.assign(given.members(), given.counts(), Racks.NONE);
+        var assignments = uniform.assign(given.members(), given.counts(), RackTopology.NONE);
 
-        assertEachOnceToWhoWantsIt(given, shares);
-        int total = given.wanted().size();
-        assertThat(shares.values())
-                .allMatch(share ->
-                        share.size() == total / members
-                                || share.size() == (total + members - 1) / members);
+        assertEachAssignedOnceToASubscriber(given, assignments);
+        int total = given.subscribedPartitions().size();
+        assertThat(assignments.values())
+                .allMatch(assignment ->
+                        assignment.size() == total / members
+                                || assignment.size() == (total + members - 1) / members);
         // The members with the most partitions keep the extra ones; all partitions above the quota
         // must move.
-        var sizes = given.members().stream().map(m -> m.present().size()).toList();
+        var sizes = given.members().stream().map(m -> m.currentTarget().size()).toList();
         var sorted = new ArrayList<>(sizes);
         sorted.sort(Comparator.reverseOrder());
-        int must = 0;
+        int minMoves = 0;
         for (int i = 0; i < members; i++) {
-            must += Math.max(0, sorted.get(i) - total / members - (i < total % members ? 1 : 0));
+            minMoves += Math.max(0, sorted.get(i) - total / members - (i < total % members ? 1 : 0));
         }
         int moved = 0;
         for (var member : given.members()) {
-            var lost = new HashSet<>(member.present());
-            lost.removeAll(shares.get(member.memberId()));
+            var lost = new HashSet<>(member.currentTarget());
+            lost.removeAll(assignments.get(member.memberId()));
             moved += lost.size();
         }
-        assertThat(moved).isEqualTo(must);
+        assertThat(moved).isEqualTo(minMoves);
     }
 
     /// The first assignment is as rack-local as possible, and a second one moves nothing.
     @Property(tries = 100)
-    void uniformGivesPartitionsToThoseWhoAreNear(
+    void uniformPrefersRackLocalMembers(
             @ForAll @IntRange(min = 1, max = 4) int membersInRack,
             @ForAll @IntRange(min = 1, max = 20) int partitionsInRack,
             @ForAll long seed) {
@@ -143,97 +143,97 @@ class AssignorPropertyTest {
         var topic = new Uuid(7, 0);
         var counts = Map.of(topic, 3 * partitionsInRack);
         var members = new ArrayList<Subscriber>();
-        var ofMembers = new HashMap<String, String>();
+        var memberRacks = new HashMap<String, String>();
         for (int i = 0; i < 3 * membersInRack; i++) {
             members.add(new Subscriber("m" + i, Set.of(topic), Set.of()));
-            ofMembers.put("m" + i, "rack-" + i % 3);
+            memberRacks.put("m" + i, "rack-" + i % 3);
         }
-        var racks = new Racks(ofMembers, partition -> Set.of("rack-" + partition.partition() % 3));
+        var racks = new RackTopology(memberRacks, partition -> Set.of("rack-" + partition.partition() % 3));
         Collections.shuffle(members, new Random(seed));
 
         // when
-        var shares = uniform.assign(members, counts, racks);
+        var assignments = uniform.assign(members, counts, racks);
 
         // then
         var given = new Case(counts, members);
-        assertEachOnceToWhoWantsIt(given, shares);
+        assertEachAssignedOnceToASubscriber(given, assignments);
         if (partitionsInRack % membersInRack == 0) {
-            shares.forEach((memberId, share) ->
-                    assertThat(share).allMatch(partition -> racks.areNear(memberId, partition)));
+            assignments.forEach((memberId, assignment) ->
+                    assertThat(assignment).allMatch(partition -> racks.isRackLocal(memberId, partition)));
         }
-        assertThat(uniform.assign(given.after(shares).members(), counts, racks)).isEqualTo(shares);
+        assertThat(uniform.assign(given.after(assignments).members(), counts, racks)).isEqualTo(assignments);
     }
 
     @Property(tries = 200)
-    void uniformLeavesNoMoveThatWouldMakeUnlikeMembersMoreAlike(
+    void uniformLeavesNoImprovingMoveForHeterogeneousSubscriptions(
             @ForAll @IntRange(min = 1, max = 9) int members,
             @ForAll @IntRange(min = 1, max = 5) int topics,
             @ForAll long seed) {
         var given = Case.of(members, topics, false, seed);
 
-        var shares = uniform.assign(given.members(), given.counts(), Racks.NONE);
+        var assignments = uniform.assign(given.members(), given.counts(), RackTopology.NONE);
 
-        assertEachOnceToWhoWantsIt(given, shares);
-        for (var rich : given.members()) {
-            for (var partition : shares.get(rich.memberId())) {
-                for (var poor : given.members()) {
+        assertEachAssignedOnceToASubscriber(given, assignments);
+        for (var owner : given.members()) {
+            for (var partition : assignments.get(owner.memberId())) {
+                for (var other : given.members()) {
                     assertThat(
-                                    poor.topics().contains(partition.topicId())
-                                            && shares.get(rich.memberId()).size()
-                                                            - shares.get(poor.memberId()).size()
+                                    other.topics().contains(partition.topicId())
+                                            && assignments.get(owner.memberId()).size()
+                                                            - assignments.get(other.memberId()).size()
                                                     > 1)
                             .isFalse();
                 }
             }
         }
-        assertThat(uniform.assign(given.after(shares).members(), given.counts(), Racks.NONE))
-                .isEqualTo(shares);
+        assertThat(uniform.assign(given.after(assignments).members(), given.counts(), RackTopology.NONE))
+                .isEqualTo(assignments);
     }
 
     @Property(tries = 200)
-    void rangeCutsEachTopicIntoStretchesAndKeepsThem(
+    void rangeAssignsContiguousRangesAndIsSticky(
             @ForAll @IntRange(min = 1, max = 9) int members,
             @ForAll @IntRange(min = 1, max = 4) int topics,
-            @ForAll boolean alike,
+            @ForAll boolean homogeneous,
             @ForAll long seed) {
-        var given = Case.of(members, topics, alike, seed);
+        var given = Case.of(members, topics, homogeneous, seed);
 
-        var shares = range.assign(given.members(), given.counts(), Racks.NONE);
+        var assignments = range.assign(given.members(), given.counts(), RackTopology.NONE);
 
-        assertEachOnceToWhoWantsIt(given, shares);
+        assertEachAssignedOnceToASubscriber(given, assignments);
         for (var topic : given.counts().keySet()) {
             var sizes = new TreeSet<Integer>();
             for (var member : given.members()) {
                 if (member.topics().contains(topic)) {
-                    var stretch = new TreeSet<Integer>();
-                    shares.get(member.memberId()).stream()
+                    var partitions = new TreeSet<Integer>();
+                    assignments.get(member.memberId()).stream()
                             .filter(partition -> partition.topicId().equals(topic))
-                            .forEach(partition -> stretch.add(partition.partition()));
-                    sizes.add(stretch.size());
-                    assertThat(stretch.isEmpty() ? 0 : stretch.last() - stretch.first() + 1)
-                            .isEqualTo(stretch.size());
+                            .forEach(partition -> partitions.add(partition.partition()));
+                    sizes.add(partitions.size());
+                    assertThat(partitions.isEmpty() ? 0 : partitions.last() - partitions.first() + 1)
+                            .isEqualTo(partitions.size());
                 }
             }
             assertThat(sizes.isEmpty() ? 0 : sizes.last() - sizes.first()).isLessThanOrEqualTo(1);
         }
-        assertThat(range.assign(given.after(shares).members(), given.counts(), Racks.NONE))
-                .isEqualTo(shares);
+        assertThat(range.assign(given.after(assignments).members(), given.counts(), RackTopology.NONE))
+                .isEqualTo(assignments);
     }
 
     @Test
-    void rangeReadsTopicsOfOneSizeSideBySide() {
+    void rangeCoPartitionsTopicsWithEqualPartitionCounts() {
         var counts = Map.of(new Uuid(1, 1), 7, new Uuid(1, 2), 7);
         var members = new ArrayList<Subscriber>();
         for (var name : Arrays.asList("b", "a", "c")) {
             members.add(new Subscriber(name, counts.keySet(), Set.of()));
         }
 
-        var shares = range.assign(members, counts, Racks.NONE);
+        var assignments = range.assign(members, counts, RackTopology.NONE);
 
-        shares.values()
-                .forEach(share -> {
+        assignments.values()
+                .forEach(assignment -> {
                     var byTopic = new TreeMap<Uuid, Set<Integer>>();
-                    share.forEach(p ->
+                    assignment.forEach(p ->
                             byTopic.computeIfAbsent(p.topicId(), _ -> new HashSet<>())
                                     .add(p.partition()));
                     assertThat(Set.copyOf(byTopic.values())).hasSize(1);
@@ -241,7 +241,7 @@ class AssignorPropertyTest {
     }
 
     @Test
-    void aThousandMembersShareTenThousandPartitionsAtOnce() {
+    void assignsTenThousandPartitionsToAThousandMembersQuickly() {
         var counts = new HashMap<Uuid, Integer>();
         for (int i = 0; i < 100; i++) {
             counts.put(new Uuid(7, i), 100);
@@ -249,16 +249,16 @@ class AssignorPropertyTest {
         var threads = ManagementFactory.getThreadMXBean(); // CPU time is independent of other load.
         for (var assignor : List.of(uniform, range)) {
             long bestNanos = Long.MAX_VALUE;
-            Map<String, Set<PartitionId>> shares = Map.of();
+            Map<String, Set<PartitionId>> assignments = Map.of();
             for (int round = 0; round < 12; round++) {
                 var members = new ArrayList<Subscriber>();
                 for (int i = 0; i < 1_000 - round % 2; i++) {
-                    var present = shares.getOrDefault("m" + i, Set.of());
-                    members.add(new Subscriber("m" + i, counts.keySet(), present));
+                    var current = assignments.getOrDefault("m" + i, Set.of());
+                    members.add(new Subscriber("m" + i, counts.keySet(), current));
                 }
-                long beganNanos = threads.getCurrentThreadCpuTime();
-                shares = assignor.assign(members, counts, Racks.NONE);
-                bestNanos = Math.min(bestNanos, threads.getCurrentThreadCpuTime() - beganNanos);
+                long startNanos = threads.getCurrentThreadCpuTime();
+                assignments = assignor.assign(members, counts, RackTopology.NONE);
+                bestNanos = Math.min(bestNanos, threads.getCurrentThreadCpuTime() - startNanos);
             }
             assertThat(bestNanos / 1_000_000).as("ms").isLessThan(50);
         }

@@ -2,7 +2,7 @@ package io.moldau.broker.group.consumer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.group.consumer.ConsumerRig.Client;
+import io.moldau.broker.group.consumer.ConsumerGroupFixture.Client;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,34 +17,34 @@ import net.jqwik.api.Tuple;
 /// Members join, leave and crash, coordinators fail over, and responses are lost. The fixture
 /// checks that no partition is ever consumed by two members.
 class ConsumerGroupPropertyTest {
-    enum What {
-        REPORT,
-        LOSE_THE_ANSWER,
-        LOSE_THE_COORDINATOR,
+    enum Action {
+        HEARTBEAT,
+        LOSE_RESPONSE,
+        CRASH_COORDINATOR_BEFORE_SAVE,
         JOIN,
         LEAVE,
-        DIE,
-        TAKE_OVER,
-        ADD_A_TOPIC,
+        CRASH_MEMBER,
+        FAIL_OVER,
+        ADD_TOPIC,
         WAIT
     }
 
-    record Step(What what, int who) {}
+    record Step(Action action, int clientIndex) {}
 
     @Provide
     Arbitrary<List<Step>> steps() {
-        var what =
+        var action =
                 Arbitraries.frequency(
-                        Tuple.of(12, What.REPORT),
-                        Tuple.of(2, What.LOSE_THE_ANSWER),
-                        Tuple.of(2, What.LOSE_THE_COORDINATOR),
-                        Tuple.of(3, What.JOIN),
-                        Tuple.of(1, What.LEAVE),
-                        Tuple.of(1, What.DIE),
-                        Tuple.of(1, What.TAKE_OVER),
-                        Tuple.of(1, What.ADD_A_TOPIC),
-                        Tuple.of(2, What.WAIT));
-        return Combinators.combine(what, Arbitraries.integers().between(0, 9))
+                        Tuple.of(12, Action.HEARTBEAT),
+                        Tuple.of(2, Action.LOSE_RESPONSE),
+                        Tuple.of(2, Action.CRASH_COORDINATOR_BEFORE_SAVE),
+                        Tuple.of(3, Action.JOIN),
+                        Tuple.of(1, Action.LEAVE),
+                        Tuple.of(1, Action.CRASH_MEMBER),
+                        Tuple.of(1, Action.FAIL_OVER),
+                        Tuple.of(1, Action.ADD_TOPIC),
+                        Tuple.of(2, Action.WAIT));
+        return Combinators.combine(action, Arbitraries.integers().between(0, 9))
                 .as(Step::new)
                 .list()
                 .ofMinSize(5)
@@ -52,39 +52,39 @@ class ConsumerGroupPropertyTest {
     }
 
     @Property(tries = 200)
-    void noPartitionEverHasTwoReadersAndInTheEndEachHasOne(@ForAll("steps") List<Step> steps) {
-        var rig = ConsumerRig.settled(7);
-        rig.patternOfAll = Optional.of("t.*");
+    void noPartitionEverHasTwoOwnersAndEachEventuallyHasOne(@ForAll("steps") List<Step> steps) {
+        var fixture = ConsumerGroupFixture.stable(7);
+        fixture.defaultRegex = Optional.of("t.*");
         int names = 0;
         int partitions = 7;
         for (var step : steps) {
-            if (step.what() == What.JOIN || rig.clients.isEmpty()) {
-                rig.client("m" + names++).reports();
+            if (step.action() == Action.JOIN || fixture.clients.isEmpty()) {
+                fixture.client("m" + names++).heartbeats();
                 continue;
             }
-            var client = rig.clients.get(step.who() % rig.clients.size());
-            switch (step.what()) {
-                case REPORT -> client.reports();
-                case LOSE_THE_ANSWER -> client.reportsInVain();
-                case LOSE_THE_COORDINATOR -> client.reportsToADyingCoordinator();
+            var client = fixture.clients.get(step.clientIndex() % fixture.clients.size());
+            switch (step.action()) {
+                case HEARTBEAT -> client.heartbeats();
+                case LOSE_RESPONSE -> client.heartbeatsAndLosesResponse();
+                case CRASH_COORDINATOR_BEFORE_SAVE -> client.heartbeatsToACrashingCoordinator();
                 case LEAVE -> client.leaves();
-                case DIE -> client.dies();
-                case TAKE_OVER -> rig.takeOver();
-                case ADD_A_TOPIC -> {
-                    rig.store.withTopic("t-more-" + names++, 3);
+                case CRASH_MEMBER -> client.crashes();
+                case FAIL_OVER -> fixture.failOver();
+                case ADD_TOPIC -> {
+                    fixture.store.withTopic("t-more-" + names++, 3);
                     partitions += 3;
                 }
-                case WAIT -> rig.advance(9_000);
+                case WAIT -> fixture.advance(9_000);
                 case JOIN -> {}
             }
         }
 
-        rig.settleAfterDeaths();
+        fixture.reconcileAfterCrashes();
 
         var all = new ArrayList<>();
-        rig.clients.forEach(member -> all.addAll(member.owned));
-        assertThat(all).hasSize(rig.clients.isEmpty() ? 0 : partitions);
-        var sizes = rig.clients.stream().map((Client member) -> member.owned.size()).sorted();
+        fixture.clients.forEach(member -> all.addAll(member.owned));
+        assertThat(all).hasSize(fixture.clients.isEmpty() ? 0 : partitions);
+        var sizes = fixture.clients.stream().map((Client member) -> member.owned.size()).sorted();
         var sorted = sizes.toList();
         assertThat(sorted.isEmpty() ? 0 : sorted.getLast() - sorted.getFirst())
                 .isLessThanOrEqualTo(1);

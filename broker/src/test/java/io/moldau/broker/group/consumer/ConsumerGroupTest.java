@@ -3,8 +3,8 @@ package io.moldau.broker.group.consumer;
 import static io.moldau.broker.group.consumer.MigrationPolicy.BIDIRECTIONAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.group.story.Cause;
-import io.moldau.broker.group.story.Episode;
+import io.moldau.broker.group.history.RebalanceEvent;
+import io.moldau.broker.group.history.RebalanceReason;
 import io.moldau.metadata.PartitionId;
 import java.util.HashSet;
 import java.util.List;
@@ -16,362 +16,362 @@ import org.junit.jupiter.api.Test;
 class ConsumerGroupTest {
 
     @Test
-    void theFirstMemberIsGivenEverythingAtOnce() {
-        var rig = new ConsumerRig();
-        rig.store.withTopic("t", 3);
+    void theFirstMemberIsAssignedAllPartitionsImmediately() {
+        var fixture = new ConsumerGroupFixture();
+        fixture.store.withTopic("t", 3);
 
-        var anne = rig.client("anne").reports();
+        var anne = fixture.client("anne").heartbeats();
 
-        assertThat(anne.reads()).containsExactly(0, 1, 2);
+        assertThat(anne.ownedPartitions()).containsExactly(0, 1, 2);
         assertThat(anne.epoch).isEqualTo(2);
-        assertThat(rig.group.stateName()).isEqualTo("Stable");
+        assertThat(fixture.group.stateName()).isEqualTo("Stable");
     }
 
     @Test
-    void aPartitionIsGivenOnOnlyWhenItsOwnerHasLetItGo() {
-        var rig = ConsumerRig.settled(4, "anne");
-        var anne = rig.clients.getFirst();
-        var bert = rig.client("bert").reports();
-        assertThat(bert.reads()).isEmpty();
-        anne.keepsAll = true; // It delays the revocation.
+    void aPartitionIsReassignedOnlyAfterItsOwnerRevokesIt() {
+        var fixture = ConsumerGroupFixture.stable(4, "anne");
+        var anne = fixture.clients.getFirst();
+        var bert = fixture.client("bert").heartbeats();
+        assertThat(bert.ownedPartitions()).isEmpty();
+        anne.ignoresAssignments = true; // It delays the revocation.
 
-        anne.reports();
-        anne.reports();
-        bert.reports();
-        assertThat(bert.reads()).isEmpty();
-        assertThat(rig.group.stateName()).isEqualTo("Reconciling");
+        anne.heartbeats();
+        anne.heartbeats();
+        bert.heartbeats();
+        assertThat(bert.ownedPartitions()).isEmpty();
+        assertThat(fixture.group.stateName()).isEqualTo("Reconciling");
 
-        anne.keepsAll = false;
-        anne.tellsAll = true;
-        anne.reports().reports();
-        bert.reports();
+        anne.ignoresAssignments = false;
+        anne.sendsFullRequest = true;
+        anne.heartbeats().heartbeats();
+        bert.heartbeats();
 
-        assertThat(anne.reads()).hasSize(2);
-        assertThat(bert.reads()).hasSize(2);
+        assertThat(anne.ownedPartitions()).hasSize(2);
+        assertThat(bert.ownedPartitions()).hasSize(2);
     }
 
     @Test
-    void whoWaitsForPartitionsIsAskedToReportSoon() {
-        var rig = ConsumerRig.settled(4, "anne");
+    void aMemberThatWaitsForPartitionsGetsAShortHeartbeatInterval() {
+        var fixture = ConsumerGroupFixture.stable(4, "anne");
 
-        var bert = rig.client("bert").reports();
+        var bert = fixture.client("bert").heartbeats();
 
-        assertThat(bert.last.heartbeatIntervalMs()).isEqualTo(500);
-        rig.settle();
-        assertThat(bert.last.heartbeatIntervalMs()).isEqualTo(5_000);
+        assertThat(bert.lastResponse.heartbeatIntervalMs()).isEqualTo(500);
+        fixture.reconcileAll();
+        assertThat(bert.lastResponse.heartbeatIntervalMs()).isEqualTo(5_000);
     }
 
     @Test
-    void nobodyIsToldWhatHasNotChanged() {
-        var rig = ConsumerRig.settled(4, "anne", "bert");
+    void anUnchangedAssignmentIsOmittedFromTheResponse() {
+        var fixture = ConsumerGroupFixture.stable(4, "anne", "bert");
 
-        assertThat(rig.clients.getFirst().reports().last.assignment()).isEmpty();
+        assertThat(fixture.clients.getFirst().heartbeats().lastResponse.assignment()).isEmpty();
     }
 
     @Test
-    void partitionsOfASilentMemberGoToTheOthers() {
-        var rig = ConsumerRig.settled(4, "anne", "bert");
-        var bert = rig.clients.removeLast();
+    void partitionsOfATimedOutMemberAreReassigned() {
+        var fixture = ConsumerGroupFixture.stable(4, "anne", "bert");
+        var bert = fixture.clients.removeLast();
         bert.owned.clear();
-        rig.advance(40_000);
-        rig.settle();
-        assertThat(rig.clients.getFirst().reads()).hasSize(2);
+        fixture.advance(40_000);
+        fixture.reconcileAll();
+        assertThat(fixture.clients.getFirst().ownedPartitions()).hasSize(2);
 
-        rig.advance(5_000);
-        rig.settle();
+        fixture.advance(5_000);
+        fixture.reconcileAll();
 
-        assertThat(rig.clients.getFirst().reads()).hasSize(4);
+        assertThat(fixture.clients.getFirst().ownedPartitions()).hasSize(4);
         assertThat(bert.send(bert.epoch).error()).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
     }
 
     @Test
-    void whoKeepsWhatIsAnothersIsPutOutAfterItsRebalanceTimeout() {
-        var rig = ConsumerRig.settled(2, "anne");
-        var anne = rig.clients.getFirst();
-        var bert = rig.client("bert").reports();
-        anne.keepsAll = true;
+    void aMemberThatDoesNotRevokeIsRemovedAfterItsRebalanceTimeout() {
+        var fixture = ConsumerGroupFixture.stable(2, "anne");
+        var anne = fixture.clients.getFirst();
+        var bert = fixture.client("bert").heartbeats();
+        anne.ignoresAssignments = true;
         for (int i = 0; i < 6; i++) {
-            anne.reports();
-            bert.reports();
-            rig.advance(10_000);
+            anne.heartbeats();
+            bert.heartbeats();
+            fixture.advance(10_000);
         }
 
         assertThat(anne.send(anne.epoch).error()).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
     }
 
     @Test
-    void membersGoOnInTheirEpochsWithANewCoordinator() {
-        var rig = ConsumerRig.settled(7, "anne", "bert", "carl");
-        var before = rig.clients.stream().map(client -> client.reads()).toList();
-        int epoch = rig.clients.getFirst().epoch;
+    void membersKeepTheirEpochsAfterAFailover() {
+        var fixture = ConsumerGroupFixture.stable(7, "anne", "bert", "carl");
+        var before = fixture.clients.stream().map(client -> client.ownedPartitions()).toList();
+        int epoch = fixture.clients.getFirst().epoch;
 
-        rig.takeOver();
-        rig.settle();
+        fixture.failOver();
+        fixture.reconcileAll();
 
-        assertThat(rig.clients).extracting(client -> client.reads()).isEqualTo(before);
-        assertThat(rig.clients).allMatch(client -> client.epoch == epoch);
+        assertThat(fixture.clients).extracting(client -> client.ownedPartitions()).isEqualTo(before);
+        assertThat(fixture.clients).allMatch(client -> client.epoch == epoch);
     }
 
     @Test
-    void whoseShareStayedIsNotFencedByANewCoordinatorEither() {
-        var rig = ConsumerRig.settled(2, "anne", "bert");
-        rig.client("carl"); // It gets no partition, but all members get a new epoch.
-        rig.settle();
+    void aMemberWithAnUnchangedAssignmentIsNotFencedAfterAFailover() {
+        var fixture = ConsumerGroupFixture.stable(2, "anne", "bert");
+        fixture.client("carl"); // It gets no partition, but all members get a new epoch.
+        fixture.reconcileAll();
 
-        rig.takeOver();
+        fixture.failOver();
 
-        assertThat(rig.clients)
+        assertThat(fixture.clients)
                 .allMatch(client -> client.send(client.epoch).error() == Errors.NONE);
     }
 
     @Test
-    void aNewCoordinatorBringsAHandoverToItsEnd() {
-        var rig = ConsumerRig.settled(6, "anne", "bert");
-        var carl = rig.client("carl").reports();
-        rig.clients.getFirst().reports();
+    void aNewCoordinatorCompletesAReconciliation() {
+        var fixture = ConsumerGroupFixture.stable(6, "anne", "bert");
+        var carl = fixture.client("carl").heartbeats();
+        fixture.clients.getFirst().heartbeats();
 
-        rig.takeOver();
-        rig.settle();
+        fixture.failOver();
+        fixture.reconcileAll();
 
-        assertThat(carl.reads()).hasSize(2);
-        assertThat(rig.group.stateName()).isEqualTo("Stable");
+        assertThat(carl.ownedPartitions()).hasSize(2);
+        assertThat(fixture.group.stateName()).isEqualTo("Stable");
     }
 
     /// Found by [ConsumerGroupPropertyTest].
     @Test
-    void whoWasToLetGoOfAPartitionHearsFromTheNextCoordinatorThatItKeepsIt() {
-        var rig = ConsumerRig.settled(4, "anne");
-        var anne = rig.clients.getFirst();
-        var bert = rig.client("bert").reports();
-        anne.reports();
-        assertThat(anne.reads()).hasSize(2);
+    void aNewCoordinatorResendsTheAssignmentAfterACancelledRevocation() {
+        var fixture = ConsumerGroupFixture.stable(4, "anne");
+        var anne = fixture.clients.getFirst();
+        var bert = fixture.client("bert").heartbeats();
+        anne.heartbeats();
+        assertThat(anne.ownedPartitions()).hasSize(2);
 
-        rig.takeOver();
+        fixture.failOver();
         bert.leaves();
-        rig.settle();
+        fixture.reconcileAll();
 
-        assertThat(anne.reads()).hasSize(4);
+        assertThat(anne.ownedPartitions()).hasSize(4);
     }
 
     @Test
-    void whoMissedAnAnswerIsToldAgain() {
-        var rig = ConsumerRig.settled(4, "anne");
-        var anne = rig.clients.getFirst();
-        rig.store.withTopic("u", 2);
+    void theAssignmentIsResentAfterALostResponse() {
+        var fixture = ConsumerGroupFixture.stable(4, "anne");
+        var anne = fixture.clients.getFirst();
+        fixture.store.withTopic("u", 2);
         anne.topics = List.of("t", "u");
-        anne.tellsAll = true;
+        anne.sendsFullRequest = true;
 
-        anne.reportsInVain();
-        anne.reports();
+        anne.heartbeatsAndLosesResponse();
+        anne.heartbeats();
 
         assertThat(anne.owned).hasSize(6);
     }
 
     /// This happens if saves fail for a while and other members join meanwhile.
     @Test
-    void whoMissedTheNewsOfSeveralEpochsIsNotFenced() {
-        var rig = ConsumerRig.settled(2, "anne", "bert");
-        var anne = rig.clients.getFirst();
+    void aMemberThatMissedSeveralEpochsIsNotFenced() {
+        var fixture = ConsumerGroupFixture.stable(2, "anne", "bert");
+        var anne = fixture.clients.getFirst();
         for (var name : List.of("carl", "dora", "emil")) {
-            rig.client(name).reports();
-            anne.reportsInVain();
+            fixture.client(name).heartbeats();
+            anne.heartbeatsAndLosesResponse();
         }
 
-        anne.reports();
+        anne.heartbeats();
 
-        assertThat(anne.last.error()).isEqualTo(Errors.NONE);
-        assertThat(anne.reads()).hasSize(1);
+        assertThat(anne.lastResponse.error()).isEqualTo(Errors.NONE);
+        assertThat(anne.ownedPartitions()).hasSize(1);
     }
 
     @Test
-    void whoIsInAnotherEpochIsFenced() {
-        var rig = ConsumerRig.settled(4, "anne");
+    void aMemberWithAWrongEpochIsFenced() {
+        var fixture = ConsumerGroupFixture.stable(4, "anne");
 
-        var answer = rig.clients.getFirst().send(99);
+        var response = fixture.clients.getFirst().send(99);
 
-        assertThat(answer.error()).isEqualTo(Errors.FENCED_MEMBER_EPOCH);
+        assertThat(response.error()).isEqualTo(Errors.FENCED_MEMBER_EPOCH);
     }
 
     @Test
-    void aStaticMemberComesBackToItsPartitionsAndNobodyElseNotices() {
-        var rig = ConsumerRig.settled(4, "anne");
-        var bert = rig.staticClient("bert", "static");
-        rig.settle();
-        var before = bert.reads();
+    void aStaticMemberRegainsItsPartitionsWithoutARebalance() {
+        var fixture = ConsumerGroupFixture.stable(4, "anne");
+        var bert = fixture.staticClient("bert", "static");
+        fixture.reconcileAll();
+        var before = bert.ownedPartitions();
         int epoch = bert.epoch;
-        bert.leavesForAWhile();
-        rig.settle();
+        bert.leavesTemporarily();
+        fixture.reconcileAll();
 
-        var heir = rig.staticClient("bert-2", "static").reports();
+        var restarted = fixture.staticClient("bert-2", "static").heartbeats();
 
-        assertThat(heir.reads()).isEqualTo(before);
-        assertThat(heir.epoch).isEqualTo(epoch);
+        assertThat(restarted.ownedPartitions()).isEqualTo(before);
+        assertThat(restarted.epoch).isEqualTo(epoch);
     }
 
     /// Found by the simulation, seed 90696365: the member received `UNKNOWN_SERVER_ERROR`.
     @Test
-    void aStaticMemberComesBackWhileTheSharesAreStillThoseOfAnEmptyGroup() {
+    void aStaticMemberRejoinsWhileTheTargetAssignmentIsStillEmpty() {
         // given
-        var rig = ConsumerRig.settled(4, "anne");
-        rig.clients.removeFirst().send(Heartbeat.LEAVING);
-        var late = new GenerationMember("gone", Optional.empty(), 1);
-        rig.group.classicHeartbeat(late, Topics.of(rig.store.image()), rig.settings, rig.nowMs);
-        rig.settings =
+        var fixture = ConsumerGroupFixture.stable(4, "anne");
+        fixture.clients.removeFirst().send(ConsumerHeartbeat.LEAVING);
+        var late = new ClassicMemberIdentity("gone", Optional.empty(), 1);
+        fixture.group.classicHeartbeat(late, TopicsSnapshot.of(fixture.store.image()), fixture.settings, fixture.nowMs);
+        fixture.settings =
                 ConsumerGroupSettings.defaults(); // The assignment interval is 1 s.
-        rig.staticClient("bert", "static").reports().leavesForAWhile();
+        fixture.staticClient("bert", "static").heartbeats().leavesTemporarily();
 
         // when
-        var answer = rig.staticClient("bert-2", "static").send(Heartbeat.JOINING);
+        var response = fixture.staticClient("bert-2", "static").send(ConsumerHeartbeat.JOINING);
 
         // then
-        assertThat(answer.error()).isEqualTo(Errors.NONE);
+        assertThat(response.error()).isEqualTo(Errors.NONE);
     }
 
     @Test
-    void twoProcessesCannotBeOneStaticMember() {
-        var rig = ConsumerRig.settled(4);
-        var first = rig.staticClient("anne", "static").reports();
+    void twoProcessesCannotUseTheSameInstanceId() {
+        var fixture = ConsumerGroupFixture.stable(4);
+        var first = fixture.staticClient("anne", "static").heartbeats();
 
-        var second = rig.staticClient("bert", "static");
+        var second = fixture.staticClient("bert", "static");
 
         assertThat(second.send(0).error()).isEqualTo(Errors.UNRELEASED_INSTANCE_ID);
-        first.leavesForAWhile();
-        second.reports();
+        first.leavesTemporarily();
+        second.heartbeats();
         assertThat(first.send(first.epoch).error()).isEqualTo(Errors.FENCED_INSTANCE_ID);
     }
 
     @Test
-    void newPartitionsAndTopicsOfAPatternAreGivenOut() {
-        var rig = ConsumerRig.settled(1);
-        var anne = rig.client("anne");
+    void newTopicsThatMatchARegexAreAssigned() {
+        var fixture = ConsumerGroupFixture.stable(1);
+        var anne = fixture.client("anne");
         anne.topics = List.of();
         anne.regex = Optional.of("t|new-.*");
-        anne.reports();
+        anne.heartbeats();
         assertThat(anne.owned).hasSize(1);
 
-        rig.store.withTopic("new-one", 3);
-        rig.store.withTopic("a-new-one", 3);
-        anne.reports();
+        fixture.store.withTopic("new-one", 3);
+        fixture.store.withTopic("a-new-one", 3);
+        anne.heartbeats();
 
         assertThat(anne.owned).hasSize(4);
     }
 
     @Test
-    void refusesAPatternThatIsNone() {
-        var rig = ConsumerRig.settled(1);
-        var anne = rig.client("anne");
+    void rejectsAnInvalidRegex() {
+        var fixture = ConsumerGroupFixture.stable(1);
+        var anne = fixture.client("anne");
         anne.regex = Optional.of("(?=a)");
 
         assertThat(anne.send(0).error()).isEqualTo(Errors.INVALID_REGULAR_EXPRESSION);
-        assertThat(rig.group.isEmpty()).isTrue();
+        assertThat(fixture.group.isEmpty()).isTrue();
     }
 
     @Test
-    void onlyMembersOfThisEpochCommit() {
-        var rig = ConsumerRig.settled(4, "anne");
-        var anne = rig.clients.getFirst();
+    void commitsRequireAValidMemberEpoch() {
+        var fixture = ConsumerGroupFixture.stable(4, "anne");
+        var anne = fixture.clients.getFirst();
         int before = anne.epoch;
         var all = new HashSet<>(anne.owned);
-        rig.client("bert");
-        rig.settle();
+        fixture.client("bert");
+        fixture.reconcileAll();
         var lost = new HashSet<>(all);
         lost.removeAll(anne.owned);
 
-        assertThat(commit(rig, "anne", anne.epoch, anne.owned)).isEqualTo(Errors.NONE);
+        assertThat(commit(fixture, "anne", anne.epoch, anne.owned)).isEqualTo(Errors.NONE);
         // This commit was in flight when the epoch changed.
-        assertThat(commit(rig, "anne", before, anne.owned)).isEqualTo(Errors.NONE);
-        assertThat(commit(rig, "anne", before, lost)).isEqualTo(Errors.STALE_MEMBER_EPOCH);
-        assertThat(commit(rig, "anne", before - 1, anne.owned))
+        assertThat(commit(fixture, "anne", before, anne.owned)).isEqualTo(Errors.NONE);
+        assertThat(commit(fixture, "anne", before, lost)).isEqualTo(Errors.STALE_MEMBER_EPOCH);
+        assertThat(commit(fixture, "anne", before - 1, anne.owned))
                 .isEqualTo(Errors.STALE_MEMBER_EPOCH);
-        assertThat(commit(rig, "carl", 1, Set.of())).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
-        assertThat(commit(rig, "", -1, Set.of())).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
+        assertThat(commit(fixture, "carl", 1, Set.of())).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
+        assertThat(commit(fixture, "", -1, Set.of())).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
     }
 
     private static Errors commit(
-            ConsumerRig rig, String memberId, int epoch, Set<PartitionId> partitions) {
-        return rig.group.offsetFencing().validateCommit(memberId, epoch, partitions);
+            ConsumerGroupFixture fixture, String memberId, int epoch, Set<PartitionId> partitions) {
+        return fixture.group.offsetFencing().validateCommit(memberId, epoch, partitions);
     }
 
     @Test
-    void tellsWhyPartitionsMovedAndWhich() {
-        var rig = ConsumerRig.settled(2, "anne");
-        rig.group.takeEpisodes();
-        rig.client("bert");
-        rig.settle();
-        rig.clients.removeLast();
-        rig.advance(45_000);
-        rig.settle();
+    void recordsRebalanceReasonsAndMovedPartitions() {
+        var fixture = ConsumerGroupFixture.stable(2, "anne");
+        fixture.group.takeRebalanceEvents();
+        fixture.client("bert");
+        fixture.reconcileAll();
+        fixture.clients.removeLast();
+        fixture.advance(45_000);
+        fixture.reconcileAll();
 
-        var episodes = rig.group.takeEpisodes();
+        var events = fixture.group.takeRebalanceEvents();
 
-        assertThat(episodes)
-                .flatExtracting(Episode::causes)
-                .extracting(Cause::text)
+        assertThat(events)
+                .flatExtracting(RebalanceEvent::reasons)
+                .extracting(RebalanceReason::text)
                 .startsWith(
                         "bert (client client /127.0.0.1) joined",
                         "anne (client client /127.0.0.1) timed out: no heartbeat for 45000 ms");
-        assertThat(episodes.getFirst().moved().first()).containsExactly("t-1");
-        assertThat(episodes.getFirst().stoodStillMs()).isZero();
+        assertThat(events.getFirst().moved().names()).containsExactly("t-1");
+        assertThat(events.getFirst().pausedMs()).isZero();
     }
 
     @Test
-    void aGroupThatIsFullTakesNobodyElse() {
-        var rig = ConsumerRig.settled(4, "anne");
-        rig.settings = new ConsumerGroupSettings(45_000, 5_000, 0, 1, BIDIRECTIONAL, Assignors.ALL);
+    void aFullGroupRejectsNewMembers() {
+        var fixture = ConsumerGroupFixture.stable(4, "anne");
+        fixture.settings = new ConsumerGroupSettings(45_000, 5_000, 0, 1, BIDIRECTIONAL, Assignors.ALL);
 
-        assertThat(rig.client("bert").send(0).error()).isEqualTo(Errors.GROUP_MAX_SIZE_REACHED);
+        assertThat(fixture.client("bert").send(0).error()).isEqualTo(Errors.GROUP_MAX_SIZE_REACHED);
     }
 
     @Test
-    void manyWhoJoinTogetherAreSharedAmongTogether() {
-        var rig = ConsumerRig.settled(8, "anne");
-        rig.settings =
+    void joinsWithinTheAssignmentIntervalCauseOneAssignment() {
+        var fixture = ConsumerGroupFixture.stable(8, "anne");
+        fixture.settings =
                 new ConsumerGroupSettings(45_000, 5_000, 1_000, 100, BIDIRECTIONAL, Assignors.ALL);
-        int epoch = rig.group.epoch();
-        rig.client("bert").reports();
+        int epoch = fixture.group.epoch();
+        fixture.client("bert").heartbeats();
 
-        rig.client("carl").reports();
-        rig.client("dora").reports();
-        assertThat(rig.group.view().assignmentEpoch()).isEqualTo(epoch);
-        rig.advance(1_000);
-        rig.settle();
-        assertThat(rig.group.takeEpisodes().getLast().causes()).hasSize(3);
-        assertThat(rig.group.view().assignmentEpoch()).isEqualTo(epoch + 3);
-        assertThat(rig.clients).allMatch(client -> client.owned.size() == 2);
+        fixture.client("carl").heartbeats();
+        fixture.client("dora").heartbeats();
+        assertThat(fixture.group.view().assignmentEpoch()).isEqualTo(epoch);
+        fixture.advance(1_000);
+        fixture.reconcileAll();
+        assertThat(fixture.group.takeRebalanceEvents().getLast().reasons()).hasSize(3);
+        assertThat(fixture.group.view().assignmentEpoch()).isEqualTo(epoch + 3);
+        assertThat(fixture.clients).allMatch(client -> client.owned.size() == 2);
     }
 
     @Test
-    void theBrokersSayHowAGroupMaySharePartitionsOut() {
-        var ranges =
+    void theFirstConfiguredAssignorIsTheDefault() {
+        var rangeFirst =
                 Assignors.of(
                         List.of(
                                 "org.apache.kafka.coordinator.group.assignor.RangeAssignor",
                                 "uniform"));
-        var rig = new ConsumerRig();
-        rig.settings = new ConsumerGroupSettings(45_000, 5_000, 0, 100, BIDIRECTIONAL, ranges);
+        var fixture = new ConsumerGroupFixture();
+        fixture.settings = new ConsumerGroupSettings(45_000, 5_000, 0, 100, BIDIRECTIONAL, rangeFirst);
 
-        rig.client("anne").reports();
+        fixture.client("anne").heartbeats();
 
-        assertThat(rig.group.view().assignorName()).isEqualTo("range");
+        assertThat(fixture.group.view().assignorName()).isEqualTo("range");
     }
 
     /// Found by the simulation: the offsets from which the new member would have resumed had
     /// expired by then.
     @Test
-    void subscriptionsCountBeforeThereIsAnAssignment() {
+    void subscriptionsAreKnownBeforeTheAssignmentIsComputed() {
         // given
-        var rig = ConsumerRig.settled(4);
-        rig.settings =
+        var fixture = ConsumerGroupFixture.stable(4);
+        fixture.settings =
                 new ConsumerGroupSettings(45_000, 5_000, 1_000, 100, BIDIRECTIONAL, Assignors.ALL);
-        var anne = rig.client("anne");
+        var anne = fixture.client("anne");
         anne.topics = List.of("u");
-        anne.reports();
+        anne.heartbeats();
 
         // when
-        rig.client("bert").reports();
+        fixture.client("bert").heartbeats();
 
         // then
-        assertThat(rig.group.stateName()).isEqualTo("Assigning");
-        assertThat(rig.group.subscribed()).contains(Set.of("t", "u"));
+        assertThat(fixture.group.stateName()).isEqualTo("Assigning");
+        assertThat(fixture.group.subscribedTopics()).contains(Set.of("t", "u"));
     }
 }

@@ -8,28 +8,28 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class RegexSubscriptionsTest {
-    private final ConsumerRig rig = new ConsumerRig();
+    private final ConsumerGroupFixture fixture = new ConsumerGroupFixture();
 
     @BeforeEach
     void createTopics() {
-        rig.store.withTopic("log-mine", 4);
-        rig.store.withTopic("log-theirs", 4);
-        rig.denied.add("alice:log-theirs");
+        fixture.store.withTopic("log-mine", 4);
+        fixture.store.withTopic("log-theirs", 4);
+        fixture.denied.add("alice:log-theirs");
     }
 
-    private ConsumerRig.Client member(String id, String principal) {
-        var member = rig.client(id);
+    private ConsumerGroupFixture.Client member(String id, String principal) {
+        var member = fixture.client(id);
         member.principal = principal;
         member.topics = List.of();
         member.regex = Optional.of("log-.*");
         return member;
     }
 
-    private int twoSettledMembers() {
+    private int twoStableMembers() {
         member("a1", "alice");
         member("a2", "alice");
-        rig.settle();
-        return rig.group.epoch();
+        fixture.reconcileAll();
+        return fixture.group.epoch();
     }
 
     @Test
@@ -37,78 +37,78 @@ class RegexSubscriptionsTest {
         var alice = member("a", "alice");
         var root = member("r", "root");
 
-        rig.settle();
+        fixture.reconcileAll();
 
         assertThat(alice.consumedTopics()).containsOnly("log-mine");
         assertThat(root.consumedTopics()).containsOnly("log-theirs");
-        assertThat(rig.group.stateName()).isEqualTo("Stable");
+        assertThat(fixture.group.stateName()).isEqualTo("Stable");
     }
 
     @Test
     void aGrantCausesOneRebalance() {
-        int epoch = twoSettledMembers();
+        int epoch = twoStableMembers();
 
-        rig.denied.clear();
-        rig.settle();
+        fixture.denied.clear();
+        fixture.reconcileAll();
 
-        assertThat(rig.group.epoch()).isEqualTo(epoch + 1);
-        assertThat(rig.clients).allMatch(member -> member.owned.size() == 4);
+        assertThat(fixture.group.epoch()).isEqualTo(epoch + 1);
+        assertThat(fixture.clients).allMatch(member -> member.owned.size() == 4);
     }
 
     @Test
     void aDenialRevokesTheTopicInTheNextHeartbeat() {
-        twoSettledMembers();
-        rig.settings = ConsumerGroupSettings.defaults();
+        twoStableMembers();
+        fixture.settings = ConsumerGroupSettings.defaults();
 
-        rig.denied.add("alice:log-mine");
+        fixture.denied.add("alice:log-mine");
 
-        assertThat(rig.clients).allMatch(member -> member.reports().owned.isEmpty());
+        assertThat(fixture.clients).allMatch(member -> member.heartbeats().owned.isEmpty());
     }
 
     @Test
     void aNewTopicThatIsDeniedCausesNoRebalance() {
-        rig.denied.add("alice:log-new");
-        int epoch = twoSettledMembers();
+        fixture.denied.add("alice:log-new");
+        int epoch = twoStableMembers();
 
-        rig.store.withTopic("log-new", 1);
-        rig.settle();
+        fixture.store.withTopic("log-new", 1);
+        fixture.reconcileAll();
 
-        assertThat(rig.group.epoch()).isEqualTo(epoch);
+        assertThat(fixture.group.epoch()).isEqualTo(epoch);
     }
 
     @Test
     void aFailoverCausesNoRebalance() {
-        int epoch = twoSettledMembers();
+        int epoch = twoStableMembers();
 
-        rig.takeOver();
-        rig.settle();
+        fixture.failOver();
+        fixture.reconcileAll();
 
-        assertThat(rig.group.epoch()).isEqualTo(epoch);
-        assertThat(rig.clients).allMatch(member -> member.owned.size() == 2);
+        assertThat(fixture.group.epoch()).isEqualTo(epoch);
+        assertThat(fixture.clients).allMatch(member -> member.owned.size() == 2);
     }
 
     @Test
     void aMemberIsNotAssignedTheTopicsOfAnotherPrincipalAfterAFailover() {
         var alice = member("a", "alice");
         var root = member("r", "root");
-        rig.settle();
-        rig.takeOver();
+        fixture.reconcileAll();
+        fixture.failOver();
         root.leaves();
 
-        rig.authorizerFails = true;
-        rig.settle();
+        fixture.authorizerFails = true;
+        fixture.reconcileAll();
 
         assertThat(alice.consumedTopics()).containsOnly("log-mine");
     }
 
     @Test
     void aFailingAuthorizerNeitherRevokesNorAssigns() {
-        twoSettledMembers();
+        twoStableMembers();
 
-        rig.authorizerFails = true;
-        rig.store.withTopic("log-new", 2);
-        rig.settle();
+        fixture.authorizerFails = true;
+        fixture.store.withTopic("log-new", 2);
+        fixture.reconcileAll();
 
-        assertThat(rig.clients).allMatch(member -> member.owned.size() == 2);
+        assertThat(fixture.clients).allMatch(member -> member.owned.size() == 2);
     }
 }

@@ -39,7 +39,7 @@ class FramesTest {
     }
 
     @Test
-    void carriesNewsAndRecords() throws IOException {
+    void carriesUpdatesAndRecords() throws IOException {
         var frame = IncomingFrame.read(new ByteArrayInputStream(bytesOf(HEADER, "abcdeABCDEFG")));
 
         assertThat(frame.header()).isEqualTo(HEADER);
@@ -48,7 +48,7 @@ class FramesTest {
     }
 
     @Test
-    void isTheContractsOwnMessage() throws IOException {
+    void matchesTheProtobufEncoding() throws IOException {
         var read = LeaderFrame.parseFrom(bytesOf(HEADER, "abcdeABCDEFG"));
 
         assertThat(read.getHeader()).isEqualTo(HEADER);
@@ -56,7 +56,7 @@ class FramesTest {
     }
 
     @Test
-    void carriesNewsAlone() throws IOException {
+    void carriesUpdatesWithoutRecords() throws IOException {
         var frame = IncomingFrame.read(new ByteArrayInputStream(bytesOf(HEADER, "")));
 
         assertThat(frame.header()).isEqualTo(HEADER);
@@ -64,15 +64,15 @@ class FramesTest {
     }
 
     @Test
-    void anEmptyFrameSaysThatTheStreamStands() throws IOException {
+    void anEmptyFrameHasNoUpdates() throws IOException {
         var frame = IncomingFrame.read(InputStream.nullInputStream());
 
         assertThat(frame.updates()).isEmpty();
     }
 
     @Test
-    void handsOutRecordsWhereTheNetworkPutThem() throws IOException {
-        var network = new Pieces(bytesOf(HEADER, "abcdeABCDEFG"), 1000);
+    void returnsRecordsWithoutCopying() throws IOException {
+        var network = new ChunkedStream(bytesOf(HEADER, "abcdeABCDEFG"), 1000);
 
         var frame = IncomingFrame.read(network);
 
@@ -80,16 +80,16 @@ class FramesTest {
     }
 
     @Test
-    void joinsRecordsThatCameInPieces() throws IOException {
-        var frame = IncomingFrame.read(new Pieces(bytesOf(HEADER, "abcdeABCDEFG"), 3));
+    void joinsRecordsThatSpanSeveralBuffers() throws IOException {
+        var frame = IncomingFrame.read(new ChunkedStream(bytesOf(HEADER, "abcdeABCDEFG"), 3));
 
         assertThat(text(frame.records(0, 5))).isEqualTo("abcde");
         assertThat(text(frame.records(5, 7))).isEqualTo("ABCDEFG");
     }
 
     @Test
-    void keepsTheNetworksMemoryUntilItIsClosed() throws IOException {
-        var network = new Pieces(bytesOf(HEADER, "abcdeABCDEFG"), 3);
+    void retainsTheNetworkBuffersUntilClosed() throws IOException {
+        var network = new ChunkedStream(bytesOf(HEADER, "abcdeABCDEFG"), 3);
         var frame = IncomingFrame.read(network);
         network.close();
         boolean keptBefore = !network.freed;
@@ -101,7 +101,7 @@ class FramesTest {
     }
 
     @Test
-    void letsGoOfTheBufferThatWasSent() throws IOException {
+    void releasesTheBufferAfterSending() throws IOException {
         var records = Unpooled.buffer().writeBytes("abcde".getBytes(UTF_8));
 
         try (var stream = new OutgoingFrame(HEADER, records).toStream()) {
@@ -112,13 +112,13 @@ class FramesTest {
     }
 
     @Test
-    void refusesWhatIsCut() {
+    void rejectsTruncatedFrames() {
         byte[] whole = bytesOf(HEADER, "abcdeABCDEFG");
 
         for (int length = 1; length < whole.length; length++) {
-            var cut = new ByteArrayInputStream(Arrays.copyOf(whole, length));
+            var truncated = new ByteArrayInputStream(Arrays.copyOf(whole, length));
             if (length != bytesOf(HEADER, "").length) {
-                assertThatThrownBy(() -> IncomingFrame.read(cut)).isInstanceOf(IOException.class);
+                assertThatThrownBy(() -> IncomingFrame.read(truncated)).isInstanceOf(IOException.class);
             }
         }
     }
@@ -134,16 +134,16 @@ class FramesTest {
 
     /// Simulates gRPC's input stream: a sequence of buffers that can be detached.
     @SuppressWarnings("InputStreamSlowMultibyteRead") // Speed is irrelevant in a test.
-    private static final class Pieces extends InputStream implements HasByteBuffer, Detachable {
+    private static final class ChunkedStream extends InputStream implements HasByteBuffer, Detachable {
         private final ByteBuffer all;
-        private final int pieceBytes;
+        private final int chunkBytes;
         private int mark;
         private boolean detached;
         private boolean freed;
 
-        Pieces(byte[] bytes, int pieceBytes) {
+        ChunkedStream(byte[] bytes, int chunkBytes) {
             this.all = ByteBuffer.allocateDirect(bytes.length).put(bytes).flip();
-            this.pieceBytes = pieceBytes;
+            this.chunkBytes = chunkBytes;
         }
 
         /// Returns true if `part` shares memory with this stream, by writing to one and reading the
@@ -161,7 +161,7 @@ class FramesTest {
 
         @Override
         public ByteBuffer getByteBuffer() {
-            int end = Math.min(all.limit(), (all.position() / pieceBytes + 1) * pieceBytes);
+            int end = Math.min(all.limit(), (all.position() / chunkBytes + 1) * chunkBytes);
             return all.slice(all.position(), end - all.position());
         }
 

@@ -47,29 +47,29 @@ class StreamsTest {
     private static final int BATCH_BYTES = 100_000;
     private static final int WINDOW_BYTES = 500_000;
 
-    @TempDir Path folder;
+    @TempDir Path root;
     private final Shards leaders = Shards.start(1, "leader", Clock.system());
     private final Shards followers = Shards.start(1, "follower", Clock.system());
     private final PeerServer server =
             PeerServer.open(
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), Optional.empty());
     private final PeerChannels channels = PeerChannels.open(Optional.empty());
-    private final Led led = new Led();
-    private final Followed followed = new Followed();
+    private final StubLeader leaderPartition = new StubLeader();
+    private final StubFollower followerPartition = new StubFollower();
     private LogDirectory directory;
-    private SendingSide sending;
-    private ReceivingSide receiving;
+    private ReplicationSender sender;
+    private ReplicationReceiver receiver;
 
     @BeforeEach
     void open() {
-        directory = LogDirectory.open(folder, Clock.system(), 16);
-        led.log =
+        directory = LogDirectory.open(root, Clock.system(), 16);
+        leaderPartition.log =
                 directory.openLog(
                         new TopicPartition("t", 0), Uuid.randomUuid(), LogConfig.defaults());
-        sending = new SendingSide(LEADER, "cluster", (_, _) -> led, WINDOW_BYTES);
-        server.serveQuick(sending.service());
-        receiving =
-                new ReceivingSide(
+        sender = new ReplicationSender(LEADER, "cluster", (_, _) -> leaderPartition, WINDOW_BYTES);
+        server.serveOnEventLoop(sender.service());
+        receiver =
+                new ReplicationReceiver(
                         FOLLOWER,
                         "cluster",
                         () -> 7,
@@ -79,8 +79,8 @@ class StreamsTest {
 
     @AfterEach
     void close() {
-        followed.gate.countDown();
-        receiving.close();
+        followerPartition.gate.countDown();
+        receiver.close();
         channels.close();
         server.close();
         leaders.close();
@@ -89,7 +89,7 @@ class StreamsTest {
     }
 
     private void follow() {
-        followers.all().getFirst().execute(() -> receiving.follow(LEADER, followed));
+        followers.all().getFirst().execute(() -> receiver.follow(LEADER, followerPartition));
     }
 
     private void append(int batches) {
@@ -97,7 +97,7 @@ class StreamsTest {
                 .getFirst()
                 .execute(() -> {
                     for (int i = 0; i < batches; i++) {
-                        led.append();
+                        leaderPartition.append();
                     }
                 });
     }
@@ -107,101 +107,101 @@ class StreamsTest {
         // given
         append(3);
         follow();
-        eventually(() -> assertThat(followed.bytes.get()).isGreaterThan(3 * BATCH_BYTES));
+        eventually(() -> assertThat(followerPartition.bytes.get()).isGreaterThan(3 * BATCH_BYTES));
 
         // when
         append(20);
 
         // then
-        eventually(() -> assertThat(followed.bytes.get()).isGreaterThan(23 * BATCH_BYTES));
-        eventually(() -> assertThat(led.acknowledged).isEqualTo(23));
+        eventually(() -> assertThat(followerPartition.bytes.get()).isGreaterThan(23 * BATCH_BYTES));
+        eventually(() -> assertThat(leaderPartition.acknowledged).isEqualTo(23));
     }
 
     @Test
-    void holdsBackWhatAFollowerThatIsStuckDoesNotTake() throws Exception {
+    void boundsTheBytesInFlightToAStalledFollower() throws Exception {
         // given
-        followed.stuck = true;
+        followerPartition.stuck = true;
         follow();
-        assertThat(followed.reached.await(20, TimeUnit.SECONDS)).isTrue();
+        assertThat(followerPartition.reached.await(20, TimeUnit.SECONDS)).isTrue();
 
         // when
         append(200);
-        long read = settled(led.bytesRead);
+        long read = awaitStable(leaderPartition.bytesRead);
 
         // then
         assertThat(read).isLessThanOrEqualTo(2L * WINDOW_BYTES);
     }
 
     @Test
-    void goesOnWhereAStuckFollowerStopped() throws Exception {
+    void resumesWhenAStalledFollowerContinues() throws Exception {
         // given
-        followed.stuck = true;
+        followerPartition.stuck = true;
         follow();
-        assertThat(followed.reached.await(20, TimeUnit.SECONDS)).isTrue();
+        assertThat(followerPartition.reached.await(20, TimeUnit.SECONDS)).isTrue();
         append(50);
-        var _ = settled(led.bytesRead);
+        var _ = awaitStable(leaderPartition.bytesRead);
 
         // when
-        followed.gate.countDown();
+        followerPartition.gate.countDown();
 
         // then
-        eventually(() -> assertThat(followed.bytes.get()).isGreaterThan(50 * BATCH_BYTES));
+        eventually(() -> assertThat(followerPartition.bytes.get()).isGreaterThan(50 * BATCH_BYTES));
     }
 
     @Test
-    void tellsThePartitionWhatItFailedToTake() {
+    void notifiesThePartitionOfAFailedUpdate() {
         // given
-        followed.failsOnce = true;
+        followerPartition.failsOnce = true;
         append(3);
 
         // when
         follow();
 
         // then
-        eventually(() -> assertThat(followed.bytes.get()).isGreaterThan(3 * BATCH_BYTES));
-        assertThat(followed.missed.get()).isEqualTo(1);
+        eventually(() -> assertThat(followerPartition.bytes.get()).isGreaterThan(3 * BATCH_BYTES));
+        assertThat(followerPartition.failedUpdates.get()).isEqualTo(1);
     }
 
     /// A follower that reports invalid records closes its handle immediately afterwards.
     @Test
-    void tellsTheLeaderOfADoubtBeforeTheHandleIsClosed() {
+    void reportsInvalidRecordsBeforeTheHandleIsClosed() {
         // given
         follow();
-        eventually(() -> assertThat(followed.last).isNotNull());
-        int handle = followed.lastHandle;
+        eventually(() -> assertThat(followerPartition.last).isNotNull());
+        int handle = followerPartition.lastHandle;
 
         // when
         followers
                 .all()
                 .getFirst()
                 .execute(() -> {
-                    followed.last.doubt(followed.shard(), handle, 7);
-                    followed.last.close(followed.shard(), handle);
+                    followerPartition.last.reportInvalidRecords(followerPartition.shard(), handle, 7);
+                    followerPartition.last.close(followerPartition.shard(), handle);
                 });
 
         // then
-        eventually(() -> assertThat(led.lost.get()).isEqualTo(1));
-        assertThat(led.doubted).containsExactly(7L);
+        eventually(() -> assertThat(leaderPartition.lost.get()).isEqualTo(1));
+        assertThat(leaderPartition.reportedOffsets).containsExactly(7L);
     }
 
     @Test
-    void tellsBothEndsWhenTheStreamBreaksAndOpensAnother() {
+    void notifiesBothEndsOfADisconnectAndReconnects() {
         // given
         follow();
-        eventually(() -> assertThat(led.opened.get()).isEqualTo(1));
+        eventually(() -> assertThat(leaderPartition.opened.get()).isEqualTo(1));
 
         // when
-        sending.close();
+        sender.close();
 
         // then
-        eventually(() -> assertThat(followed.sessions).hasSize(2));
-        assertThat(followed.sessions).doesNotHaveDuplicates();
-        assertThat(followed.disconnections.get()).isEqualTo(1);
-        eventually(() -> assertThat(led.lost.get()).isEqualTo(1));
+        eventually(() -> assertThat(followerPartition.sessions).hasSize(2));
+        assertThat(followerPartition.sessions).doesNotHaveDuplicates();
+        assertThat(followerPartition.disconnections.get()).isEqualTo(1);
+        eventually(() -> assertThat(leaderPartition.lost.get()).isEqualTo(1));
     }
 
     /// Waits until the counter stops changing and returns its value.
-    private static long settled(AtomicInteger counter) {
+    private static long awaitStable(AtomicInteger counter) {
         var last = new AtomicInteger(-1);
         await().atMost(Duration.ofSeconds(20))
                 .pollInterval(Duration.ofMillis(200))
@@ -209,18 +209,18 @@ class StreamsTest {
         return counter.get();
     }
 
-    private static void eventually(ThrowingRunnable holds) {
+    private static void eventually(ThrowingRunnable assertion) {
         await().atMost(Duration.ofSeconds(20))
                 .pollInterval(Duration.ofMillis(10))
-                .untilAsserted(holds);
+                .untilAsserted(assertion);
     }
 
-    private final class Led implements LedPartition {
-        private final List<Cursor> cursors = new ArrayList<>();
+    private final class StubLeader implements LeaderPartition {
+        private final List<FollowerCursor> cursors = new ArrayList<>();
         private final AtomicInteger bytesRead = new AtomicInteger();
         private final AtomicInteger opened = new AtomicInteger();
         private final AtomicInteger lost = new AtomicInteger();
-        private final List<Long> doubted = new CopyOnWriteArrayList<>();
+        private final List<Long> reportedOffsets = new CopyOnWriteArrayList<>();
         private PartitionLog log;
         private volatile long acknowledged;
 
@@ -228,7 +228,7 @@ class StreamsTest {
             var record = new SimpleRecord(new byte[BATCH_BYTES]);
             var batch = MemoryRecords.withRecords(Compression.NONE, record).buffer();
             log.append(batch, AppendMode.CLIENT, 0, Clock.system().wallMs());
-            cursors.forEach(Cursor::ready);
+            cursors.forEach(FollowerCursor::scheduleSend);
         }
 
         @Override
@@ -238,53 +238,53 @@ class StreamsTest {
 
         @Override
         public void onOpened(
-                Cursor follower, int leaderEpoch, long fetchOffset, int lastFetchedEpoch) {
+                FollowerCursor follower, int leaderEpoch, long fetchOffset, int lastFetchedEpoch) {
             cursors.add(follower);
             opened.incrementAndGet();
             follower.accept(fetchOffset);
         }
 
         @Override
-        public void onAcknowledged(Cursor follower, long logEndOffset) {
+        public void onAcknowledged(FollowerCursor follower, long logEndOffset) {
             acknowledged = logEndOffset;
         }
 
         @Override
-        public void onDoubted(Cursor follower, long offset) {
-            doubted.add(offset);
+        public void onInvalidRecordsReported(FollowerCursor follower, long offset) {
+            reportedOffsets.add(offset);
         }
 
         @Override
-        public void onLost(Cursor follower) {
+        public void onDisconnected(FollowerCursor follower) {
             cursors.remove(follower);
             lost.incrementAndGet();
         }
 
         @Override
-        public void fill(Cursor follower, FrameDraft frame) {
+        public void fill(FollowerCursor follower, FrameBuilder frame) {
             long end = log.logEndOffset();
-            var news = follower.news(0, 0, 0, end);
+            var update = follower.nextUpdate(0, 0, 0, end);
             if (follower.nextOffset() >= end) {
-                frame.add(news);
+                frame.add(update);
                 return;
             }
-            var batches = log.readWhole(follower.nextOffset(), Math.max(1, frame.room()));
+            var batches = log.readWhole(follower.nextOffset(), Math.max(1, frame.remainingBytes()));
             bytesRead.addAndGet(batches.sizeBytes());
-            frame.add(news, batches, _ -> {});
+            frame.add(update, batches, _ -> {});
             follower.sentUpTo(batches.nextOffset());
             if (batches.nextOffset() < end) {
-                follower.ready();
+                follower.scheduleSend();
             }
         }
     }
 
-    private final class Followed implements FollowedPartition {
+    private final class StubFollower implements FollowerPartition {
         private final List<Long> sessions = new CopyOnWriteArrayList<>();
         private final AtomicInteger bytes = new AtomicInteger();
         private final AtomicInteger disconnections = new AtomicInteger();
         private final CountDownLatch reached = new CountDownLatch(1);
         private final CountDownLatch gate = new CountDownLatch(1);
-        private final AtomicInteger missed = new AtomicInteger();
+        private final AtomicInteger failedUpdates = new AtomicInteger();
         private volatile boolean stuck;
         private volatile boolean failsOnce;
         private volatile LeaderStream last;
@@ -325,7 +325,7 @@ class StreamsTest {
                 throw new IllegalStateException("planted");
             }
             if (stuck) {
-                CompletableFuture.runAsync(this::waitAtTheGate).join();
+                CompletableFuture.runAsync(this::awaitGate).join();
             }
             bytes.addAndGet(records.remaining());
             if (records.hasRemaining()) {
@@ -335,8 +335,8 @@ class StreamsTest {
         }
 
         @Override
-        public void onMissed(LeaderStream stream, int handle, RuntimeException cause) {
-            missed.incrementAndGet();
+        public void onUpdateFailed(LeaderStream stream, int handle, RuntimeException cause) {
+            failedUpdates.incrementAndGet();
             stream.close(shard(), handle);
             openOn(stream);
         }
@@ -349,7 +349,7 @@ class StreamsTest {
             return count;
         }
 
-        private void waitAtTheGate() {
+        private void awaitGate() {
             try {
                 gate.await();
             } catch (InterruptedException e) {

@@ -4,9 +4,9 @@ import static io.moldau.chaos.sim.client.OffsetOrderChecker.GROUP;
 import static io.moldau.metadata.MetadataCommand.ANY_COORDINATOR;
 
 import io.moldau.chaos.sim.cluster.SimCluster;
-import io.moldau.chaos.sim.cluster.SimTransactions.Found;
-import io.moldau.chaos.sim.world.Luck;
-import io.moldau.chaos.sim.world.Mix;
+import io.moldau.chaos.sim.cluster.SimTransactionApis.FetchedOffsets;
+import io.moldau.chaos.sim.world.Scenario;
+import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CommitBlock;
@@ -23,15 +23,15 @@ import java.util.List;
 public final class CompetingCommitter {
     private final SimCluster cluster;
     private final OffsetOrderChecker checker;
-    private final Luck luck;
+    private final SimRandom random;
     private long lastOffset;
     private boolean stopped;
 
     public CompetingCommitter(SimCluster cluster) {
         this.cluster = cluster;
-        checker = new OffsetOrderChecker(cluster.metadata(), cluster.mix().partitions());
-        luck = new Luck(cluster.mix().seed(), 990);
-        if (cluster.mix().transactors() > 0) {
+        checker = new OffsetOrderChecker(cluster.metadata(), cluster.scenario().partitions());
+        random = new SimRandom(cluster.scenario().seed(), 990);
+        if (cluster.scenario().transactionalProducers() > 0) {
             step();
         }
     }
@@ -43,7 +43,7 @@ public final class CompetingCommitter {
     /// Returns whether clients may write the group's offsets. The order of competing writes is
     /// defined only from feature level 5.
     boolean isActive() {
-        return cluster.metadata().newest().featureLevel()
+        return cluster.metadata().latestImage().featureLevel()
                 >= ClusterImage.ORDERED_TRANSACTIONS_LEVEL;
     }
 
@@ -57,50 +57,50 @@ public final class CompetingCommitter {
             return;
         }
         if (isActive()) {
-            if (luck.chance(0.5)) {
+            if (random.chance(0.5)) {
                 cluster.metadata().submit(command());
             } else {
                 fetch();
             }
         }
-        cluster.timeline().in(luck.between(20, 150), this::step);
+        cluster.scheduler().schedule(random.between(20, 150), this::step);
     }
 
     private MetadataCommand command() {
-        int partition = luck.below(cluster.mix().partitions());
-        return switch (luck.below(4)) {
+        int partition = random.below(cluster.scenario().partitions());
+        return switch (random.below(4)) {
             case 0 -> new DeleteGroup(GROUP, ANY_COORDINATOR);
             case 1 ->
                     new DeleteOffsets(
                             GROUP,
-                            List.of(new TopicPartitions(Mix.TOPIC, List.of(partition))),
+                            List.of(new TopicPartitions(Scenario.TOPIC, List.of(partition))),
                             ANY_COORDINATOR);
             default -> commit(partition);
         };
     }
 
     private CommitBlock commit(int partition) {
-        var topicId = cluster.metadata().newest().topic(Mix.TOPIC).id();
+        var topicId = cluster.metadata().latestImage().topic(Scenario.TOPIC).id();
         var rows = List.of(new PartitionCommit(partition, nextOffset(), -1, ""));
-        var topics = List.of(new TopicCommits(topicId, Mix.TOPIC, rows));
+        var topics = List.of(new TopicCommits(topicId, Scenario.TOPIC, rows));
         long nowMs = cluster.node(1).nowMs();
         return new CommitBlock(
                 OffsetBlock.of(new CommitOffsets(GROUP, nowMs, -1, topics, ANY_COORDINATOR)));
     }
 
     private void fetch() {
-        var node = cluster.node(1 + luck.below(cluster.mix().nodes()));
+        var node = cluster.node(1 + random.below(cluster.scenario().nodes()));
         node.deliver(
-                node.life(),
+                node.incarnation(),
                 () -> {
                     if (node.broker() != null) {
-                        node.broker().transactions().findOffsets(GROUP, this::onFound);
+                        node.broker().transactions().fetchOffsets(GROUP, this::onOffsetsFetched);
                     }
                 });
     }
 
     /// Runs the check as a separate event, because the caller's future would swallow a violation.
-    private void onFound(Found found) {
-        cluster.timeline().in(0, () -> checker.onFound(found));
+    private void onOffsetsFetched(FetchedOffsets fetched) {
+        cluster.scheduler().schedule(0, () -> checker.onOffsetsFetched(fetched));
     }
 }

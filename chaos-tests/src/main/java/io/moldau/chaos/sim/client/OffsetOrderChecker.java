@@ -1,16 +1,16 @@
 package io.moldau.chaos.sim.client;
 
-import static io.moldau.chaos.sim.world.Violation.unless;
+import static io.moldau.chaos.sim.world.InvariantViolation.require;
 
-import io.moldau.chaos.sim.cluster.SimTransactions.Found;
-import io.moldau.chaos.sim.metadata.SimMetadata;
+import io.moldau.chaos.sim.cluster.SimTransactionApis.FetchedOffsets;
+import io.moldau.chaos.sim.metadata.SimMetadataQuorum;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CommitBlock;
-import io.moldau.metadata.MetadataCommand.CommitInTransaction;
 import io.moldau.metadata.MetadataCommand.DeleteGroup;
 import io.moldau.metadata.MetadataCommand.DeleteOffsets;
 import io.moldau.metadata.MetadataCommand.EndTransaction;
+import io.moldau.metadata.MetadataCommand.TxnOffsetCommit;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.ProducerEpoch;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ final class OffsetOrderChecker {
 
     private record Write(long position, long offset) {}
 
-    private final SimMetadata metadata;
+    private final SimMetadataQuorum metadata;
     private final List<Write> latest;
     private final Map<ProducerEpoch, List<Pending>> pending = new HashMap<>();
     private final NavigableMap<Long, List<Long>> expectedByIndex = new TreeMap<>();
@@ -43,15 +43,15 @@ final class OffsetOrderChecker {
 
     private record Pending(int partition, Write write) {}
 
-    OffsetOrderChecker(SimMetadata metadata, int partitions) {
+    OffsetOrderChecker(SimMetadataQuorum metadata, int partitions) {
         this.metadata = metadata;
         latest = new ArrayList<>(Collections.nCopies(partitions, new Write(0, NONE)));
-        remember();
-        metadata.listen(this::onDecided);
+        recordExpected();
+        metadata.listen(this::onCommandCommitted);
     }
 
-    private void onDecided(MetadataCommand command, Outcome outcome, ClusterImage before) {
-        if (outcome instanceof Outcome.Refused) {
+    private void onCommandCommitted(MetadataCommand command, Outcome outcome, ClusterImage before) {
+        if (outcome instanceof Outcome.Rejected) {
             return;
         }
         position++;
@@ -60,7 +60,7 @@ final class OffsetOrderChecker {
                     block.offsets()
                             .forEach((id, offset) ->
                                     write(id.partition(), new Write(position, offset)));
-            case CommitInTransaction commit when commit.offsets().group().equals(GROUP) -> {
+            case TxnOffsetCommit commit when commit.offsets().group().equals(GROUP) -> {
                 var writes = pending.computeIfAbsent(commit.producer(), _ -> new ArrayList<>());
                 commit.offsets()
                         .offsets()
@@ -89,23 +89,23 @@ final class OffsetOrderChecker {
     private void write(int partition, Write write) {
         if (write.position() > latest.get(partition).position()) {
             latest.set(partition, write);
-            remember();
+            recordExpected();
         }
     }
 
-    private void remember() {
+    private void recordExpected() {
         expectedByIndex.put(
-                (long) metadata.newestIndex(), latest.stream().map(Write::offset).toList());
+                (long) metadata.latestIndex(), latest.stream().map(Write::offset).toList());
     }
 
-    void onFound(Found found) {
-        var expected = expectedByIndex.floorEntry(found.index()).getValue();
-        unless(
-                found.offsets().equals(expected),
+    void onOffsetsFetched(FetchedOffsets fetched) {
+        var expected = expectedByIndex.floorEntry(fetched.index()).getValue();
+        require(
+                fetched.offsets().equals(expected),
                 "group %s has the offsets %s at index %s, but the last writes are %s",
                 GROUP,
-                found.offsets(),
-                found.index(),
+                fetched.offsets(),
+                fetched.index(),
                 expected);
     }
 }

@@ -1,8 +1,8 @@
 package io.moldau.chaos.sim.client;
 
 import io.moldau.chaos.sim.cluster.SimCluster;
-import io.moldau.chaos.sim.world.Luck;
-import io.moldau.chaos.sim.world.Mix;
+import io.moldau.chaos.sim.world.Scenario;
+import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.log.LogConfig;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
 import io.moldau.metadata.MetadataCommand.ConfigChange;
@@ -17,12 +17,12 @@ public final class SimAdmin {
     private static final String RETENTION_MS = "retention.ms";
 
     /// The default, which disables size-based retention.
-    private static final String NO_BYTES = "-1";
+    private static final String DEFAULT_RETENTION_BYTES = "-1";
 
-    private static final String A_WEEK = "604800000";
+    private static final String DEFAULT_RETENTION_MS = "604800000";
 
     /// The minimum age of every record, on any node's clock.
-    private static final long ANCIENT_MS = 900_000;
+    private static final long RECORD_AGE_MS = 900_000;
 
     private final SimCluster cluster;
 
@@ -33,55 +33,55 @@ public final class SimAdmin {
     /// Changes `min.insync.replicas`. Topic and cluster-wide values never go below the scenario's
     /// value. A per-node value does, and must have no effect, because leader elections use the
     /// value that all nodes share.
-    public void changeMinIsr(Luck luck) {
-        var value = Long.toString(luck.between(cluster.mix().minIsr(), cluster.mix().replicas()));
-        switch (luck.below(4)) {
-            case 0 -> change(ofTopic(), ConfigChange.delete(MIN_ISR));
-            case 1 -> change(ofAllNodes(), ConfigChange.set(MIN_ISR, value));
-            case 2 -> change(ofNode(luck), ConfigChange.set(MIN_ISR, "1"));
-            default -> change(ofTopic(), ConfigChange.set(MIN_ISR, value));
+    public void changeMinIsr(SimRandom random) {
+        var value = Long.toString(random.between(cluster.scenario().minIsr(), cluster.scenario().replicas()));
+        switch (random.below(4)) {
+            case 0 -> change(topicResource(), ConfigChange.delete(MIN_ISR));
+            case 1 -> change(clusterResource(), ConfigChange.set(MIN_ISR, value));
+            case 2 -> change(nodeResource(random), ConfigChange.set(MIN_ISR, "1"));
+            default -> change(topicResource(), ConfigChange.set(MIN_ISR, value));
         }
     }
 
     /// Sets or deletes a size-based or time-based retention limit. About half of the time-based
     /// limits expire all records.
-    public void changeRetention(Luck luck) {
-        boolean bySize = luck.chance(0.7);
+    public void changeRetention(SimRandom random) {
+        boolean bySize = random.chance(0.7);
         var name = bySize ? RETENTION_BYTES : RETENTION_MS;
-        long value = bySize ? luck.between(0, 20_000) : luck.between(1, 2 * ANCIENT_MS);
-        boolean ends = luck.chance(0.4);
-        int where = luck.below(3);
-        var resource = where == 0 ? ofTopic() : where == 1 ? ofAllNodes() : ofNode(luck);
-        var known = where == 0 ? name : "log." + name;
+        long value = bySize ? random.between(0, 20_000) : random.between(1, 2 * RECORD_AGE_MS);
+        boolean deletes = random.chance(0.4);
+        int scope = random.below(3);
+        var resource = scope == 0 ? topicResource() : scope == 1 ? clusterResource() : nodeResource(random);
+        var configName = scope == 0 ? name : "log." + name;
         change(
                 resource,
-                ends ? ConfigChange.delete(known) : ConfigChange.set(known, Long.toString(value)));
+                deletes ? ConfigChange.delete(configName) : ConfigChange.set(configName, Long.toString(value)));
     }
 
     private void change(ConfigResource resource, ConfigChange change) {
         cluster.metadata().submit(new AlterConfigs(resource, List.of(change), false));
     }
 
-    private static ConfigResource ofTopic() {
-        return new ConfigResource(ConfigResource.Type.TOPIC, Mix.TOPIC);
+    private static ConfigResource topicResource() {
+        return new ConfigResource(ConfigResource.Type.TOPIC, Scenario.TOPIC);
     }
 
-    private static ConfigResource ofAllNodes() {
+    private static ConfigResource clusterResource() {
         return new ConfigResource(ConfigResource.Type.BROKER, "");
     }
 
-    private ConfigResource ofNode(Luck luck) {
-        return ofNode(1 + luck.below(cluster.mix().nodes()));
+    private ConfigResource nodeResource(SimRandom random) {
+        return nodeResource(1 + random.below(cluster.scenario().nodes()));
     }
 
-    private static ConfigResource ofNode(int id) {
+    private static ConfigResource nodeResource(int id) {
         return new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(id));
     }
 
     /// Describes a node that has not applied the configuration yet, or returns null if all nodes
     /// have.
-    public @Nullable String unfinished() {
-        for (int number = 0; number < cluster.mix().partitions(); number++) {
+    public @Nullable String unmetCondition() {
+        for (int number = 0; number < cluster.scenario().partitions(); number++) {
             var partition = cluster.partition(number);
             int minIsr = cluster.node(partition.leader()).replica(number).minIsr();
             if (!Integer.toString(minIsr).equals(minIsr())) {
@@ -89,8 +89,8 @@ public final class SimAdmin {
                         .formatted(partition.leader(), number, minIsr, minIsr());
             }
             for (int id : partition.replicas()) {
-                var inForce = cluster.node(id).replica(number).logConfig();
-                if (inForce == null || !isFollowed(id, inForce)) {
+                var effective = cluster.node(id).replica(number).logConfig();
+                if (effective == null || !hasExpectedRetention(id, effective)) {
                     return "node %s has not applied the retention configuration of partition %s"
                             .formatted(id, number);
                 }
@@ -99,26 +99,26 @@ public final class SimAdmin {
         return null;
     }
 
-    private boolean isFollowed(int node, LogConfig inForce) {
-        return retention(node, RETENTION_BYTES, NO_BYTES)
-                        .equals(Long.toString(inForce.retentionBytes()))
-                && retention(node, RETENTION_MS, A_WEEK)
-                        .equals(Long.toString(inForce.retentionMs()));
+    private boolean hasExpectedRetention(int node, LogConfig effective) {
+        return retention(node, RETENTION_BYTES, DEFAULT_RETENTION_BYTES)
+                        .equals(Long.toString(effective.retentionBytes()))
+                && retention(node, RETENTION_MS, DEFAULT_RETENTION_MS)
+                        .equals(Long.toString(effective.retentionMs()));
     }
 
     private String minIsr() {
-        var own = valueOf(ofTopic(), MIN_ISR);
-        return own != null ? own : String.valueOf(valueOf(ofAllNodes(), MIN_ISR));
+        var topicValue = valueOf(topicResource(), MIN_ISR);
+        return topicValue != null ? topicValue : String.valueOf(valueOf(clusterResource(), MIN_ISR));
     }
 
     private String retention(int node, String name, String fallback) {
-        var own = valueOf(ofTopic(), name);
-        var ofNode = valueOf(ofNode(node), "log." + name);
-        var ofAll = valueOf(ofAllNodes(), "log." + name);
-        return own != null ? own : ofNode != null ? ofNode : ofAll != null ? ofAll : fallback;
+        var topicValue = valueOf(topicResource(), name);
+        var nodeValue = valueOf(nodeResource(node), "log." + name);
+        var clusterValue = valueOf(clusterResource(), "log." + name);
+        return topicValue != null ? topicValue : nodeValue != null ? nodeValue : clusterValue != null ? clusterValue : fallback;
     }
 
     private @Nullable String valueOf(ConfigResource resource, String name) {
-        return cluster.metadata().newest().configs(resource).get(name);
+        return cluster.metadata().latestImage().configs(resource).get(name);
     }
 }

@@ -3,11 +3,11 @@ package io.moldau.chaos.sim.client;
 import io.moldau.broker.partition.AppendJob;
 import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.cluster.SimNode;
-import io.moldau.chaos.sim.disk.Batches;
-import io.moldau.chaos.sim.disk.Records;
-import io.moldau.chaos.sim.world.Fault;
-import io.moldau.chaos.sim.world.Luck;
-import io.moldau.chaos.sim.world.Violation;
+import io.moldau.chaos.sim.disk.SimBatches;
+import io.moldau.chaos.sim.disk.SimRecords;
+import io.moldau.chaos.sim.world.InvariantViolation;
+import io.moldau.chaos.sim.world.SimFault;
+import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.log.AppendResult;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -16,12 +16,12 @@ import org.apache.kafka.common.protocol.Errors;
 /// instances use `acks=1` instead, and never retry.
 public final class SimProducer {
     private static final long TIMEOUT_MS = 300;
-    private static final int REFUSED = -1;
+    private static final int REJECTED = -1;
     private static final int OUT_OF_ORDER = -2;
 
     private final int id;
     private final SimCluster cluster;
-    private final Luck luck;
+    private final SimRandom random;
     private final int partition;
     private final boolean acksAll;
     private final long intervalMs;
@@ -29,20 +29,20 @@ public final class SimProducer {
     private long sequence = 1;
 
     /// The number of records in the last batch.
-    private int sent;
+    private int lastBatchRecords;
 
     private int attempt;
-    private boolean outstanding;
+    private boolean inFlight;
     private boolean stopped;
 
     public SimProducer(int id, SimCluster cluster) {
         this.id = id;
         this.cluster = cluster;
-        luck = new Luck(cluster.mix().seed(), 500 + id);
-        partition = luck.below(cluster.mix().partitions());
-        acksAll = id == 0 || luck.chance(0.6);
-        intervalMs = luck.between(4, 40);
-        next();
+        random = new SimRandom(cluster.scenario().seed(), 500 + id);
+        partition = random.below(cluster.scenario().partitions());
+        acksAll = id == 0 || random.chance(0.6);
+        intervalMs = random.between(4, 40);
+        sendNextBatch();
     }
 
     public void stop() {
@@ -50,53 +50,53 @@ public final class SimProducer {
     }
 
     public boolean isDone() {
-        return stopped && !outstanding;
+        return stopped && !inFlight;
     }
 
-    private void next() {
+    private void sendNextBatch() {
         if (!stopped) {
-            sequence += sent;
-            sent = Batches.countFrom(Records.of(id + 1, epoch, sequence, acksAll));
-            outstanding = acksAll;
+            sequence += lastBatchRecords;
+            lastBatchRecords = SimBatches.recordCountFor(SimRecords.of(id + 1, epoch, sequence, acksAll));
+            inFlight = acksAll;
             send();
             if (!acksAll) {
-                cluster.timeline().in(luck.between(1, intervalMs * 2), this::next);
+                cluster.scheduler().schedule(random.between(1, intervalMs * 2), this::sendNextBatch);
             }
         }
     }
 
     private void send() {
-        int number = ++attempt;
-        long record = Records.of(id + 1, epoch, sequence, acksAll);
+        int attemptId = ++attempt;
+        long record = SimRecords.of(id + 1, epoch, sequence, acksAll);
         int leader = cluster.partition(partition).leader();
-        boolean guesses = leader < 0 || luck.chance(0.1);
-        var node = cluster.node(guesses ? 1 + luck.below(cluster.mix().nodes()) : leader);
-        if (!cluster.network().strikes(Fault.DROP, 0.03)) {
-            cluster.timeline().in(cluster.network().delayMs(), () -> request(node, record, number));
+        boolean picksRandomNode = leader < 0 || random.chance(0.1);
+        var node = cluster.node(picksRandomNode ? 1 + random.below(cluster.scenario().nodes()) : leader);
+        if (!cluster.network().shouldInject(SimFault.DROP, 0.03)) {
+            cluster.scheduler().schedule(cluster.network().delayMs(), () -> deliverRequest(node, record, attemptId));
         }
-        if (acksAll && cluster.network().strikes(Fault.DUPLICATE, 0.05)) {
-            cluster.timeline().in(luck.between(1, 600), () -> request(node, record, number));
+        if (acksAll && cluster.network().shouldInject(SimFault.DUPLICATE, 0.05)) {
+            cluster.scheduler().schedule(random.between(1, 600), () -> deliverRequest(node, record, attemptId));
         }
         if (acksAll) {
-            cluster.timeline().in(luck.between(TIMEOUT_MS / 2, TIMEOUT_MS), () -> retry(number));
+            cluster.scheduler().schedule(random.between(TIMEOUT_MS / 2, TIMEOUT_MS), () -> retry(attemptId));
         }
     }
 
-    private void request(SimNode node, long record, int number) {
+    private void deliverRequest(SimNode node, long record, int attemptId) {
         node.deliver(
-                node.life(),
+                node.incarnation(),
                 () -> {
                     var broker = node.broker();
                     var topic = node.replica(partition).topicId();
                     if (broker != null && topic != null) {
-                        boolean waits = acksAll && !cluster.rules().answersBeforeCommit();
-                        boolean idempotent = acksAll && cluster.rules().recognizesRetries();
+                        boolean waitsForCommit = acksAll && !cluster.hooks().acknowledgesBeforeCommit();
+                        boolean idempotent = acksAll && cluster.hooks().deduplicatesRetries();
                         broker.append(
                                 partition,
-                                Batches.of(record, idempotent),
-                                waits,
+                                SimBatches.of(record, idempotent),
+                                waitsForCommit,
                                 (int) TIMEOUT_MS,
-                                item -> answer(node, topic, record, number, offsetOf(item)));
+                                item -> sendResponse(node, topic, record, attemptId, offsetOf(item)));
                     }
                 });
     }
@@ -104,28 +104,28 @@ public final class SimProducer {
     /// Returns the base offset, or a negative code if the batch was rejected.
     private static long offsetOf(AppendJob.Item item) {
         return switch (item.result()) {
-            case null -> REFUSED;
+            case null -> REJECTED;
             case AppendResult.Appended appended -> appended.baseOffset();
-            case AppendResult.Duplicate copy -> copy.baseOffset();
-            case AppendResult.Refused(var error, _, _) ->
-                    error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER ? OUT_OF_ORDER : REFUSED;
+            case AppendResult.Duplicate duplicate -> duplicate.baseOffset();
+            case AppendResult.Rejected(var error, _, _) ->
+                    error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER ? OUT_OF_ORDER : REJECTED;
         };
     }
 
-    private void answer(SimNode node, Uuid topic, long record, int number, long offset) {
-        if (cluster.network().strikes(Fault.DROP, 0.03)) {
+    private void sendResponse(SimNode node, Uuid topic, long record, int attemptId, long offset) {
+        if (cluster.network().shouldInject(SimFault.DROP, 0.03)) {
             return;
         }
-        cluster.timeline()
-                .in(
+        cluster.scheduler()
+                .schedule(
                         cluster.network().delayMs(),
                         () -> {
                             if (acksAll && offset >= 0) {
-                                acknowledged(topic, record, number, offset);
-                            } else if (offset == OUT_OF_ORDER && number == attempt) {
+                                onAcknowledged(topic, record, attemptId, offset);
+                            } else if (offset == OUT_OF_ORDER && attemptId == attempt) {
                                 onOutOfOrder(node);
-                            } else if (acksAll && number == attempt) {
-                                cluster.timeline().in(luck.between(5, 40), () -> retry(number));
+                            } else if (acksAll && attemptId == attempt) {
+                                cluster.scheduler().schedule(random.between(5, 40), () -> retry(attemptId));
                             }
                         });
     }
@@ -134,39 +134,39 @@ public final class SimProducer {
     /// current leader has lost either the batch or the producer's state, so the producer bumps its
     /// epoch, as Kafka's clients do.
     private void onOutOfOrder(SimNode node) {
-        int ledEpoch = node.isAlive() ? node.replica(partition).ledEpoch() : REFUSED;
-        if (ledEpoch == cluster.partition(partition).leaderEpoch()) {
-            if (!cluster.mix().forgetsProducers()) {
-                throw new Violation(
+        int activeLeaderEpoch = node.isAlive() ? node.replica(partition).activeLeaderEpoch() : REJECTED;
+        if (activeLeaderEpoch == cluster.partition(partition).leaderEpoch()) {
+            if (!cluster.scenario().mayLoseProducerState()) {
+                throw new InvariantViolation(
                         "node %s has lost the state of producer %s before sequence %s"
                                 .formatted(node.id(), id, sequence));
             }
             epoch++;
             sequence = 1;
-            sent = Batches.countFrom(Records.of(id + 1, epoch, sequence, acksAll));
+            lastBatchRecords = SimBatches.recordCountFor(SimRecords.of(id + 1, epoch, sequence, acksAll));
         }
-        int number = attempt;
-        cluster.timeline().in(luck.between(5, 40), () -> retry(number));
+        int attemptId = attempt;
+        cluster.scheduler().schedule(random.between(5, 40), () -> retry(attemptId));
     }
 
     /// Handles an acknowledgement, which may belong to an earlier attempt.
-    private void acknowledged(Uuid topic, long record, int number, long offset) {
-        for (int i = 0; i < Batches.countFrom(record); i++) {
-            cluster.oracle().onAcknowledged(partition, topic, record + i, offset + i);
+    private void onAcknowledged(Uuid topic, long record, int attemptId, long offset) {
+        for (int i = 0; i < SimBatches.recordCountFor(record); i++) {
+            cluster.replicationChecker().onAcknowledged(partition, topic, record + i, offset + i);
         }
-        boolean isThisOne =
-                outstanding
-                        && Records.epoch(record) == epoch
-                        && Records.sequence(record) == sequence;
-        if (isThisOne && number <= attempt) {
-            outstanding = false;
+        boolean isCurrentBatch =
+                inFlight
+                        && SimRecords.epoch(record) == epoch
+                        && SimRecords.sequence(record) == sequence;
+        if (isCurrentBatch && attemptId <= attempt) {
+            inFlight = false;
             attempt++;
-            cluster.timeline().in(luck.between(1, intervalMs * 2), this::next);
+            cluster.scheduler().schedule(random.between(1, intervalMs * 2), this::sendNextBatch);
         }
     }
 
-    private void retry(int number) {
-        if (outstanding && number == attempt) {
+    private void retry(int attemptId) {
+        if (inFlight && attemptId == attempt) {
             send();
         }
     }

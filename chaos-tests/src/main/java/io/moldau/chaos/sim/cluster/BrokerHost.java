@@ -2,16 +2,16 @@ package io.moldau.chaos.sim.cluster;
 
 import io.moldau.broker.storage.AssignedReplicas;
 import io.moldau.chaos.sim.disk.NodeDisk;
-import io.moldau.chaos.sim.judge.ReplicaView;
-import io.moldau.chaos.sim.metadata.Member;
-import io.moldau.chaos.sim.network.Peer;
+import io.moldau.chaos.sim.invariant.ReplicaView;
+import io.moldau.chaos.sim.metadata.MetadataFollower;
+import io.moldau.chaos.sim.network.SimPeer;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.Outcome;
 import java.util.function.Consumer;
 
 /// The services that a [SimBroker] needs from its node.
-interface BrokerHost extends Peer, Member {
+interface BrokerHost extends SimPeer, MetadataFollower {
     NodeDisk disk();
 
     /// Returns the replicas that were assigned to this node. The set survives restarts, and is lost

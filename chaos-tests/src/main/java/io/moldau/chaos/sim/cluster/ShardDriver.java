@@ -3,7 +3,7 @@ package io.moldau.chaos.sim.cluster;
 import io.moldau.broker.shard.Shard;
 import io.moldau.broker.shard.Shards;
 import io.moldau.chaos.sim.network.SimProcess;
-import io.moldau.chaos.sim.world.Timeline;
+import io.moldau.chaos.sim.world.EventScheduler;
 import io.moldau.env.Clock;
 import java.util.concurrent.TimeUnit;
 
@@ -11,19 +11,19 @@ import java.util.concurrent.TimeUnit;
 /// timer expires. An instance serves one incarnation of a node.
 public final class ShardDriver {
     private final SimProcess node;
-    private final Timeline timeline;
-    private final long life;
+    private final EventScheduler scheduler;
+    private final long incarnation;
     private final Shard[] shards;
-    private final Runnable afterwards;
+    private final Runnable afterRun;
     private long wakeAtMs = Long.MAX_VALUE;
 
-    /// @param afterwards called after each pass over the shards
-    public ShardDriver(SimProcess node, Timeline timeline, Shards shards, Runnable afterwards) {
+    /// @param afterRun called after each pass over the shards
+    public ShardDriver(SimProcess node, EventScheduler scheduler, Shards shards, Runnable afterRun) {
         this.node = node;
-        this.timeline = timeline;
-        this.life = node.life();
+        this.scheduler = scheduler;
+        this.incarnation = node.incarnation();
         this.shards = shards.all().toArray(Shard[]::new);
-        this.afterwards = afterwards;
+        this.afterRun = afterRun;
     }
 
     /// Returns a clock that reads the node's local time.
@@ -43,7 +43,7 @@ public final class ShardDriver {
 
     /// Runs the due tasks, and schedules another run for the next timer.
     public void drive() {
-        if (!node.lives(life)) {
+        if (!node.isRunning(incarnation)) {
             return;
         }
         long nextNanos = Long.MAX_VALUE;
@@ -56,18 +56,18 @@ public final class ShardDriver {
                 nextNanos = Math.min(nextNanos, shard.runDue());
             }
         }
-        afterwards.run();
+        afterRun.run();
         if (nextNanos != Long.MAX_VALUE) {
             wakeIn(TimeUnit.NANOSECONDS.toMillis(nextNanos) - node.nowMs());
         }
     }
 
     private void wakeIn(long delayMs) {
-        long nowMs = timeline.nowMs();
-        long atMs = nowMs + Math.max(1, node.trueMs(delayMs));
+        long nowMs = scheduler.nowMs();
+        long atMs = nowMs + Math.max(1, node.toSimulationMs(delayMs));
         if (atMs < wakeAtMs) {
             wakeAtMs = atMs;
-            timeline.in(atMs - nowMs, () -> node.deliver(life, () -> wake(atMs)));
+            scheduler.schedule(atMs - nowMs, () -> node.deliver(incarnation, () -> wake(atMs)));
         }
     }
 

@@ -4,30 +4,30 @@ import io.grpc.Channel;
 import io.grpc.ServerServiceDefinition;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ConfigService;
-import io.moldau.broker.config.Sources;
+import io.moldau.broker.config.SettingSources;
 import io.moldau.broker.disk.DataDir;
-import io.moldau.broker.disk.Watermarks;
+import io.moldau.broker.disk.DiskSpaceThresholds;
 import io.moldau.broker.partition.AppendJob;
 import io.moldau.broker.partition.ClusterAccess;
-import io.moldau.broker.partition.DeletedUpTo;
-import io.moldau.broker.partition.Lookup;
 import io.moldau.broker.partition.Partition;
-import io.moldau.broker.partition.Partitions;
-import io.moldau.broker.partition.Replication;
-import io.moldau.broker.replication.ReplicaCores;
+import io.moldau.broker.partition.PartitionLookup;
+import io.moldau.broker.partition.RecordDeletionResult;
+import io.moldau.broker.partition.ReplicaManager;
+import io.moldau.broker.partition.ReplicationService;
+import io.moldau.broker.replication.ReplicaStateMachineFactory;
 import io.moldau.broker.shard.Shards;
-import io.moldau.broker.storage.LogStore;
+import io.moldau.broker.storage.LogManager;
 import io.moldau.broker.txn.TransactionLimits;
-import io.moldau.chaos.sim.network.SimWire;
-import io.moldau.chaos.sim.world.Fault;
-import io.moldau.chaos.sim.world.Luck;
-import io.moldau.chaos.sim.world.World;
+import io.moldau.chaos.sim.network.SimGrpcChannel;
+import io.moldau.chaos.sim.world.SimContext;
+import io.moldau.chaos.sim.world.SimFault;
+import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.env.Clock;
 import io.moldau.log.LogDirectory;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.ScrubTicket;
-import io.moldau.log.segment.DamagedLogException;
-import io.moldau.log.segment.LogDamage;
+import io.moldau.log.segment.CorruptLogException;
+import io.moldau.log.segment.LogCorruption;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.MetadataCommand;
@@ -50,59 +50,59 @@ import org.jspecify.annotations.Nullable;
 /// production. Time, threads, the disk, the network and the metadata quorum are simulated.
 public final class SimBroker implements ClusterAccess {
     private static final int SCRUB_BYTES = 64 * 1024;
-    private static final BrokerConfig DEFAULTS = BrokerConfig.load(Sources.of(Map.of()));
+    private static final BrokerConfig DEFAULTS = BrokerConfig.load(SettingSources.of(Map.of()));
 
     private final BrokerHost node;
-    private final Surroundings around;
-    private final World world;
-    private final Luck luck;
-    private final long life;
+    private final NodeEnvironment environment;
+    private final SimContext context;
+    private final SimRandom random;
+    private final long incarnation;
     private final LogDirectory directory;
     private final DataDir dataDir;
     private final ConfigService settings;
-    private final Partitions partitions;
-    private final SimEndpoint endpoint;
-    private final SimTransactions transactions;
+    private final ReplicaManager partitions;
+    private final SimConsumerEndpoint endpoint;
+    private final SimTransactionApis transactions;
     private final ShardDriver driver;
-    private final List<TopicPartition> names;
-    private final @Nullable Partition[] kept;
-    private @Nullable Replication replication;
-    private @Nullable ServerServiceDefinition streams;
+    private final List<TopicPartition> topicPartitions;
+    private final @Nullable Partition[] hostedPartitions;
+    private @Nullable ReplicationService replication;
+    private @Nullable ServerServiceDefinition replicationService;
 
     /// @param image the metadata image that the node starts with
     /// @throws UncheckedIOException if a disk error prevents the start
-    SimBroker(BrokerHost node, Surroundings around, Luck luck, ClusterImage image) {
+    SimBroker(BrokerHost node, NodeEnvironment environment, SimRandom random, ClusterImage image) {
         this.node = node;
-        this.around = around;
-        this.world = around.world();
-        this.luck = luck;
-        this.life = node.life();
-        this.names = around.layout().names();
-        this.kept = new Partition[names.size()];
+        this.environment = environment;
+        this.context = environment.context();
+        this.random = random;
+        this.incarnation = node.incarnation();
+        this.topicPartitions = environment.layout().topicPartitions();
+        this.hostedPartitions = new Partition[topicPartitions.size()];
         Clock clock = ShardDriver.clockOf(node);
         directory = node.disk().open(clock);
-        dataDir = DataDir.of(directory, node.disk().seen(), Watermarks.NONE, 0);
+        dataDir = DataDir.of(directory, node.disk().visibleDisk(), DiskSpaceThresholds.NONE, 0);
         settings = new ConfigService(DEFAULTS.withNodeId(node.id()));
         settings.start(image);
         var shards = Shards.driven(1, "node-" + node.id(), clock);
-        driver = new ShardDriver(node, world.timeline(), shards, this::look);
+        driver = new ShardDriver(node, context.scheduler(), shards, this::observeReplicas);
         partitions =
-                new Partitions(
+                new ReplicaManager(
                         node.id(),
                         shards,
-                        new LogStore(
+                        new LogManager(
                                 List.of(dataDir), node.assignedReplicas(), _ -> this::runOnDisk),
                         clock,
                         topic -> node.disk().logConfig(settings.logConfig(topic)),
-                        (topic, in) -> world.rules().minIsr(topic, in, settings));
+                        (topic, metadataImage) -> context.hooks().minIsr(topic, metadataImage, settings));
         settings.onTopicConfigChanged(partitions::reconfigure);
         settings.onBrokerConfigChanged(_ -> partitions.reconfigureAll());
         partitions.start(image);
-        endpoint = new SimEndpoint(partitions, clock, this::after, new Metadata(), world.rules());
+        endpoint = new SimConsumerEndpoint(partitions, clock, this::schedule, new NodeMetadataStore(), context.hooks());
         transactions =
-                new SimTransactions(
+                new SimTransactionApis(
                         partitions,
-                        world.rules().transactionStore(new Metadata()),
+                        context.hooks().transactionStore(new NodeMetadataStore()),
                         TransactionLimits.read(DEFAULTS::getLong),
                         shards.all().getFirst(),
                         clock,
@@ -113,7 +113,7 @@ public final class SimBroker implements ClusterAccess {
     }
 
     /// This incarnation's access to the metadata quorum.
-    private final class Metadata implements MetadataStore {
+    private final class NodeMetadataStore implements MetadataStore {
         @Override
         public ClusterImage image() {
             return partitions.image();
@@ -126,7 +126,7 @@ public final class SimBroker implements ClusterAccess {
 
         @Override
         public CompletableFuture<?> barrier() {
-            return newest();
+            return awaitLatestMetadata();
         }
 
         @Override
@@ -135,49 +135,49 @@ public final class SimBroker implements ClusterAccess {
         }
     }
 
-    public SimTransactions transactions() {
+    public SimTransactionApis transactions() {
         return transactions;
     }
 
     /// Schedules a task after a delay on the node's local clock, and returns an action that cancels
     /// it.
-    private Runnable after(long delayMs, Runnable task) {
-        var waiting = new AtomicReference<@Nullable Runnable>(task);
+    private Runnable schedule(long delayMs, Runnable task) {
+        var pending = new AtomicReference<@Nullable Runnable>(task);
         Runnable due =
                 () -> {
-                    var left = waiting.getAndSet(null);
-                    if (left != null) {
-                        left.run();
+                    var uncancelled = pending.getAndSet(null);
+                    if (uncancelled != null) {
+                        uncancelled.run();
                         drive();
                     }
                 };
-        world.timeline().in(node.trueMs(delayMs), () -> node.deliver(life, due));
-        return () -> waiting.set(null);
+        context.scheduler().schedule(node.toSimulationMs(delayMs), () -> node.deliver(incarnation, due));
+        return () -> pending.set(null);
     }
 
     /// Returns a future that completes when the node has applied every command that was
     /// acknowledged before this call.
-    private CompletableFuture<?> newest() {
+    private CompletableFuture<?> awaitLatestMetadata() {
         var reached = new CompletableFuture<Outcome>();
-        node.catchUp(seen -> {
-            if (seen == null) {
+        node.catchUp(outcome -> {
+            if (outcome == null) {
                 reached.completeExceptionally(new IllegalStateException("metadata request timed out; the outcome is unknown"));
             } else {
-                reached.complete(seen);
+                reached.complete(outcome);
             }
             drive();
         });
         return reached;
     }
 
-    SimEndpoint endpoint() {
+    SimConsumerEndpoint endpoint() {
         return endpoint;
     }
 
     private void findPartitions() {
-        for (int number = 0; number < kept.length; number++) {
-            kept[number] =
-                    partitions.keeping(names.get(number), -1) instanceof Lookup.Found found
+        for (int logIndex = 0; logIndex < hostedPartitions.length; logIndex++) {
+            hostedPartitions[logIndex] =
+                    partitions.findReplica(topicPartitions.get(logIndex), -1) instanceof PartitionLookup.Found found
                             ? found.partition()
                             : null;
         }
@@ -186,15 +186,15 @@ public final class SimBroker implements ClusterAccess {
     /// Runs a disk operation after a random delay, which is occasionally long. The operation
     /// proceeds even while the process is paused.
     private void runOnDisk(Runnable task) {
-        boolean isBadMoment = luck.chance(node.hasSlowDisk() ? 0.9 : 0.1);
-        long ms = isBadMoment ? luck.between(20, node.hasSlowDisk() ? 1500 : 500) : luck.below(8);
-        world.timeline()
-                .in(
+        boolean isSlow = random.chance(node.hasSlowDisk() ? 0.9 : 0.1);
+        long ms = isSlow ? random.between(20, node.hasSlowDisk() ? 1500 : 500) : random.below(8);
+        context.scheduler()
+                .schedule(
                         ms,
                         () -> {
-                            if (node.lives(life)) {
+                            if (node.isRunning(incarnation)) {
                                 task.run();
-                                node.deliver(life, this::drive);
+                                node.deliver(incarnation, this::drive);
                             }
                         });
     }
@@ -204,30 +204,30 @@ public final class SimBroker implements ClusterAccess {
         driver.drive();
     }
 
-    private void look() {
-        for (int number = 0; number < names.size(); number++) {
-            node.replica(number).look(partition(number));
+    private void observeReplicas() {
+        for (int logIndex = 0; logIndex < topicPartitions.size(); logIndex++) {
+            node.replica(logIndex).observe(partition(logIndex));
         }
     }
 
-    private @Nullable Partition partition(int number) {
-        return kept[number];
+    private @Nullable Partition partition(int logIndex) {
+        return hostedPartitions[logIndex];
     }
 
     /// Starts replication. Called once the node has registered, and has thereby reported any
     /// unclean shutdown.
-    void replicate() {
+    void startReplication() {
         if (replication == null) {
             replication =
-                    Replication.start(partitions, new Metadata(), this, world.mix().settings());
+                    ReplicationService.start(partitions, new NodeMetadataStore(), this, context.scenario().settings());
             drive();
         }
     }
 
-    void published(ClusterImage before, ClusterImage after) {
-        settings.published(before, after);
+    void onPublished(ClusterImage before, ClusterImage after) {
+        settings.onImageChanged(before, after);
         partitions.onPublished(before, after);
-        transactions.published(before, after);
+        transactions.onPublished(before, after);
         findPartitions();
         drive();
     }
@@ -236,35 +236,35 @@ public final class SimBroker implements ClusterAccess {
 
     @Override
     public void serve(ServerServiceDefinition service) {
-        streams = service;
+        replicationService = service;
     }
 
     /// Returns the replication service, or null if the node does not serve other nodes yet.
-    @Nullable ServerServiceDefinition streams() {
-        return streams;
+    @Nullable ServerServiceDefinition replicationService() {
+        return replicationService;
     }
 
     @Override
     public Channel channelTo(PeerAddress peer) {
-        return new SimWire(around.calls(), node, around.peers().apply(peer));
+        return new SimGrpcChannel(environment.calls(), node, environment.peers().apply(peer));
     }
 
     private CompletableFuture<Outcome> submit(MetadataCommand command) {
-        var decided = new CompletableFuture<Outcome>();
-        around.metadata()
+        var future = new CompletableFuture<Outcome>();
+        environment.metadata()
                 .submit(
                         node,
                         command,
                         outcome -> {
                             if (outcome == null) {
-                                decided.completeExceptionally(
+                                future.completeExceptionally(
                                         new IllegalStateException("metadata request timed out; the outcome is unknown"));
                             } else {
-                                decided.complete(outcome);
+                                future.complete(outcome);
                             }
                             drive();
                         });
-        return decided;
+        return future;
     }
 
     @Override
@@ -273,96 +273,96 @@ public final class SimBroker implements ClusterAccess {
     }
 
     @Override
-    public ReplicaCores cores() {
-        return world.rules();
+    public ReplicaStateMachineFactory stateMachineFactory() {
+        return context.hooks();
     }
 
     // ---- client requests ----
 
     /// Appends a batch as the `Produce` handler does.
     public void append(
-            int number,
+            int logIndex,
             ByteBuffer batch,
-            boolean all,
+            boolean acksAll,
             int timeoutMs,
             Consumer<AppendJob.Item> reply) {
-        var item = new AppendJob.Item(partitions.leading(names.get(number), -1), batch);
+        var item = new AppendJob.Item(partitions.findLeader(topicPartitions.get(logIndex), -1), batch);
         var _ =
-                new AppendJob(List.of(item), all, timeoutMs)
+                new AppendJob(List.of(item), acksAll, timeoutMs)
                         .start()
                         .thenAccept(items -> reply.accept(items.getFirst()));
         drive();
     }
 
     /// Deletes records up to a random offset, as a `DeleteRecords` request does.
-    public void deleteRecords(int number) {
-        var partition = partition(number);
-        if (partition != null && partition.replica().leads()) {
+    public void deleteRecords(int logIndex) {
+        var partition = partition(logIndex);
+        if (partition != null && partition.replica().isLeader()) {
             long start = partition.log().logStartOffset();
             long end = partition.highWatermark();
             if (end > start) {
-                long offset = luck.between(start, end);
-                around.oracle().onDeletion(node.replica(number), offset);
+                long offset = random.between(start, end);
+                environment.replicationChecker().onDeletion(node.replica(logIndex), offset);
                 var topic = partition.topicId();
-                partition.deletions().delete(offset, 1_000, done -> onDeleted(number, topic, done));
-                if (world.rules().answersDeletionsAtOnce()) {
-                    onDeleted(number, topic, new DeletedUpTo(offset, Errors.NONE));
+                partition.recordDeleter().delete(offset, 1_000, result -> onDeleted(logIndex, topic, result));
+                if (context.hooks().acknowledgesDeletionsEarly()) {
+                    onDeleted(logIndex, topic, new RecordDeletionResult(offset, Errors.NONE));
                 }
                 drive();
             }
         }
     }
 
-    private void onDeleted(int number, Uuid topic, DeletedUpTo done) {
-        if (done.error() == Errors.NONE) {
-            around.oracle().onDeletionAnswered(node.replica(number), topic, done.logStartOffset());
+    private void onDeleted(int logIndex, Uuid topic, RecordDeletionResult result) {
+        if (result.error() == Errors.NONE) {
+            environment.replicationChecker().onDeletionAcknowledged(node.replica(logIndex), topic, result.logStartOffset());
         }
     }
 
     // ---- disk ----
 
     void onTick() {
-        if (dataDir.look(node.nowMs())) {
-            partitions.onDisk(dataDir);
+        if (dataDir.check(node.nowMs())) {
+            partitions.onDiskStateChanged(dataDir);
         }
         try {
-            upkeep();
-        } catch (UncheckedIOException refused) {
-            world.timeline()
-                    .note(
+            runBackgroundTasks();
+        } catch (UncheckedIOException e) {
+            context.scheduler()
+                    .recordEvent(
                             14,
                             node.id(),
                             0,
                             0,
                             () -> "node %s failed to write a checkpoint".formatted(node.id()));
         }
-        if (world.mix().has(Fault.BIT_ROT) && world.mix().scrubs() && luck.chance(0.05)) {
-            scrub(luck.below(names.size()));
+        if (context.scenario().has(SimFault.BIT_ROT) && context.scenario().scrubs() && random.chance(0.05)) {
+            scrub(random.below(topicPartitions.size()));
         }
         drive();
     }
 
-    private void upkeep() {
-        if (luck.chance(0.02)) {
+    private void runBackgroundTasks() {
+        if (random.chance(0.02)) {
             directory.checkpoint();
-        } else if (luck.chance(0.05)) {
+        } else if (random.chance(0.05)) {
             directory.checkpointHighWatermarks();
             directory.sweep();
-        } else if (luck.chance(0.05) && world.mix().maintainsLogsOften()) {
-            maintain();
+        } else if (random.chance(0.05) && context.scenario().maintainsLogsOften()) {
+            maintainLogs();
         }
     }
 
     /// Runs log maintenance, and notifies the checker of the records that retention deletes.
-    private void maintain() {
-        for (int number = 0; number < kept.length; number++) {
-            var partition = partition(number);
+    private void maintainLogs() {
+        for (int logIndex = 0; logIndex < hostedPartitions.length; logIndex++) {
+            var partition = partition(logIndex);
             if (partition != null) {
                 long before = logStartOf(partition);
                 partition.maintain();
                 long after = logStartOf(partition);
-                if (after > before && world.mix().has(Fault.RETENTION)) {
-                    around.oracle().onDeletion(node.replica(number), after);
+                if (after > before && context.scenario().has(SimFault.RETENTION)) {
+                    environment.replicationChecker().onDeletion(node.replica(logIndex), after);
                 }
             }
         }
@@ -375,51 +375,51 @@ public final class SimBroker implements ClusterAccess {
 
     /// Returns true if the log is open and fully flushed. Otherwise starts a flush if the log is
     /// open, and returns false.
-    public boolean flush(int number) {
-        var partition = partition(number);
+    public boolean flush(int logIndex) {
+        var partition = partition(logIndex);
         var log = partition == null ? null : partition.openLog();
         if (log == null || log.unflushedRecords() == 0) {
             return log != null;
         }
-        partition.replica().keeper().startFlush();
+        partition.replica().logHandle().startFlush();
         return false;
     }
 
     /// Scrubs the durable part of the log, and returns true if it found corruption.
-    public boolean scrub(int number) {
-        var partition = partition(number);
+    public boolean scrub(int logIndex) {
+        var partition = partition(logIndex);
         if (partition == null || partition.openLog() == null) {
             return false;
         }
-        var found = partition.<@Nullable LogDamage>ask(SimBroker::damageIn, null);
-        if (found != null) {
-            partition.onDamage(found);
+        var corruption = partition.<@Nullable LogCorruption>query(SimBroker::findCorruption, null);
+        if (corruption != null) {
+            partition.onCorruption(corruption);
             drive();
         }
-        return found != null;
+        return corruption != null;
     }
 
-    private static @Nullable LogDamage damageIn(PartitionLog log) {
+    private static @Nullable LogCorruption findCorruption(PartitionLog log) {
         try {
-            return firstDamageIn(log);
-        } catch (DamagedLogException noWay) { // Hit while locating the scrub range.
-            return noWay.damage();
+            return findFirstCorruption(log);
+        } catch (CorruptLogException e) { // Hit while locating the scrub range.
+            return e.corruption();
         }
     }
 
-    private static @Nullable LogDamage firstDamageIn(PartitionLog log) {
-        LogDamage first = null;
+    private static @Nullable LogCorruption findFirstCorruption(PartitionLog log) {
+        LogCorruption first = null;
         for (var ticket = beginScrub(log, 0); ticket != null; ) {
-            try (var last = ticket) {
+            try (var current = ticket) {
                 boolean more;
                 do {
-                    more = last.read(SCRUB_BYTES);
+                    more = current.read(SCRUB_BYTES);
                 } while (more);
-                var found = log.completeScrub(last);
-                if (found != null && (first == null || found.fromOffset() < first.fromOffset())) {
-                    first = found;
+                var corruption = log.completeScrub(current);
+                if (corruption != null && (first == null || corruption.fromOffset() < first.fromOffset())) {
+                    first = corruption;
                 }
-                ticket = beginScrub(log, last.endOffset());
+                ticket = beginScrub(log, current.endOffset());
             }
         }
         return first;
@@ -432,11 +432,11 @@ public final class SimBroker implements ClusterAccess {
     }
 
     /// Flips a bit in the durable part of the log.
-    public void rot(int number) {
-        var partition = partition(number);
+    public void injectBitRot(int logIndex) {
+        var partition = partition(logIndex);
         var log = partition == null ? null : partition.openLog();
         if (log != null) {
-            node.disk().rot(directory, log);
+            node.disk().injectBitRot(directory, log);
         }
     }
 

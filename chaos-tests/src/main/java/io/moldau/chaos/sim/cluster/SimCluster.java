@@ -1,19 +1,19 @@
 package io.moldau.chaos.sim.cluster;
 
 import io.moldau.chaos.sim.controller.SimController;
-import io.moldau.chaos.sim.judge.Oracle;
-import io.moldau.chaos.sim.judge.ReplicaView;
-import io.moldau.chaos.sim.metadata.SimMetadata;
-import io.moldau.chaos.sim.network.SimCall;
-import io.moldau.chaos.sim.network.SimCalls;
+import io.moldau.chaos.sim.invariant.ReplicaView;
+import io.moldau.chaos.sim.invariant.ReplicationChecker;
+import io.moldau.chaos.sim.metadata.SimMetadataQuorum;
+import io.moldau.chaos.sim.network.SimGrpcCall;
+import io.moldau.chaos.sim.network.SimGrpcCalls;
 import io.moldau.chaos.sim.network.SimNetwork;
-import io.moldau.chaos.sim.world.Fault;
-import io.moldau.chaos.sim.world.Layout;
-import io.moldau.chaos.sim.world.Luck;
-import io.moldau.chaos.sim.world.Mix;
-import io.moldau.chaos.sim.world.Rules;
-import io.moldau.chaos.sim.world.Timeline;
-import io.moldau.chaos.sim.world.World;
+import io.moldau.chaos.sim.world.EventScheduler;
+import io.moldau.chaos.sim.world.MutationHooks;
+import io.moldau.chaos.sim.world.Scenario;
+import io.moldau.chaos.sim.world.SimContext;
+import io.moldau.chaos.sim.world.SimFault;
+import io.moldau.chaos.sim.world.SimLogLayout;
+import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AllocateProducerIds;
@@ -21,13 +21,13 @@ import io.moldau.metadata.MetadataCommand.AlterConfigs;
 import io.moldau.metadata.MetadataCommand.ConfigChange;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
 import io.moldau.metadata.MetadataCommand.DeleteTopic;
-import io.moldau.metadata.MetadataCommand.NameCluster;
 import io.moldau.metadata.MetadataCommand.RegisterNode;
+import io.moldau.metadata.MetadataCommand.SetClusterId;
 import io.moldau.metadata.MetadataCommand.UnfenceNode;
-import io.moldau.metadata.MetadataMachine;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.decision.MetadataMachine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,68 +41,68 @@ import org.jspecify.annotations.Nullable;
 public final class SimCluster {
     public static final String MIN_ISR = "min.insync.replicas";
     private static final Uuid FIRST_TOPIC_ID = new Uuid(7, 7);
-    private static final Uuid GROUPS_TOPIC_ID = new Uuid(8, 8);
+    private static final Uuid OFFSETS_TOPIC_ID = new Uuid(8, 8);
     private static final Uuid TRANSACTIONS_TOPIC_ID = new Uuid(9, 9);
 
-    private final World world;
-    private final Mix mix;
-    private final Layout layout;
+    private final SimContext context;
+    private final Scenario scenario;
+    private final SimLogLayout layout;
     private final SimNetwork network;
-    private final SimCalls calls;
-    private final SimMetadata metadata;
-    private final Oracle oracle;
+    private final SimGrpcCalls calls;
+    private final SimMetadataQuorum metadata;
+    private final ReplicationChecker replicationChecker;
     private final SimController controller;
-    private final List<MetadataCommand> firstCommands;
+    private final List<MetadataCommand> bootstrapCommands;
     private final List<SimNode> nodes = new ArrayList<>();
 
-    public SimCluster(Mix mix, Rules rules, boolean tracing) {
-        this.mix = mix;
-        world = new World(mix, rules, tracing);
-        layout = new Layout(mix);
-        network = new SimNetwork(mix, world.strikes());
-        calls = new SimCalls(world.timeline(), network);
-        firstCommands = firstCommands(mix);
-        var first = ClusterImage.empty();
-        for (var command : firstCommands) {
-            first = accepted(command, first);
+    public SimCluster(Scenario scenario, MutationHooks hooks, boolean tracing) {
+        this.scenario = scenario;
+        context = new SimContext(scenario, hooks, tracing);
+        layout = new SimLogLayout(scenario);
+        network = new SimNetwork(scenario, context.faultCounts());
+        calls = new SimGrpcCalls(context.scheduler(), network);
+        bootstrapCommands = bootstrapCommands(scenario);
+        var initialImage = ClusterImage.empty();
+        for (var command : bootstrapCommands) {
+            initialImage = applyOrThrow(command, initialImage);
         }
-        metadata = new SimMetadata(world, first);
-        oracle = new Oracle(world, layout, first, this::replicaOf);
-        metadata.judgedBy(oracle::onImage);
-        controller = new SimController(world, network, metadata);
-        var around =
-                new Surroundings(
-                        world,
+        metadata = new SimMetadataQuorum(context, initialImage);
+        replicationChecker = new ReplicationChecker(context, layout, initialImage, this::replicaOf);
+        metadata.setImageChecker(replicationChecker::onImage);
+        controller = new SimController(context, network, metadata);
+        var environment =
+                new NodeEnvironment(
+                        context,
                         layout,
                         network,
                         calls,
                         metadata,
-                        firstCommands,
+                        bootstrapCommands,
                         controller,
-                        oracle,
+                        replicationChecker,
                         address -> node(SimNode.idAt(address)));
-        for (int id = 1; id <= mix.nodes(); id++) {
-            var node = new SimNode(id, around);
+        for (int id = 1; id <= scenario.nodes(); id++) {
+            var node = new SimNode(id, environment);
             nodes.add(node);
-            metadata.join(node);
-            controller.join(node);
+            metadata.addFollower(node);
+            controller.addNode(node);
         }
         nodes.forEach(SimNode::start);
     }
 
-    private @Nullable ReplicaView replicaOf(NodeImage known, int partition) {
-        var node = node(known.id());
-        return node.isAlive() && known.incarnation().equals(node.incarnation())
+    private @Nullable ReplicaView replicaOf(NodeImage nodeImage, int partition) {
+        var node = node(nodeImage.id());
+        return node.isAlive() && nodeImage.incarnation().equals(node.incarnationId())
                 ? node.replica(partition)
                 : null;
     }
 
     /// Returns the commands that register the first incarnation of each node and create the topics.
-    private static List<MetadataCommand> firstCommands(Mix mix) {
+    private static List<MetadataCommand> bootstrapCommands(Scenario scenario) {
         var commands = new ArrayList<MetadataCommand>();
-        var luck = new Luck(mix.seed(), 4);
-        commands.add(new NameCluster("simulated"));
-        for (int id = 1; id <= mix.nodes(); id++) {
+        var random = new SimRandom(scenario.seed(), 4);
+        commands.add(new SetClusterId("simulated"));
+        for (int id = 1; id <= scenario.nodes(); id++) {
             var register =
                     new RegisterNode(
                             id,
@@ -111,7 +111,7 @@ public final class SimCluster {
                             List.of(),
                             SimNode.addressOf(id),
                             SimNode.rackOf(id),
-                            mix.startsAtLevel4() ? 4 : ClusterImage.FEATURE_LEVEL,
+                            scenario.startsAtLevel4() ? 4 : ClusterImage.FEATURE_LEVEL,
                             -1,
                             true);
             commands.add(register);
@@ -119,135 +119,135 @@ public final class SimCluster {
         }
         // Reserves the IDs that non-transactional producers choose for themselves.
         commands.add(new AllocateProducerIds(1, 1));
-        var forAll = ConfigChange.set(MIN_ISR, Integer.toString(mix.minIsr()));
+        var clusterMinIsr = ConfigChange.set(MIN_ISR, Integer.toString(scenario.minIsr()));
         commands.add(
                 new AlterConfigs(
                         new ConfigResource(ConfigResource.Type.BROKER, ""),
-                        List.of(forAll),
+                        List.of(clusterMinIsr),
                         false));
         var assignment = new ArrayList<List<Integer>>();
-        for (int partition = 0; partition < mix.partitions(); partition++) {
-            assignment.add(replicas(mix, luck));
+        for (int partition = 0; partition < scenario.partitions(); partition++) {
+            assignment.add(randomReplicas(scenario, random));
         }
-        commands.add(creation(mix, FIRST_TOPIC_ID, assignment));
-        if (mix.groups() > 0) {
-            commands.add(groupsCreation(mix));
+        commands.add(dataTopicCommand(scenario, FIRST_TOPIC_ID, assignment));
+        if (scenario.groups() > 0) {
+            commands.add(offsetsTopicCommand(scenario));
         }
-        if (mix.hasTransactionsTopic()) {
+        if (scenario.hasTransactionsTopic()) {
             commands.add(
-                    withOneReplica(
+                    singleReplicaTopicCommand(
                             Topic.TRANSACTION_STATE_TOPIC_NAME,
                             TRANSACTIONS_TOPIC_ID,
-                            1 + luck.below(mix.nodes())));
+                            1 + random.below(scenario.nodes())));
         }
         return commands;
     }
 
-    private static CreateTopic withOneReplica(String name, Uuid id, int nodeId) {
+    private static CreateTopic singleReplicaTopicCommand(String name, Uuid id, int nodeId) {
         return new CreateTopic(
                 name, id, -1, (short) -1, List.of(List.of(nodeId)), Map.of(MIN_ISR, "1"), 1);
     }
 
-    /// Deletes [Mix#SHORT_LIVED_TOPIC] and creates it on the given node.
+    /// Deletes [Scenario#SHORT_LIVED_TOPIC] and creates it on the given node.
     public void recreateShortLivedTopic(int nodeId) {
-        if (mix.transactors() > 0) {
+        if (scenario.transactionalProducers() > 0) {
             deleteShortLivedTopic();
-            metadata.decide(
-                    withOneReplica(
-                            Mix.SHORT_LIVED_TOPIC, new Uuid(10, metadata.newestIndex()), nodeId));
+            metadata.commit(
+                    singleReplicaTopicCommand(
+                            Scenario.SHORT_LIVED_TOPIC, new Uuid(10, metadata.latestIndex()), nodeId));
         }
     }
 
     public void deleteShortLivedTopic() {
-        var topic = metadata.newest().topic(Mix.SHORT_LIVED_TOPIC);
+        var topic = metadata.latestImage().topic(Scenario.SHORT_LIVED_TOPIC);
         if (topic != null) {
-            metadata.decide(new DeleteTopic(topic.id()));
+            metadata.commit(new DeleteTopic(topic.id()));
         }
     }
 
     /// Returns the command that creates the offsets topic, whose leaders are the group
     /// coordinators. It has the same replication settings as the data topic; otherwise a lost disk
     /// could leave it without a leader.
-    private static CreateTopic groupsCreation(Mix mix) {
-        var luck = new Luck(mix.seed(), 6);
+    private static CreateTopic offsetsTopicCommand(Scenario scenario) {
+        var random = new SimRandom(scenario.seed(), 6);
         var assignment = new ArrayList<List<Integer>>();
-        for (int partition = mix.partitions(); partition < mix.logs(); partition++) {
-            assignment.add(replicas(mix, luck));
+        for (int partition = scenario.partitions(); partition < scenario.logCount(); partition++) {
+            assignment.add(randomReplicas(scenario, random));
         }
-        var configs = Map.of(MIN_ISR, Integer.toString(mix.minIsr()));
+        var configs = Map.of(MIN_ISR, Integer.toString(scenario.minIsr()));
         return new CreateTopic(
-                Mix.GROUPS_TOPIC, GROUPS_TOPIC_ID, -1, (short) -1, assignment, configs, 1);
+                Scenario.OFFSETS_TOPIC, OFFSETS_TOPIC_ID, -1, (short) -1, assignment, configs, 1);
     }
 
-    private static CreateTopic creation(Mix mix, Uuid id, List<List<Integer>> assignment) {
+    private static CreateTopic dataTopicCommand(Scenario scenario, Uuid id, List<List<Integer>> assignment) {
         var configs = new TreeMap<String, String>();
         configs.put(
-                "unclean.leader.election.enable", Boolean.toString(mix.electsUncleanlyByItself()));
-        if (mix.setsMinIsrByTopic()) {
-            configs.put(MIN_ISR, Integer.toString(mix.minIsr()));
+                "unclean.leader.election.enable", Boolean.toString(scenario.enablesUncleanElectionOnTopic()));
+        if (scenario.setsMinIsrOnTopic()) {
+            configs.put(MIN_ISR, Integer.toString(scenario.minIsr()));
         }
-        return new CreateTopic(Mix.TOPIC, id, -1, (short) -1, assignment, configs, 1);
+        return new CreateTopic(Scenario.TOPIC, id, -1, (short) -1, assignment, configs, 1);
     }
 
     /// Deletes the topic and creates a new one with the same name.
-    public void recreateTopic(Luck luck) {
-        var former = metadata.newest().topic(Mix.TOPIC).id();
+    public void recreateTopic(SimRandom random) {
+        var oldTopicId = metadata.latestImage().topic(Scenario.TOPIC).id();
         var assignment = new ArrayList<List<Integer>>();
-        for (int partition = 0; partition < mix.partitions(); partition++) {
-            assignment.add(replicas(mix, luck));
+        for (int partition = 0; partition < scenario.partitions(); partition++) {
+            assignment.add(randomReplicas(scenario, random));
         }
-        var id = new Uuid(7, former.getLeastSignificantBits() + 1);
-        metadata.decideNow(List.of(new DeleteTopic(former), creation(mix, id, assignment)));
+        var id = new Uuid(7, oldTopicId.getLeastSignificantBits() + 1);
+        metadata.commitAllOrNone(List.of(new DeleteTopic(oldTopicId), dataTopicCommand(scenario, id, assignment)));
     }
 
-    private static ClusterImage accepted(MetadataCommand command, ClusterImage image) {
+    private static ClusterImage applyOrThrow(MetadataCommand command, ClusterImage image) {
         var decision = MetadataMachine.decide(command, image);
-        if (decision.outcome() instanceof Outcome.Refused refused) {
-            throw new IllegalStateException(command + " was rejected: " + refused);
+        if (decision.outcome() instanceof Outcome.Rejected rejected) {
+            throw new IllegalStateException(command + " was rejected: " + rejected);
         }
         return decision.image();
     }
 
-    public static List<Integer> replicas(Mix mix, Luck luck) {
+    public static List<Integer> randomReplicas(Scenario scenario, SimRandom random) {
         var all = new ArrayList<Integer>();
-        for (int id = 1; id <= mix.nodes(); id++) {
-            all.add(luck.below(all.size() + 1), id);
+        for (int id = 1; id <= scenario.nodes(); id++) {
+            all.add(random.below(all.size() + 1), id);
         }
-        return List.copyOf(all.subList(0, mix.replicas()));
+        return List.copyOf(all.subList(0, scenario.replicas()));
     }
 
     /// Returns the commands that created the initial metadata.
-    public List<MetadataCommand> firstCommands() {
-        return firstCommands;
+    public List<MetadataCommand> bootstrapCommands() {
+        return bootstrapCommands;
     }
 
     /// Counts an injected fault.
-    public void onStruck(Fault fault) {
-        world.strikes().count(fault);
+    public void onFaultInjected(SimFault fault) {
+        context.faultCounts().increment(fault);
     }
 
     /// Returns how many times each fault was injected.
-    public Map<Fault, Long> struck() {
-        return world.strikes().counts();
+    public Map<SimFault, Long> faultCounts() {
+        return context.faultCounts().counts();
     }
 
-    public Mix mix() {
-        return mix;
+    public Scenario scenario() {
+        return scenario;
     }
 
-    public Rules rules() {
-        return world.rules();
+    public MutationHooks hooks() {
+        return context.hooks();
     }
 
-    public Timeline timeline() {
-        return world.timeline();
+    public EventScheduler scheduler() {
+        return context.scheduler();
     }
 
     public SimNetwork network() {
         return network;
     }
 
-    public SimMetadata metadata() {
+    public SimMetadataQuorum metadata() {
         return metadata;
     }
 
@@ -255,8 +255,8 @@ public final class SimCluster {
         return controller;
     }
 
-    public Oracle oracle() {
-        return oracle;
+    public ReplicationChecker replicationChecker() {
+        return replicationChecker;
     }
 
     public List<SimNode> nodes() {
@@ -268,20 +268,20 @@ public final class SimCluster {
     }
 
     /// Returns the topic of the given log index.
-    public String topicOf(int partition) {
-        return layout.topicOf(partition);
+    public String topicOf(int logIndex) {
+        return layout.topicOf(logIndex);
     }
 
-    public int numberOf(int partition) {
-        return layout.numberOf(partition);
+    public int partitionOf(int logIndex) {
+        return layout.partitionOf(logIndex);
     }
 
-    public PartitionImage partition(int number) {
-        return layout.partition(metadata.newest(), number);
+    public PartitionImage partition(int logIndex) {
+        return layout.partition(metadata.latestImage(), logIndex);
     }
 
     /// Returns the gRPC calls between nodes, which may include calls that have ended.
-    public List<SimCall<?, ?>> calls() {
+    public List<SimGrpcCall<?, ?>> calls() {
         return calls.all();
     }
 }

@@ -3,14 +3,14 @@ package io.moldau.chaos.sim.cluster;
 import io.grpc.ServerServiceDefinition;
 import io.moldau.broker.storage.AssignedReplicas;
 import io.moldau.chaos.sim.controller.ControlledNode;
-import io.moldau.chaos.sim.controller.SimSession;
+import io.moldau.chaos.sim.controller.SimControllerSession;
 import io.moldau.chaos.sim.disk.NodeDisk;
-import io.moldau.chaos.sim.judge.ReplicaView;
-import io.moldau.chaos.sim.metadata.CommandQueue;
-import io.moldau.chaos.sim.world.Luck;
-import io.moldau.chaos.sim.world.Rules;
-import io.moldau.chaos.sim.world.Timeline;
-import io.moldau.env.DiskTrouble;
+import io.moldau.chaos.sim.invariant.ReplicaView;
+import io.moldau.chaos.sim.metadata.SimCommandSubmitter;
+import io.moldau.chaos.sim.world.EventScheduler;
+import io.moldau.chaos.sim.world.MutationHooks;
+import io.moldau.chaos.sim.world.SimRandom;
+import io.moldau.env.DiskErrorType;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.MetadataCommand;
@@ -32,15 +32,15 @@ public final class SimNode implements BrokerHost, ControlledNode {
     private static final long TICK_MS = 40;
 
     private final int id;
-    private final Surroundings around;
-    private final Rules rules;
-    private final Timeline timeline;
-    private final Luck luck;
+    private final NodeEnvironment environment;
+    private final MutationHooks hooks;
+    private final EventScheduler scheduler;
+    private final SimRandom random;
     private final List<ReplicaView> replicas = new ArrayList<>();
-    private final double lateness;
+    private final double lagProbability;
     private final NodeDisk disk;
 
-    private long life;
+    private long incarnation;
     private boolean alive;
     private long pausedUntilMs;
     private long slowDiskUntilMs;
@@ -48,32 +48,32 @@ public final class SimNode implements BrokerHost, ControlledNode {
     private double clockRate = 1;
     private long clockOffsetMs;
 
-    private Uuid incarnation = Uuid.ZERO_UUID;
+    private Uuid incarnationId = Uuid.ZERO_UUID;
     private Uuid directoryId;
     private AssignedReplicas assignedReplicas = AssignedReplicas.inMemory();
     private boolean clean = true;
     private boolean shuttingDown;
-    private @Nullable Runnable whenStoppable;
-    private boolean machineGone;
-    private @Nullable SimSession session;
-    private CommandQueue commands;
-    private NodePart part = NodePart.NONE;
+    private @Nullable Runnable onShutdownReady;
+    private boolean machineDown;
+    private @Nullable SimControllerSession session;
+    private SimCommandSubmitter commands;
+    private NodeComponent component = NodeComponent.NONE;
     private @Nullable SimBroker broker;
     private long nodeEpoch = -1;
     private int applied;
-    private @Nullable NodeOffsets offsets;
+    private @Nullable NodeCommittedOffsets offsets;
 
-    SimNode(int id, Surroundings around) {
+    SimNode(int id, NodeEnvironment environment) {
         this.id = id;
-        this.around = around;
-        rules = around.world().rules();
-        timeline = around.world().timeline();
-        var mix = around.world().mix();
-        luck = new Luck(mix.seed(), 100 + id);
-        lateness = luck.chance(0.3) ? 0.5 : 0.05;
+        this.environment = environment;
+        hooks = environment.context().hooks();
+        scheduler = environment.context().scheduler();
+        var scenario = environment.context().scenario();
+        random = new SimRandom(scenario.seed(), 100 + id);
+        lagProbability = random.chance(0.3) ? 0.5 : 0.05;
         directoryId = new Uuid(id, 1);
-        disk = new NodeDisk(id, mix, rules);
-        for (int partition = 0; partition < mix.logs(); partition++) {
+        disk = new NodeDisk(id, scenario, hooks);
+        for (int partition = 0; partition < scenario.logCount(); partition++) {
             replicas.add(viewOf(partition));
         }
     }
@@ -82,10 +82,10 @@ public final class SimNode implements BrokerHost, ControlledNode {
         return new ReplicaView(
                 id,
                 partition,
-                around.layout().topicOf(partition),
-                around.world(),
-                around.metadata()::newest,
-                around.oracle());
+                environment.layout().topicOf(partition),
+                environment.context(),
+                environment.metadata()::latestImage,
+                environment.replicationChecker());
     }
 
     /// Returns the address at which other nodes reach the node.
@@ -98,14 +98,14 @@ public final class SimNode implements BrokerHost, ControlledNode {
     }
 
     /// Sets and starts the component that runs on this node in addition to the broker.
-    public void attach(NodePart another) {
-        part = another;
-        part.onStart();
+    public void attach(NodeComponent newComponent) {
+        component = newComponent;
+        component.onStart();
     }
 
     /// Submits a command that is committed at most once and in submission order. The reply is null
     /// if the outcome is unknown.
-    public void submitInTurn(MetadataCommand command, Consumer<Outcome> reply) {
+    public void submitInOrder(MetadataCommand command, Consumer<Outcome> reply) {
         commands.submit(command, reply);
     }
 
@@ -120,8 +120,8 @@ public final class SimNode implements BrokerHost, ControlledNode {
     }
 
     @Override
-    public long life() {
-        return life;
+    public long incarnation() {
+        return incarnation;
     }
 
     @Override
@@ -130,13 +130,13 @@ public final class SimNode implements BrokerHost, ControlledNode {
     }
 
     @Override
-    public boolean lives(long aLife) {
-        return alive && life == aLife;
+    public boolean isRunning(long expectedIncarnation) {
+        return alive && incarnation == expectedIncarnation;
     }
 
     @Override
-    public double lateness() {
-        return lateness;
+    public double lagProbability() {
+        return lagProbability;
     }
 
     @Override
@@ -144,7 +144,7 @@ public final class SimNode implements BrokerHost, ControlledNode {
         return isolated;
     }
 
-    public void isolated(boolean isIsolated) {
+    public void setIsolated(boolean isIsolated) {
         isolated = isIsolated;
     }
 
@@ -154,8 +154,8 @@ public final class SimNode implements BrokerHost, ControlledNode {
     }
 
     @Override
-    public Uuid incarnation() {
-        return incarnation;
+    public Uuid incarnationId() {
+        return incarnationId;
     }
 
     @Override
@@ -175,12 +175,12 @@ public final class SimNode implements BrokerHost, ControlledNode {
     }
 
     @Override
-    public @Nullable ServerServiceDefinition streams() {
-        return broker == null ? null : broker.streams();
+    public @Nullable ServerServiceDefinition replicationService() {
+        return broker == null ? null : broker.replicationService();
     }
 
     /// Returns the endpoint for consumers, or null if the broker is not running.
-    public @Nullable SimEndpoint endpoint() {
+    public @Nullable SimConsumerEndpoint endpoint() {
         return broker == null ? null : broker.endpoint();
     }
 
@@ -203,10 +203,10 @@ public final class SimNode implements BrokerHost, ControlledNode {
 
     @Override
     public long nowMs() {
-        return 1_000_000 + clockOffsetMs + (long) (timeline.nowMs() * clockRate);
+        return 1_000_000 + clockOffsetMs + (long) (scheduler.nowMs() * clockRate);
     }
 
-    public void clock(double rate, long offsetMs) {
+    public void setClock(double rate, long offsetMs) {
         long before = nowMs();
         clockRate = rate;
         clockOffsetMs = 0;
@@ -215,12 +215,12 @@ public final class SimNode implements BrokerHost, ControlledNode {
     }
 
     @Override
-    public long trueMs(long ms) {
+    public long toSimulationMs(long ms) {
         return (long) Math.ceil(ms / clockRate);
     }
 
     public void pause(long ms) {
-        pausedUntilMs = Math.max(pausedUntilMs, timeline.nowMs() + ms);
+        pausedUntilMs = Math.max(pausedUntilMs, scheduler.nowMs() + ms);
     }
 
     public void resume() {
@@ -230,27 +230,27 @@ public final class SimNode implements BrokerHost, ControlledNode {
 
     /// Makes syncs slow for the given duration.
     public void slowDisk(long ms) {
-        slowDiskUntilMs = Math.max(slowDiskUntilMs, timeline.nowMs() + ms);
+        slowDiskUntilMs = Math.max(slowDiskUntilMs, scheduler.nowMs() + ms);
     }
 
     @Override
     public boolean hasSlowDisk() {
-        return slowDiskUntilMs > timeline.nowMs();
+        return slowDiskUntilMs > scheduler.nowMs();
     }
 
     @Override
     public long pausedForMs() {
-        return Math.max(0, pausedUntilMs - timeline.nowMs());
+        return Math.max(0, pausedUntilMs - scheduler.nowMs());
     }
 
     @Override
-    public void deliver(long inLife, Runnable action) {
-        if (!lives(inLife)) {
+    public void deliver(long expectedIncarnation, Runnable action) {
+        if (!isRunning(expectedIncarnation)) {
             return;
         }
         long waitMs = pausedForMs();
         if (waitMs > 0) {
-            timeline.in(waitMs, () -> deliver(inLife, action));
+            scheduler.schedule(waitMs, () -> deliver(expectedIncarnation, action));
         } else {
             action.run();
         }
@@ -259,52 +259,52 @@ public final class SimNode implements BrokerHost, ControlledNode {
     public void start() {
         alive = true;
         shuttingDown = false;
-        whenStoppable = null;
-        machineGone = false;
-        life++;
+        onShutdownReady = null;
+        machineDown = false;
+        incarnation++;
         nodeEpoch = -1;
         pausedUntilMs = 0;
-        incarnation = new Uuid(id, 1000 + life);
-        timeline.note(2, id, life, 0, () -> "node %s starts".formatted(id));
-        commands = new CommandQueue(this, around.metadata(), around.world());
-        part.onStart();
-        catchUpFirst(life);
+        incarnationId = new Uuid(id, 1000 + incarnation);
+        scheduler.recordEvent(2, id, incarnation, 0, () -> "node %s starts".formatted(id));
+        commands = new SimCommandSubmitter(this, environment.metadata(), environment.context());
+        component.onStart();
+        catchUpFirst(incarnation);
     }
 
     /// Starts the broker only after the node has applied all metadata that existed when the process
     /// started.
-    private void catchUpFirst(long inLife) {
-        catchUp(seen -> {
-            if (seen == null) {
-                catchUpFirst(inLife);
+    private void catchUpFirst(long expectedIncarnation) {
+        catchUp(outcome -> {
+            if (outcome == null) {
+                catchUpFirst(expectedIncarnation);
             } else {
-                begin(inLife);
+                startBroker(expectedIncarnation);
             }
         });
     }
 
-    private void begin(long inLife) {
+    private void startBroker(long expectedIncarnation) {
         try {
-            broker = new SimBroker(this, around, luck, image());
-        } catch (UncheckedIOException refused) {
-            startAgain();
+            broker = new SimBroker(this, environment, random, image());
+        } catch (UncheckedIOException e) {
+            restartAfterDiskError();
             return;
         }
-        if (rules.actsBeforeRegistration()) {
+        if (hooks.actsBeforeRegistration()) {
             nodeEpoch = image().node(id).nodeEpoch();
-            broker.replicate();
+            broker.startReplication();
         }
-        register(inLife);
-        tick(inLife);
-        session = new SimSession(this, timeline, around.network(), around.controller(), luck);
+        register(expectedIncarnation);
+        tick(expectedIncarnation);
+        session = new SimControllerSession(this, scheduler, environment.network(), environment.controller(), random);
         session.start();
     }
 
     /// Exits after a disk error during startup, and restarts shortly afterwards.
-    private void startAgain() {
+    private void restartAfterDiskError() {
         stop();
         disk.kill();
-        timeline.in(
+        scheduler.schedule(
                 100,
                 () -> {
                     if (!alive) {
@@ -314,104 +314,104 @@ public final class SimNode implements BrokerHost, ControlledNode {
     }
 
     @Override
-    public void registerAgain(long inLife) {
-        register(inLife);
+    public void registerAgain(long expectedIncarnation) {
+        register(expectedIncarnation);
     }
 
-    private void register(long inLife) {
-        var known = around.metadata().image(applied).node(id);
+    private void register(long expectedIncarnation) {
+        var nodeImage = environment.metadata().image(applied).node(id);
         var command =
                 new RegisterNode(
                         id,
-                        incarnation,
+                        incarnationId,
                         directoryId,
                         List.of(),
                         addressOf(id),
                         rackOf(id),
                         ClusterImage.FEATURE_LEVEL,
-                        known == null ? -1 : known.nodeEpoch(),
-                        clean || !rules.tellsOfUncleanStops());
-        around.metadata().submit(this, command, outcome -> onRegistered(inLife, outcome));
+                        nodeImage == null ? -1 : nodeImage.nodeEpoch(),
+                        clean || !hooks.reportsUncleanShutdown());
+        environment.metadata().submit(this, command, outcome -> onRegistered(expectedIncarnation, outcome));
     }
 
-    private void onRegistered(long inLife, Outcome outcome) {
+    private void onRegistered(long expectedIncarnation, Outcome outcome) {
         if (outcome instanceof Outcome.NodeRegistered(var epoch)) {
             nodeEpoch = epoch;
             clean = true; // Any unclean shutdown is now reported.
-            broker.replicate();
-            part.onRegistered();
+            broker.startReplication();
+            component.onRegistered();
         } else {
-            timeline.in(50, () -> deliver(inLife, () -> register(inLife)));
+            scheduler.schedule(50, () -> deliver(expectedIncarnation, () -> register(expectedIncarnation)));
         }
     }
 
-    private void tick(long inLife) {
-        deliver(inLife, () -> broker.onTick());
-        if (lives(inLife)) {
-            timeline.in(TICK_MS + luck.below(10), () -> tick(inLife));
+    private void tick(long expectedIncarnation) {
+        deliver(expectedIncarnation, () -> broker.onTick());
+        if (isRunning(expectedIncarnation)) {
+            scheduler.schedule(TICK_MS + random.below(10), () -> tick(expectedIncarnation));
         }
     }
 
     /// Ends the process. Messages that are in flight to it are lost.
     private void stop() {
         alive = false;
-        timeline.note(3, id, life, 0, () -> "node %s stops".formatted(id));
+        scheduler.recordEvent(3, id, incarnation, 0, () -> "node %s stops".formatted(id));
         broker = null;
         replicas.forEach(ReplicaView::onStop);
-        part.onStop();
-        around.calls().breakThoseOf(this);
+        component.onStop();
+        environment.calls().breakCallsOf(this);
     }
 
     public void kill() {
         stop();
-        clean |= rules.forgetsUncleanStopsTooEarly();
+        clean |= hooks.clearsUncleanShutdownTooEarly();
         // The page cache survives and the node can detect that there was no reboot, so it stays
         // clean.
         endSession();
         disk.kill();
     }
 
-    public void stopInOrder() {
-        part.onClose();
+    public void shutDownCleanly() {
+        component.onClose();
         var closing = broker;
         stop();
-        clean |= rules.forgetsUncleanStopsTooEarly();
+        clean |= hooks.clearsUncleanShutdownTooEarly();
         endSession();
         try {
             if (closing != null) {
                 closing.close();
             }
             disk.kill();
-        } catch (UncheckedIOException refused) {
-            clean &= DiskTrouble.of(refused) != DiskTrouble.FAILED; // Otherwise like a kill.
+        } catch (UncheckedIOException e) {
+            clean &= DiskErrorType.of(e) != DiskErrorType.FAILED; // Otherwise like a kill.
             disk.kill();
         }
     }
 
     private void endSession() {
         if (session != null) {
-            session.onProcessGone();
+            session.onProcessExit();
             session = null;
         }
     }
 
     public void losePower() {
-        machineGone = true;
+        machineDown = true;
         stop();
         clean = false;
         disk.losePower();
     }
 
-    public void damage() {
+    public void truncateLogs() {
         stop();
         clean = false;
-        disk.damage(luck);
+        disk.truncateLogs(random);
     }
 
     public void loseDisk() {
         stop();
         clean = false;
-        directoryId = new Uuid(id, 1 + life);
+        directoryId = new Uuid(id, 1 + incarnation);
         assignedReplicas = AssignedReplicas.inMemory();
         disk.replace();
     }
@@ -421,19 +421,19 @@ public final class SimNode implements BrokerHost, ControlledNode {
     /// @param stop runs once all partitions that this node leads have new leaders
     public void beginShutdown(Runnable stop) {
         shuttingDown = true;
-        whenStoppable = stop;
+        onShutdownReady = stop;
     }
 
     @Override
-    public void mayStop() {
-        if (whenStoppable != null) {
-            whenStoppable.run();
+    public void onControlledShutdownComplete() {
+        if (onShutdownReady != null) {
+            onShutdownReady.run();
         }
     }
 
     @Override
-    public boolean hasNoMachine() {
-        return machineGone;
+    public boolean isMachineDown() {
+        return machineDown;
     }
 
     @Override
@@ -444,34 +444,34 @@ public final class SimNode implements BrokerHost, ControlledNode {
     @Override
     public void apply(int index) {
         if (index > applied) {
-            boolean concernsReplicas = around.metadata().concernsReplicas(applied, index);
+            boolean affectsReplicas = environment.metadata().affectsReplicas(applied, index);
             var before = image();
             applied = index;
-            if (concernsReplicas) {
+            if (affectsReplicas) {
                 if (broker != null) {
-                    broker.published(before, image());
+                    broker.onPublished(before, image());
                 }
-                around.controller().onApplied(this);
+                environment.controller().onApplied(this);
             }
-            part.onApplied(index);
+            component.onApplied(index);
         }
     }
 
     @Override
     public CommittedOffsets offsets() {
         if (offsets == null) {
-            offsets = new NodeOffsets(around.metadata(), around.firstCommands());
+            offsets = new NodeCommittedOffsets(environment.metadata(), environment.bootstrapCommands());
         }
         return offsets.at(applied);
     }
 
     @Override
-    public boolean isMember() {
-        return around.metadata().newest().node(id).directoryId().equals(directoryId);
+    public boolean isQuorumMember() {
+        return environment.metadata().latestImage().node(id).directoryId().equals(directoryId);
     }
 
     @Override
     public ClusterImage image() {
-        return around.metadata().image(applied);
+        return environment.metadata().image(applied);
     }
 }

@@ -1,19 +1,19 @@
 package io.moldau.chaos.sim.controller;
 
-import io.moldau.chaos.sim.metadata.Member;
+import io.moldau.chaos.sim.metadata.MetadataFollower;
 import io.moldau.metadata.ClusterImage;
 import org.apache.kafka.common.Uuid;
 
 /// The view of a node that the controller and the node's session need.
-public interface ControlledNode extends Member {
+public interface ControlledNode extends MetadataFollower {
     /// Returns the metadata image that the node has applied.
     ClusterImage image();
 
     /// Returns whether the node is a quorum member. After a disk loss, it is not a member until it
     /// has registered its new directory ID.
-    boolean isMember();
+    boolean isQuorumMember();
 
-    Uuid incarnation();
+    Uuid incarnationId();
 
     /// Returns the node epoch, or a negative value until this incarnation has registered.
     long nodeEpoch();
@@ -21,8 +21,8 @@ public interface ControlledNode extends Member {
     boolean isShuttingDown();
 
     /// Called when the controlled shutdown has moved all leaderships, so that the node can stop.
-    void mayStop();
+    void onControlledShutdownComplete();
 
     /// Registers again, because the controller does not recognize this incarnation.
-    void registerAgain(long inLife);
+    void registerAgain(long expectedIncarnation);
 }

@@ -4,10 +4,10 @@ import io.moldau.quorum.controller.ControllerEffect.Reason;
 
 /// The node's side of a session, which receives the controller's notifications.
 interface ControllerSession {
-    void onControllerGone();
+    void onControllerChanged();
 
-    void onClosed(long ended, Reason reason);
+    void onClosed(long sessionId, Reason reason);
 
-    /// @param waiting the number of partitions whose leadership has not been moved yet
-    void onProgress(int waiting);
+    /// @param remainingPartitions the number of partitions whose leadership has not been moved yet
+    void onShutdownProgress(int remainingPartitions);
 }

@@ -1,17 +1,17 @@
 package io.moldau.chaos.sim.controller;
 
-import io.moldau.chaos.sim.metadata.SimMetadata;
+import io.moldau.chaos.sim.metadata.SimMetadataQuorum;
 import io.moldau.chaos.sim.network.SimNetwork;
-import io.moldau.chaos.sim.world.Luck;
-import io.moldau.chaos.sim.world.Rules;
-import io.moldau.chaos.sim.world.Timeline;
-import io.moldau.chaos.sim.world.World;
+import io.moldau.chaos.sim.world.EventScheduler;
+import io.moldau.chaos.sim.world.MutationHooks;
+import io.moldau.chaos.sim.world.SimContext;
+import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.metadata.Outcome;
 import io.moldau.quorum.controller.ControllerCore;
 import io.moldau.quorum.controller.ControllerEffect;
 import io.moldau.quorum.controller.ControllerEvent;
-import io.moldau.quorum.controller.ControllerEvent.Answer;
 import io.moldau.quorum.controller.ControllerEvent.Membership;
+import io.moldau.quorum.controller.ControllerEvent.Reachability;
 import io.moldau.quorum.controller.ControllerSettings;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,42 +25,42 @@ import org.jspecify.annotations.Nullable;
 public final class SimController {
     private static final long PROBE_TIMEOUT_MS = 250;
 
-    private final Timeline timeline;
-    private final Rules rules;
+    private final EventScheduler scheduler;
+    private final MutationHooks hooks;
     private final SimNetwork network;
-    private final SimMetadata metadata;
+    private final SimMetadataQuorum metadata;
     private final List<ControlledNode> nodes = new ArrayList<>();
-    private final Luck luck;
+    private final SimRandom random;
     private final ControllerSettings settings;
     private final long electionTimeoutMs;
     private final Map<Long, ControllerSession> sessions = new HashMap<>();
     private @Nullable ControllerCore core;
     private @Nullable ControlledNode host;
-    private long hostLife;
-    private long hostWellMs;
+    private long hostIncarnation;
+    private long hostHealthyAtMs;
     private long lastSession;
-    private int terms;
+    private int currentTerm;
 
-    public SimController(World world, SimNetwork network, SimMetadata metadata) {
-        timeline = world.timeline();
-        rules = world.rules();
+    public SimController(SimContext context, SimNetwork network, SimMetadataQuorum metadata) {
+        scheduler = context.scheduler();
+        hooks = context.hooks();
         this.network = network;
         this.metadata = metadata;
-        luck = new Luck(world.mix().seed(), 5);
+        random = new SimRandom(context.scenario().seed(), 5);
         settings =
                 new ControllerSettings(
-                        luck.between(100, 800),
-                        luck.between(30, 200),
+                        random.between(100, 800),
+                        random.between(30, 200),
                         Long.MAX_VALUE / 2,
-                        luck.chance(0.5),
-                        luck.between(300, 2000),
+                        random.chance(0.5),
+                        random.between(300, 2000),
                         1,
                         1,
-                        luck.between(0, 5000));
-        electionTimeoutMs = luck.between(50, 300);
+                        random.between(0, 5000));
+        electionTimeoutMs = random.between(50, 300);
     }
 
-    public void join(ControlledNode node) {
+    public void addNode(ControlledNode node) {
         nodes.add(node);
     }
 
@@ -79,8 +79,8 @@ public final class SimController {
     }
 
     /// Returns the quorum's term, which increases with each new controller.
-    int terms() {
-        return terms;
+    int currentTerm() {
+        return currentTerm;
     }
 
     long newSession(ControllerSession session) {
@@ -89,33 +89,33 @@ public final class SimController {
     }
 
     private void tick() {
-        long nowMs = timeline.nowMs();
-        if (isWell(host)) {
-            hostWellMs = nowMs;
+        long nowMs = scheduler.nowMs();
+        if (isHealthy(host)) {
+            hostHealthyAtMs = nowMs;
             step(new ControllerEvent.Tick());
-        } else if (nowMs - hostWellMs > electionTimeoutMs) {
-            replace();
+        } else if (nowMs - hostHealthyAtMs > electionTimeoutMs) {
+            failOver();
         }
-        timeline.in(luck.between(20, 50), this::tick);
+        scheduler.schedule(random.between(20, 50), this::tick);
     }
 
-    private boolean isWell(@Nullable ControlledNode node) {
+    private boolean isHealthy(@Nullable ControlledNode node) {
         return node != null
                 && node.isAlive()
                 && node.pausedForMs() == 0
                 && !node.isIsolated()
-                && (core == null || !node.equals(host) || node.lives(hostLife));
+                && (core == null || !node.equals(host) || node.isRunning(hostIncarnation));
     }
 
     /// Deposes the controller and elects another node, if one is eligible.
-    public void replace() {
-        int first = luck.below(nodes.size());
+    public void failOver() {
+        int first = random.below(nodes.size());
         var former = host;
         core = null;
         host = null;
         for (int i = 0; i < nodes.size() && host == null; i++) {
             var candidate = nodes.get((first + i) % nodes.size());
-            if (!candidate.equals(former) && isWell(candidate) && candidate.isMember()) {
+            if (!candidate.equals(former) && isHealthy(candidate) && candidate.isQuorumMember()) {
                 elect(candidate);
             }
         }
@@ -123,15 +123,15 @@ public final class SimController {
 
     private void elect(ControlledNode node) {
         host = node;
-        hostLife = node.life();
-        hostWellMs = timeline.nowMs();
-        terms++;
-        sessions.values().forEach(ControllerSession::onControllerGone);
+        hostIncarnation = node.incarnation();
+        hostHealthyAtMs = scheduler.nowMs();
+        currentTerm++;
+        sessions.values().forEach(ControllerSession::onControllerChanged);
         sessions.clear();
         core = new ControllerCore(node.id(), settings);
-        timeline.note(
-                12, node.id(), terms, 0, () -> "node %s is the controller".formatted(node.id()));
-        node.apply(metadata.newestIndex()); // A new leader applies all earlier terms.
+        scheduler.recordEvent(
+                12, node.id(), currentTerm, 0, () -> "node %s is the controller".formatted(node.id()));
+        node.apply(metadata.latestIndex()); // A new leader applies all earlier terms.
         step(new ControllerEvent.Elected(node.image(), Membership.NONE));
     }
 
@@ -145,58 +145,58 @@ public final class SimController {
     /// Delivers a session event, unless the controller with which the session was opened has been
     /// replaced.
     void onEvent(int term, ControllerEvent event) {
-        if (term == terms && core != null && host.lives(hostLife)) {
+        if (term == currentTerm && core != null && host.isRunning(hostIncarnation)) {
             step(event);
         }
     }
 
     private void step(ControllerEvent event) {
-        var asked = core;
-        if (asked != null) {
-            for (var effect : asked.step(event, host.nowMs())) {
-                carryOut(asked, effect);
+        var sourceCore = core;
+        if (sourceCore != null) {
+            for (var effect : sourceCore.step(event, host.nowMs())) {
+                perform(sourceCore, effect);
             }
         }
     }
 
-    private void back(ControllerCore asked, ControllerEvent event) {
-        if (asked.equals(core)) {
+    private void stepIfActive(ControllerCore sourceCore, ControllerEvent event) {
+        if (sourceCore.equals(core)) {
             step(event);
         }
     }
 
-    private void carryOut(ControllerCore asked, ControllerEffect effect) {
+    private void perform(ControllerCore sourceCore, ControllerEffect effect) {
         switch (effect) {
             case ControllerEffect.Submit(var id, var command) ->
-                    metadata.submit(host, command, outcome -> decided(asked, id, outcome));
+                    metadata.submit(host, command, outcome -> onCommandCompleted(sourceCore, id, outcome));
             case ControllerEffect.Probe(var id, var nodeId, _, var afterMs) ->
-                    timeline.in(afterMs, () -> probe(asked, id, nodeId));
+                    scheduler.schedule(afterMs, () -> probe(sourceCore, id, nodeId));
             case ControllerEffect.CloseSession(var session, var reason) -> {
                 var closed = sessions.remove(session);
                 if (closed != null) {
                     closed.onClosed(session, reason);
                 }
             }
-            case ControllerEffect.ShutdownProgress(var session, var waiting) -> {
+            case ControllerEffect.ShutdownProgress(var session, var remainingPartitions) -> {
                 var stopping = sessions.get(session);
                 if (stopping != null) {
-                    stopping.onProgress(waiting);
+                    stopping.onShutdownProgress(remainingPartitions);
                 }
             }
             case ControllerEffect.Promote _, ControllerEffect.Remove _ -> {} // All are voters.
         }
     }
 
-    private void decided(ControllerCore asked, long id, Outcome outcome) {
-        if (outcome != null || !rules.waitsForLostAnswers()) {
-            back(asked, new ControllerEvent.Decided(id, outcome));
+    private void onCommandCompleted(ControllerCore sourceCore, long id, Outcome outcome) {
+        if (outcome != null || !hooks.waitsForLostResponses()) {
+            stepIfActive(sourceCore, new ControllerEvent.CommandCompleted(id, outcome));
         }
     }
 
     /// Probes a node. The result reflects the node's state at connection time, and may be stale
     /// when it arrives.
-    private void probe(ControllerCore asked, long id, int nodeId) {
-        if (!asked.equals(core)) {
+    private void probe(ControllerCore sourceCore, long id, int nodeId) {
+        if (!sourceCore.equals(core)) {
             return;
         }
         var node = nodes.get(nodeId - 1);
@@ -204,9 +204,9 @@ public final class SimController {
                 network.isCut(host, node)
                         || network.isCut(node, host)
                         || node.isIsolated()
-                        || (node.isAlive() ? node.pausedForMs() > 0 : node.hasNoMachine());
-        var answer = silent ? Answer.SILENT : node.isAlive() ? Answer.ANSWERED : Answer.REFUSED;
+                        || (node.isAlive() ? node.pausedForMs() > 0 : node.isMachineDown());
+        var reachability = silent ? Reachability.TIMED_OUT : node.isAlive() ? Reachability.CONNECTED : Reachability.REFUSED;
         long ms = silent ? PROBE_TIMEOUT_MS : network.delayMs();
-        timeline.in(ms, () -> back(asked, new ControllerEvent.Probed(id, answer)));
+        scheduler.schedule(ms, () -> stepIfActive(sourceCore, new ControllerEvent.ProbeCompleted(id, reachability)));
     }
 }

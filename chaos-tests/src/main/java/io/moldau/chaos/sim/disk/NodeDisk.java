@@ -1,8 +1,8 @@
 package io.moldau.chaos.sim.disk;
 
-import io.moldau.chaos.sim.world.Luck;
-import io.moldau.chaos.sim.world.Mix;
-import io.moldau.chaos.sim.world.Rules;
+import io.moldau.chaos.sim.world.MutationHooks;
+import io.moldau.chaos.sim.world.Scenario;
+import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.env.Clock;
 import io.moldau.env.Disk;
 import io.moldau.env.sim.SimDisk;
@@ -21,27 +21,27 @@ public final class NodeDisk {
     private static final Path ROOT = Path.of("/logs");
     private static final int OPEN_FILES = 64;
 
-    private final Rules rules;
-    private final Luck luck;
-    private final UnaryOperator<LogConfig> sizes;
+    private final MutationHooks hooks;
+    private final SimRandom random;
+    private final UnaryOperator<LogConfig> configOverrides;
     private SimDisk disk;
-    private Disk seen;
+    private Disk visibleDisk;
     private int flips;
 
-    public NodeDisk(int nodeId, Mix mix, Rules rules) {
-        this.rules = rules;
-        luck = new Luck(mix.seed(), 3000 + nodeId);
-        sizes = sizes(mix);
+    public NodeDisk(int nodeId, Scenario scenario, MutationHooks hooks) {
+        this.hooks = hooks;
+        random = new SimRandom(scenario.seed(), 3000 + nodeId);
+        configOverrides = configOverrides(scenario);
         replace();
     }
 
     /// Returns log configuration overrides with small segments, so that files are created and
     /// deleted frequently.
-    private UnaryOperator<LogConfig> sizes(Mix mix) {
-        var segmentBytes = Long.toString(luck.between(5, 60) * Batches.BYTES);
-        var intervalBytes = Long.toString(luck.between(1, 4) * Batches.BYTES);
-        var flushMessages = mix.flushes() ? "1" : Long.toString(Long.MAX_VALUE);
-        var deleteDelayMs = Long.toString(luck.between(0, 800));
+    private UnaryOperator<LogConfig> configOverrides(Scenario scenario) {
+        var segmentBytes = Long.toString(random.between(5, 60) * SimBatches.BYTES);
+        var intervalBytes = Long.toString(random.between(1, 4) * SimBatches.BYTES);
+        var flushMessages = scenario.flushesBeforeAck() ? "1" : Long.toString(Long.MAX_VALUE);
+        var deleteDelayMs = Long.toString(random.between(0, 800));
         return config ->
                 config.with("segment.bytes", segmentBytes)
                         .with("index.interval.bytes", intervalBytes)
@@ -51,28 +51,28 @@ public final class NodeDisk {
 
     /// Returns the configuration for the logs on this disk.
     ///
-    /// @param inForce the effective topic configuration, to which this disk's overrides are applied
-    public LogConfig logConfig(LogConfig inForce) {
-        return sizes.apply(inForce);
+    /// @param effective the effective topic configuration, to which this disk's overrides are applied
+    public LogConfig logConfig(LogConfig effective) {
+        return configOverrides.apply(effective);
     }
 
     /// Returns the disk that the node uses, which a mutant may have wrapped.
-    public Disk seen() {
-        return seen;
+    public Disk visibleDisk() {
+        return visibleDisk;
     }
 
     /// Opens the log directory at node startup.
     ///
     /// @throws UncheckedIOException if a disk operation fails
     public LogDirectory open(Clock clock) {
-        rules.beforeRecovery(disk, ROOT);
-        return LogDirectory.open(ROOT, seen, clock, OPEN_FILES);
+        hooks.beforeRecovery(disk, ROOT);
+        return LogDirectory.open(ROOT, visibleDisk, clock, OPEN_FILES);
     }
 
     /// Replaces the disk with an empty one.
     public void replace() {
-        disk = new SimDisk(luck.next());
-        seen = rules.disk(disk);
+        disk = new SimDisk(random.next());
+        visibleDisk = hooks.disk(disk);
     }
 
     /// Makes the next `count` syncs fail. The data that they cover may be lost.
@@ -89,19 +89,19 @@ public final class NodeDisk {
     /// such corruption from a torn tail.
     ///
     /// @param log an open log on this disk
-    public void rot(LogDirectory directory, PartitionLog log) {
+    public void injectBitRot(LogDirectory directory, PartitionLog log) {
         directory.checkpoint();
         long durable = log.recoveryPoint();
-        var folder = ROOT.resolve(log.partition().toString());
-        var segments = disk.list(folder).stream().filter(name -> name.endsWith(".log")).sorted();
-        var files = segments.map(folder::resolve).toList();
+        var partitionDirectory = ROOT.resolve(log.partition().toString());
+        var segments = disk.list(partitionDirectory).stream().filter(name -> name.endsWith(".log")).sorted();
+        var files = segments.map(partitionDirectory::resolve).toList();
         if (files.isEmpty()) {
             return;
         }
-        var file = files.get(luck.below(files.size()));
-        long bytes = Math.min(disk.size(file), (durable - baseOffset(file)) * Batches.RECORD_BYTES);
+        var file = files.get(random.below(files.size()));
+        long bytes = Math.min(disk.size(file), (durable - baseOffset(file)) * SimBatches.RECORD_BYTES);
         if (bytes > 0) {
-            disk.flip(file, luck.below((int) bytes), 1 << luck.below(8));
+            disk.flip(file, random.below((int) bytes), 1 << random.below(8));
             flips++;
         }
     }
@@ -119,7 +119,7 @@ public final class NodeDisk {
     /// Ends sync failures and restores the free space.
     public void repair() {
         disk.failSyncs(0);
-        disk.clean();
+        disk.resetFreeBytes();
     }
 
     /// Simulates a process crash, which keeps all written data.
@@ -134,37 +134,37 @@ public final class NodeDisk {
 
     /// Simulates a power loss after which each log is truncated at a random position and its later
     /// segments are deleted. Checkpoints and other files stay unchanged.
-    public void damage(Luck when) {
+    public void truncateLogs(SimRandom faultRandom) {
         disk.crash();
         disk.failSyncs(0);
         if (disk.exists(ROOT)) {
             for (var name : disk.list(ROOT)) {
-                var folder = ROOT.resolve(name);
-                if (disk.isDirectory(folder)) {
-                    cut(folder, when);
+                var partitionDirectory = ROOT.resolve(name);
+                if (disk.isDirectory(partitionDirectory)) {
+                    truncateLog(partitionDirectory, faultRandom);
                 }
             }
         }
     }
 
-    private void cut(Path folder, Luck when) {
+    private void truncateLog(Path partitionDirectory, SimRandom faultRandom) {
         var segments = new ArrayList<Path>();
-        for (var name : disk.list(folder)) {
+        for (var name : disk.list(partitionDirectory)) {
             if (name.endsWith(".log")) {
-                segments.add(folder.resolve(name));
+                segments.add(partitionDirectory.resolve(name));
             }
         }
         if (segments.isEmpty()) {
             return;
         }
-        int first = when.below(segments.size());
+        int first = faultRandom.below(segments.size());
         try (var channel = disk.open(segments.get(first))) {
-            channel.truncate(when.between(0, channel.size()));
+            channel.truncate(faultRandom.between(0, channel.size()));
             channel.force(true);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         List.copyOf(segments.subList(first + 1, segments.size())).forEach(disk::delete);
-        disk.syncDirectory(folder);
+        disk.syncDirectory(partitionDirectory);
     }
 }

@@ -22,15 +22,15 @@ record SavedGroup(
     static SavedGroup of(ClusterImage image, String group) {
         var owned = new HashMap<String, Set<PartitionId>>();
         var epochs = new HashMap<String, Integer>();
-        var consumers = image.consumerGroup(group);
-        if (consumers != null) {
-            consumers
+        var consumerGroup = image.consumerGroup(group);
+        if (consumerGroup != null) {
+            consumerGroup
                     .members()
                     .forEach((id, member) -> {
                         owned.put(id, member.partitions());
                         epochs.put(id, member.epoch());
                     });
-            return new SavedGroup(consumers.epoch(), owned, epochs, false);
+            return new SavedGroup(consumerGroup.epoch(), owned, epochs, false);
         }
         var classic = image.group(group);
         if (classic == null) {
@@ -38,7 +38,7 @@ record SavedGroup(
         }
         for (var member : classic.members()) {
             epochs.put(member.memberId(), classic.generation());
-            owned.put(member.memberId(), Shares.read(member.assignment(), image));
+            owned.put(member.memberId(), SimCooperativeAssignor.decodeAssignment(member.assignment(), image));
         }
         return new SavedGroup(classic.generation(), owned, epochs, true);
     }
@@ -48,11 +48,11 @@ record SavedGroup(
     }
 
     /// Returns whether the member may commit an offset for the partition.
-    boolean admits(String memberId, PartitionId partition) {
+    boolean mayCommit(String memberId, PartitionId partition) {
         return hasMember(memberId)
                 && (owned.get(memberId).contains(partition)
                         || (isClassic
                                 && owned.values().stream()
-                                        .noneMatch(share -> share.contains(partition))));
+                                        .noneMatch(assignment -> assignment.contains(partition))));
     }
 }

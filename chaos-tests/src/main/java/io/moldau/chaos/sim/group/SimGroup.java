@@ -1,13 +1,13 @@
 package io.moldau.chaos.sim.group;
 
-import io.moldau.broker.group.GroupAnswer;
+import io.moldau.broker.group.GroupResponse;
 import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.cluster.SimNode;
-import io.moldau.chaos.sim.group.SimCoordinator.Term;
-import io.moldau.chaos.sim.world.Luck;
-import io.moldau.chaos.sim.world.Mix;
-import io.moldau.chaos.sim.world.Rules.Committer;
-import io.moldau.chaos.sim.world.Violation;
+import io.moldau.chaos.sim.group.SimGroupCoordinator.EpochState;
+import io.moldau.chaos.sim.world.InvariantViolation;
+import io.moldau.chaos.sim.world.MutationHooks.Committer;
+import io.moldau.chaos.sim.world.Scenario;
+import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.Outcome;
@@ -21,93 +21,93 @@ import org.jspecify.annotations.Nullable;
 
 /// A simulated group. It has a fixed number of member slots, replaces members that have stopped,
 /// and passes offset responses to the checker. Subclasses implement the group protocol.
-abstract class SimGroup<M extends SimProcess> {
+abstract class SimGroup<M extends SimGroupMember> {
     final List<M> members = new ArrayList<>();
     private final SimCluster cluster;
-    private final GroupJudge judge;
-    private final List<SimCoordinator> coordinators;
+    private final GroupInvariantChecker checker;
+    private final List<SimGroupCoordinator> coordinators;
     private final String name;
-    private final Pace pace;
-    private final Luck luck;
-    private final List<Optional<String>> instances = new ArrayList<>();
-    private int processes;
+    private final GroupTimeouts timeouts;
+    private final SimRandom random;
+    private final List<Optional<String>> instanceIds = new ArrayList<>();
+    private int processCount;
     private long lastSerial;
 
-    /// @param luck the random source of this group
+    /// @param random the random source of this group
     SimGroup(
             String name,
             int number,
-            Pace pace,
-            Luck luck,
-            GroupJudge judge,
-            List<SimCoordinator> coordinators) {
+            GroupTimeouts timeouts,
+            SimRandom random,
+            GroupInvariantChecker checker,
+            List<SimGroupCoordinator> coordinators) {
         this.name = name;
-        this.pace = pace;
-        this.luck = luck;
-        this.cluster = judge.cluster();
-        this.judge = judge;
+        this.timeouts = timeouts;
+        this.random = random;
+        this.cluster = checker.cluster();
+        this.checker = checker;
         this.coordinators = coordinators;
         lastSerial = number * 1_000_000L;
     }
 
     /// Starts the initial members and an offset monitor.
-    void begin() {
-        boolean isStatic = luck.chance(0.3);
-        int size = 1 + luck.below(4);
-        for (int place = 0; place < size; place++) {
-            instances.add(isStatic ? Optional.of(name + "-" + place) : Optional.empty());
-            members.add(newProcess(place));
+    void start() {
+        boolean isStatic = random.chance(0.3);
+        int size = 1 + random.below(4);
+        for (int slot = 0; slot < size; slot++) {
+            instanceIds.add(isStatic ? Optional.of(name + "-" + slot) : Optional.empty());
+            members.add(newProcess(slot));
         }
-        keep();
-        new Onlooker(this, new Luck(cluster.mix().seed(), 60_000 + name.hashCode())).look();
+        replaceStoppedMembers();
+        new SimOffsetMonitor(this, new SimRandom(cluster.scenario().seed(), 60_000 + name.hashCode())).scheduleFetch();
     }
 
-    private M newProcess(int place) {
-        var process = "%s-%s.%s".formatted(name, place, ++processes);
-        return member(
-                instances.get(place),
-                process,
-                new Luck(cluster.mix().seed(), 50_000 + process.hashCode()));
+    private M newProcess(int slot) {
+        var processName = "%s-%s.%s".formatted(name, slot, ++processCount);
+        return newMember(
+                instanceIds.get(slot),
+                processName,
+                new SimRandom(cluster.scenario().seed(), 50_000 + processName.hashCode()));
     }
 
     /// Replaces stopped members after a random delay.
-    private void keep() {
-        for (int place = 0; place < members.size(); place++) {
-            if (members.get(place).isGone() && luck.chance(0.4)) {
-                members.set(place, newProcess(place));
+    private void replaceStoppedMembers() {
+        for (int slot = 0; slot < members.size(); slot++) {
+            if (members.get(slot).isStopped() && random.chance(0.4)) {
+                members.set(slot, newProcess(slot));
             }
         }
-        cluster.timeline().in(luck.between(20, 400), this::keep);
+        cluster.scheduler().schedule(random.between(20, 400), this::replaceStoppedMembers);
     }
 
     // ---- protocol-specific behavior ----
 
-    abstract M member(Optional<String> instance, String process, Luck ofProcess);
+    abstract M newMember(Optional<String> instanceId, String processName, SimRandom memberRandom);
 
     /// Returns the member ID and generation that `coordinator` uses to validate a commit.
-    abstract Committer committer(SimCoordinator coordinator, String memberId, int generation);
+    abstract Committer committer(SimGroupCoordinator coordinator, String memberId, int generation);
 
     /// Called when a coordinator receives a classic protocol request.
-    void onRequest(SimCoordinator coordinator, Class<? extends GroupAnswer> type) {}
+    void onClassicRequest(SimGroupCoordinator coordinator, Class<? extends GroupResponse> type) {}
 
     /// Called when a coordinator responds to a classic protocol request.
     ///
-    /// @param term the state of the responding coordinator, or null if the node is not the
+    /// @param epochState the state of the responding coordinator, or null if the node is not the
     ///     coordinator
-    abstract void onAnswer(
-            SimCoordinator coordinator,
-            @Nullable Term term,
-            SimProcess member,
-            Asking<?> asking,
-            GroupAnswer given);
+    abstract void onClassicResponse(
+            SimGroupCoordinator coordinator,
+            @Nullable EpochState epochState,
+            SimGroupMember member,
+            ClassicRequestInfo<?> requestInfo,
+            GroupResponse response);
 
     /// Called with the error code of a heartbeat or commit response.
     ///
-    /// @param term the state of the responding coordinator, or null if the node is not the
+    /// @param epochState the state of the responding coordinator, or null if the node is not the
     ///     coordinator
-    abstract void onTold(
-            SimCoordinator coordinator,
-            @Nullable Term term,
+    abstract void onMemberResponse(
+            SimGroupCoordinator coordinator,
+            @Nullable EpochState epochState,
             String memberId,
             int generation,
             Errors error);
@@ -117,85 +117,85 @@ abstract class SimGroup<M extends SimProcess> {
 
     /// Describes an unmet liveness condition, or returns null if all members own their assignments
     /// and have committed since `sinceMs`.
-    abstract @Nullable String unfinished(long sinceMs);
+    abstract @Nullable String unmetCondition(long sinceMs);
 
     // ---- accessors ----
 
-    Surroundings surroundings() {
-        return new Surroundings(name, cluster, pace);
+    GroupMemberContext memberContext() {
+        return new GroupMemberContext(name, cluster, timeouts);
     }
 
     SimCluster cluster() {
         return cluster;
     }
 
-    GroupJudge judge() {
-        return judge;
+    GroupInvariantChecker checker() {
+        return checker;
     }
 
     String name() {
         return name;
     }
 
-    Pace pace() {
-        return pace;
+    GroupTimeouts timeouts() {
+        return timeouts;
     }
 
     long nextSerial() {
         return ++lastSerial;
     }
 
-    SimCoordinator coordinator(SimNode node) {
+    SimGroupCoordinator coordinator(SimNode node) {
         return coordinators.get(node.id() - 1);
     }
 
-    M anyMember(Luck by) {
-        return members.get(by.below(members.size()));
+    M anyMember(SimRandom faultRandom) {
+        return members.get(faultRandom.below(members.size()));
     }
 
     void resume() {
-        members.forEach(SimProcess::resume);
+        members.forEach(SimGroupMember::resume);
     }
 
     /// Describes the group on each node that considers itself its coordinator.
-    List<String> views() {
-        return coordinators.stream().flatMap(each -> each.view(name).stream()).toList();
+    List<String> describeOnCoordinators() {
+        return coordinators.stream().flatMap(each -> each.describe(name).stream()).toList();
     }
 
-    Violation unexpected(String process, Errors error) {
-        return new Violation("member %s of group %s received the unexpected error %s".formatted(process, name, error));
+    InvariantViolation unexpected(String processName, Errors error) {
+        return new InvariantViolation("member %s of group %s received the unexpected error %s".formatted(processName, name, error));
     }
 
     // ---- checker callbacks ----
 
     /// Reports the acknowledged offsets to the checker, and returns the error code for the client.
-    Errors onCommitted(CommitOffsets command, Outcome outcome) {
-        if (outcome instanceof Outcome.Refused(var error, _)) {
+    Errors onCommitCompleted(CommitOffsets command, Outcome outcome) {
+        if (outcome instanceof Outcome.Rejected(var error, _)) {
             return error;
         }
-        var gone = outcome instanceof Outcome.OffsetsCommitted(var topics) ? topics : List.of();
+        var deletedTopics = outcome instanceof Outcome.OffsetsCommitted(var topics) ? topics : List.of();
         for (var topic : command.topics()) {
             for (var partition : topic.partitions()) {
-                judge.onCommitted(
+                checker.onCommitAcknowledged(
                         name,
                         partition.partition(),
-                        Commit.of(partition.metadata()),
-                        gone.contains(topic.topicId()));
+                        CommitOrigin.of(partition.metadata()),
+                        deletedTopics.contains(topic.topicId()));
             }
         }
-        return gone.isEmpty() ? Errors.NONE : Errors.UNKNOWN_TOPIC_OR_PARTITION;
+        return deletedTopics.isEmpty() ? Errors.NONE : Errors.UNKNOWN_TOPIC_OR_PARTITION;
     }
 
     /// Checks the fetched offsets and returns them by partition.
-    Map<Integer, Long> read(CommittedOffsets offsets, long[] known) {
-        judge.onRead(name, known, offsets);
-        var read = new HashMap<Integer, Long>();
-        for (int partition = 0; partition < known.length; partition++) {
-            var committed = offsets.get(name, Mix.TOPIC, partition);
+    Map<Integer, Long> checkFetchedOffsets(CommittedOffsets offsets, long[] minOrders) {
+        checker.onOffsetsFetched(name, minOrders, offsets);
+        var fetched = new HashMap<Integer, Long>();
+        for (int partition = 0; partition < minOrders.length; partition++) {
+            var committed = offsets.get(name, Scenario.TOPIC, partition);
             if (committed != null) {
-                read.put(partition, committed.offset());
+                fetched.put(partition, committed.offset());
             }
         }
-        return read;
+        return fetched;
     }
 }

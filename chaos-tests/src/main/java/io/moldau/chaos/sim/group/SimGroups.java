@@ -1,24 +1,24 @@
 package io.moldau.chaos.sim.group;
 
-import io.moldau.broker.coordinator.CoordinatorSeat;
-import io.moldau.broker.group.GroupSettings;
+import io.moldau.broker.coordinator.CoordinatorPartition;
+import io.moldau.broker.group.GroupCoordinatorSettings;
 import io.moldau.broker.group.consumer.Assignors;
 import io.moldau.broker.group.consumer.ConsumerGroupSettings;
 import io.moldau.broker.group.consumer.MigrationPolicy;
 import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.cluster.SimNode;
-import io.moldau.chaos.sim.world.Fault;
-import io.moldau.chaos.sim.world.Luck;
-import io.moldau.chaos.sim.world.Mix;
-import io.moldau.chaos.sim.world.Violation;
+import io.moldau.chaos.sim.world.InvariantViolation;
+import io.moldau.chaos.sim.world.Scenario;
+import io.moldau.chaos.sim.world.SimFault;
+import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.ChangeConsumerGroup;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.MetadataCommand.SaveGroup;
-import io.moldau.metadata.MetadataState;
 import io.moldau.metadata.Outcome;
-import io.moldau.metadata.SnapshotCodec;
+import io.moldau.metadata.codec.SnapshotCodec;
+import io.moldau.metadata.decision.MetadataState;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -34,76 +34,76 @@ import org.jspecify.annotations.Nullable;
 /// All groups of one simulation, and their coordinators.
 public final class SimGroups {
     private final SimCluster cluster;
-    private final GroupJudge judge;
-    private final List<SimCoordinator> coordinators;
-    private final Map<String, OwnerJudge> owners = new HashMap<>();
+    private final GroupInvariantChecker checker;
+    private final List<SimGroupCoordinator> coordinators;
+    private final Map<String, PartitionOwnershipChecker> ownershipCheckers = new HashMap<>();
     private final List<SimGroup<?>> groups = new ArrayList<>();
-    private long healedMs;
+    private long healedAtMs;
 
     public SimGroups(SimCluster cluster) {
         this.cluster = cluster;
         var names = new ArrayList<String>();
-        for (int number = 0; number < cluster.mix().groups(); number++) {
+        for (int number = 0; number < cluster.scenario().groups(); number++) {
             names.add("group" + number);
         }
-        judge = new GroupJudge(cluster, names);
+        checker = new GroupInvariantChecker(cluster, names);
         if (names.isEmpty()) {
             coordinators = List.of();
             return;
         }
-        cluster.metadata().listen(this::onDecided);
-        var ofConsumers = Pace.of(new Luck(cluster.mix().seed(), 16));
-        coordinators = SimCoordinator.of(cluster, settings(cluster.mix(), ofConsumers), judge);
+        cluster.metadata().listen(this::onCommandCommitted);
+        var consumerTimeouts = GroupTimeouts.of(new SimRandom(cluster.scenario().seed(), 16));
+        coordinators = SimGroupCoordinator.of(cluster, settings(cluster.scenario(), consumerTimeouts), checker);
         for (var name : names) {
-            groups.add(group(name, ofConsumers));
+            groups.add(group(name, consumerTimeouts));
         }
-        groups.forEach(SimGroup::begin);
+        groups.forEach(SimGroup::start);
     }
 
-    private SimGroup<?> group(String name, Pace ofConsumers) {
+    private SimGroup<?> group(String name, GroupTimeouts consumerTimeouts) {
         int number = groups.size();
-        var luck = new Luck(cluster.mix().seed(), 40_000 + number);
-        boolean moves = cluster.mix().isMoving(number);
-        if (!moves && !cluster.mix().isOfConsumers(number)) {
-            return new ClassicSimGroup(name, number, luck, judge, coordinators);
+        var random = new SimRandom(cluster.scenario().seed(), 40_000 + number);
+        boolean migrates = cluster.scenario().migratesProtocol(number);
+        if (!migrates && !cluster.scenario().usesConsumerProtocol(number)) {
+            return new SimClassicGroup(name, number, random, checker, coordinators);
         }
         var group =
-                new ConsumerSimGroup(name, number, ofConsumers, moves, luck, judge, coordinators);
-        owners.put(name, group.owners());
+                new SimConsumerGroup(name, number, consumerTimeouts, migrates, random, checker, coordinators);
+        ownershipCheckers.put(name, group.ownershipChecker());
         return group;
     }
 
-    private void onDecided(MetadataCommand command, Outcome outcome, ClusterImage before) {
-        judge.onDecided(command, outcome, before);
+    private void onCommandCommitted(MetadataCommand command, Outcome outcome, ClusterImage before) {
+        checker.onCommandCommitted(command, outcome, before);
         if (outcome instanceof Outcome.Accepted) {
-            if (command instanceof CommitOffsets commit && owners.containsKey(commit.group())) {
-                owners.get(commit.group()).onCommit(commit, before);
+            if (command instanceof CommitOffsets commit && ownershipCheckers.containsKey(commit.group())) {
+                ownershipCheckers.get(commit.group()).onCommit(commit, before);
             } else if (command instanceof ChangeConsumerGroup change) {
-                owners.get(change.group()).onSaved(before);
+                ownershipCheckers.get(change.group()).onSaved(before);
             } else if (command instanceof SaveGroup(var saved, _)
-                    && owners.containsKey(saved.groupId())) {
-                owners.get(saved.groupId()).onSaved(before);
+                    && ownershipCheckers.containsKey(saved.groupId())) {
+                ownershipCheckers.get(saved.groupId()).onSaved(before);
             }
         }
     }
 
     /// Returns the coordinator settings. In some scenarios, offsets expire soon after their group
     /// becomes empty.
-    private static GroupSettings settings(Mix mix, Pace ofConsumers) {
-        var luck = new Luck(mix.seed(), 15);
-        boolean expires = mix.expiresOffsets();
-        return new GroupSettings(
+    private static GroupCoordinatorSettings settings(Scenario scenario, GroupTimeouts consumerTimeouts) {
+        var random = new SimRandom(scenario.seed(), 15);
+        boolean expires = scenario.expiresOffsets();
+        return new GroupCoordinatorSettings(
                 1,
                 60_000,
-                luck.below(100),
+                random.below(100),
                 Integer.MAX_VALUE,
                 4_096,
-                expires ? luck.between(100, 1_000) : TimeUnit.DAYS.toMillis(7),
-                expires ? luck.between(50, 300) : TimeUnit.MINUTES.toMillis(10),
+                expires ? random.between(100, 1_000) : TimeUnit.DAYS.toMillis(7),
+                expires ? random.between(50, 300) : TimeUnit.MINUTES.toMillis(10),
                 new ConsumerGroupSettings(
-                        ofConsumers.sessionTimeoutMs(),
-                        ofConsumers.heartbeatMs(),
-                        luck.below(100),
+                        consumerTimeouts.sessionTimeoutMs(),
+                        consumerTimeouts.heartbeatMs(),
+                        random.below(100),
                         Integer.MAX_VALUE,
                         MigrationPolicy.BIDIRECTIONAL,
                         Assignors.ALL));
@@ -111,29 +111,29 @@ public final class SimGroups {
 
     /// Returns the number of acknowledged offset commits.
     public long acknowledgedCommits() {
-        return judge.acknowledged();
+        return checker.acknowledged();
     }
 
     /// Returns how many times a node became the coordinator of a group.
     public long takeovers() {
-        return judge.takeovers();
+        return checker.takeovers();
     }
 
     // ---- faults ----
 
     /// Returns the coordinator node of a random group, or null if that group has none.
-    public @Nullable SimNode coordinator(Luck luck) {
-        var group = groups.get(luck.below(groups.size()));
-        var seat = CoordinatorSeat.of(group.name(), cluster.metadata().newest()).orElseThrow();
-        return seat.node() < 1 ? null : cluster.node(seat.node());
+    public @Nullable SimNode coordinator(SimRandom random) {
+        var group = groups.get(random.below(groups.size()));
+        var coordinatorPartition = CoordinatorPartition.of(group.name(), cluster.metadata().latestImage()).orElseThrow();
+        return coordinatorPartition.node() < 1 ? null : cluster.node(coordinatorPartition.node());
     }
 
-    public void strikeMember(Fault fault, Luck luck) {
-        var group = groups.get(luck.below(groups.size()));
-        var member = group.anyMember(luck);
-        if (fault == Fault.MEMBER_PAUSE) {
-            member.pause(luck.between(50, 1_500));
-        } else if (fault == Fault.MEMBER_LEAVE) {
+    public void injectMemberFault(SimFault fault, SimRandom random) {
+        var group = groups.get(random.below(groups.size()));
+        var member = group.anyMember(random);
+        if (fault == SimFault.MEMBER_PAUSE) {
+            member.pause(random.between(50, 1_500));
+        } else if (fault == SimFault.MEMBER_LEAVE) {
             group.onLeaving(member.memberId());
             member.leave();
         } else {
@@ -142,29 +142,29 @@ public final class SimGroups {
     }
 
     /// Installs a snapshot of the most advanced node's metadata on the given node.
-    public void jump(SimNode node) {
-        SimCoordinator newest = null;
+    public void installSnapshot(SimNode node) {
+        SimGroupCoordinator mostAdvanced = null;
         for (var coordinator : coordinators) {
-            if (newest == null || coordinator.applied() > newest.applied()) {
-                newest = coordinator;
+            if (mostAdvanced == null || coordinator.applied() > mostAdvanced.applied()) {
+                mostAdvanced = coordinator;
             }
         }
-        if (newest == null) {
-            node.apply(cluster.metadata().newestIndex());
-        } else if (newest.applied() > coordinators.get(node.id() - 1).applied()) {
-            var written = written(newest.state());
+        if (mostAdvanced == null) {
+            node.apply(cluster.metadata().latestIndex());
+        } else if (mostAdvanced.applied() > coordinators.get(node.id() - 1).applied()) {
+            var snapshot = writeSnapshot(mostAdvanced.state());
             var state = new MetadataState();
-            read(written, state);
-            if (!Arrays.equals(written, written(state))) {
-                throw new Violation("the metadata state changed in a snapshot round trip");
+            readSnapshot(snapshot, state);
+            if (!Arrays.equals(snapshot, writeSnapshot(state))) {
+                throw new InvariantViolation("the metadata state changed in a snapshot round trip");
             }
-            int index = newest.applied();
-            coordinators.get(node.id() - 1).jump(state, index);
+            int index = mostAdvanced.applied();
+            coordinators.get(node.id() - 1).installSnapshot(state, index);
             node.apply(index);
         }
     }
 
-    private static byte[] written(MetadataState state) {
+    private static byte[] writeSnapshot(MetadataState state) {
         var out = new ByteArrayOutputStream();
         try {
             SnapshotCodec.write(state, out);
@@ -174,9 +174,9 @@ public final class SimGroups {
         return out.toByteArray();
     }
 
-    private static void read(byte[] written, MetadataState state) {
+    private static void readSnapshot(byte[] snapshot, MetadataState state) {
         try {
-            SnapshotCodec.read(state, new ByteArrayInputStream(written));
+            SnapshotCodec.read(state, new ByteArrayInputStream(snapshot));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -185,16 +185,16 @@ public final class SimGroups {
     // ---- final checks ----
 
     public void heal() {
-        healedMs = cluster.timeline().nowMs();
+        healedAtMs = cluster.scheduler().nowMs();
         groups.forEach(SimGroup::resume);
     }
 
     /// Describes a group that is not stable yet, or returns null if all groups are.
-    public @Nullable String unfinished() {
+    public @Nullable String unmetCondition() {
         for (var group : groups) {
-            var unfinished = group.unfinished(healedMs);
-            if (unfinished != null) {
-                return unfinished;
+            var unmetCondition = group.unmetCondition(healedAtMs);
+            if (unmetCondition != null) {
+                return unmetCondition;
             }
         }
         return null;
@@ -205,16 +205,16 @@ public final class SimGroups {
     public void checkStates() {
         byte[] expected = null;
         for (var coordinator : coordinators) {
-            if (coordinator.applied() == cluster.metadata().newestIndex()) {
-                var written = written(coordinator.state());
-                if (expected != null && !Arrays.equals(expected, written)) {
-                    throw new Violation(
+            if (coordinator.applied() == cluster.metadata().latestIndex()) {
+                var snapshot = writeSnapshot(coordinator.state());
+                if (expected != null && !Arrays.equals(expected, snapshot)) {
+                    throw new InvariantViolation(
                             "the metadata of node %s differs from that of the other nodes"
                                     .formatted(coordinator.node().id()));
                 }
-                expected = written;
-                for (var group : judge.groups()) {
-                    judge.onRead(group, judge.known(group), coordinator.state().offsets());
+                expected = snapshot;
+                for (var group : checker.groups()) {
+                    checker.onOffsetsFetched(group, checker.acknowledgedOrders(group), coordinator.state().offsets());
                 }
             }
         }

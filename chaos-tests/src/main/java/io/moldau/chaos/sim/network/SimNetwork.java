@@ -1,48 +1,48 @@
 package io.moldau.chaos.sim.network;
 
-import io.moldau.chaos.sim.world.Fault;
-import io.moldau.chaos.sim.world.Luck;
-import io.moldau.chaos.sim.world.Mix;
-import io.moldau.chaos.sim.world.Strikes;
+import io.moldau.chaos.sim.world.FaultCounts;
+import io.moldau.chaos.sim.world.Scenario;
+import io.moldau.chaos.sim.world.SimFault;
+import io.moldau.chaos.sim.world.SimRandom;
 import java.util.Arrays;
 
 /// Simulates message delays and network partitions.
 public final class SimNetwork {
-    private final Mix mix;
-    private final Strikes strikes;
-    private final Luck luck;
+    private final Scenario scenario;
+    private final FaultCounts faultCounts;
+    private final SimRandom random;
     private final boolean slow;
     private final boolean[][] cuts;
     private boolean healed;
 
-    public SimNetwork(Mix mix, Strikes strikes) {
-        this.mix = mix;
-        this.strikes = strikes;
-        luck = new Luck(mix.seed(), 2);
-        slow = mix.has(Fault.DELAY);
-        cuts = new boolean[mix.nodes() + 1][mix.nodes() + 1];
+    public SimNetwork(Scenario scenario, FaultCounts faultCounts) {
+        this.scenario = scenario;
+        this.faultCounts = faultCounts;
+        random = new SimRandom(scenario.seed(), 2);
+        slow = scenario.has(SimFault.DELAY);
+        cuts = new boolean[scenario.nodes() + 1][scenario.nodes() + 1];
     }
 
     public long delayMs() {
-        if (!healed && slow && luck.chance(0.05)) {
-            strikes.count(Fault.DELAY);
-            return luck.between(5, 400);
+        if (!healed && slow && random.chance(0.05)) {
+            faultCounts.increment(SimFault.DELAY);
+            return random.between(5, 400);
         }
-        return luck.below(4);
+        return random.below(4);
     }
 
     /// Returns the time after which a node detects an unresponsive peer.
-    long silenceMs() {
-        return luck.between(100, 1_500);
+    long failureDetectionMs() {
+        return random.between(100, 1_500);
     }
 
     /// Draws whether to inject the fault into a client message, and counts it if so.
-    public boolean strikes(Fault fault, double probability) {
-        boolean hit = !healed && mix.has(fault) && luck.chance(probability);
-        if (hit) {
-            strikes.count(fault);
+    public boolean shouldInject(SimFault fault, double probability) {
+        boolean injected = !healed && scenario.has(fault) && random.chance(probability);
+        if (injected) {
+            faultCounts.increment(fault);
         }
-        return hit;
+        return injected;
     }
 
     public boolean isCut(SimProcess source, SimProcess target) {
@@ -53,7 +53,7 @@ public final class SimNetwork {
         cuts[source][target] = true;
     }
 
-    public void mend(int source, int target) {
+    public void restore(int source, int target) {
         cuts[source][target] = false;
     }
 

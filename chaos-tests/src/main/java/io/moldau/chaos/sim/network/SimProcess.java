@@ -5,11 +5,11 @@ public interface SimProcess {
     int id();
 
     /// Returns the incarnation number, which increases with each start of the process.
-    long life();
+    long incarnation();
 
     boolean isAlive();
 
-    boolean lives(long aLife);
+    boolean isRunning(long expectedIncarnation);
 
     /// Returns whether the node is isolated from the metadata quorum.
     boolean isIsolated();
@@ -17,15 +17,15 @@ public interface SimProcess {
     long pausedForMs();
 
     /// Returns whether the whole machine is down, so that no kernel resets its connections.
-    boolean hasNoMachine();
+    boolean isMachineDown();
 
     /// Runs the action as soon as the process is not paused. The action is dropped if the given
     /// incarnation has exited by then.
-    void deliver(long inLife, Runnable action);
+    void deliver(long expectedIncarnation, Runnable action);
 
     /// Returns the time on the node's local clock.
     long nowMs();
 
     /// Converts a duration on the node's local clock to simulation time.
-    long trueMs(long ms);
+    long toSimulationMs(long ms);
 }

@@ -38,14 +38,14 @@ public final class CommittedReader {
     }
 
     /// Consumes the response to a fetch at `offset`. Returns the next fetch offset.
-    public long take(PartitionData answer, long offset) {
+    public long consume(PartitionData response, long offset) {
         var fetch =
                 new CompletedFetch(
                         new LogContext().logger(CommittedReader.class),
                         subscriptions,
                         BufferSupplier.NO_CACHING,
                         PARTITION,
-                        answer,
+                        response,
                         new FetchMetricsAggregator(MANAGER, Set.of(PARTITION)),
                         offset);
         try (var strings =

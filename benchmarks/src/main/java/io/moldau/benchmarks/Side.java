@@ -1,7 +1,0 @@
-package io.moldau.benchmarks;
-
-/// The log implementation that a benchmark measures.
-public enum Side {
-    MOLDAU,
-    KAFKA
-}

@@ -1,0 +1,58 @@
+package io.moldau.benchmarks.groups;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+
+/// Reads the CPU and memory usage of the broker's process. Linux only.
+///
+/// @param pid the process id; if 0, all methods return 0
+record BrokerResourceUsage(long pid) {
+    private static final long TICK_MS = 10;
+    private static final int USER_TIME = 11;
+    private static final int SYSTEM_TIME = 12;
+    private static final long MIB = 1 << 20;
+
+    /// Returns the CPU time that the process has used since it started.
+    long cpuMs() throws IOException {
+        if (pid == 0) {
+            return 0;
+        }
+        var line = Files.readString(Path.of("/proc/" + pid + "/stat"));
+        var fields = line.substring(line.lastIndexOf(')') + 2).split(" ", -1);
+        return TICK_MS * (Long.parseLong(fields[USER_TIME]) + Long.parseLong(fields[SYSTEM_TIME]));
+    }
+
+    long residentMib() throws IOException {
+        if (pid == 0) {
+            return 0;
+        }
+        try (var lines = Files.lines(Path.of("/proc/" + pid + "/status"))) {
+            return lines.filter(line -> line.startsWith("VmRSS:"))
+                            .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
+                            .sum()
+                    / 1024;
+        }
+    }
+
+    /// Triggers a full garbage collection and returns the size of the live objects.
+    double liveHeapMib() throws IOException, InterruptedException {
+        if (pid == 0) {
+            return 0;
+        }
+        var jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+        var process =
+                new ProcessBuilder(jcmd, Long.toString(pid), "GC.class_histogram")
+                        .redirectErrorStream(true)
+                        .start();
+        var lines =
+                new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
+                        .strip()
+                        .split("\n", -1);
+        process.waitFor(1, TimeUnit.MINUTES);
+        var total = lines[lines.length - 1].strip().split("\\s+", -1);
+        return total[0].equals("Total") ? Long.parseLong(total[2]) / (double) MIB : Double.NaN;
+    }
+}

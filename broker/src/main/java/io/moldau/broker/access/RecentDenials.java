@@ -1,0 +1,88 @@
+package io.moldau.broker.access;
+
+import io.moldau.env.Clock;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The most recent authorization denials, with one entry for each distinct [AuthorizationRequest]. A new entry
+/// is logged, subject to a rate limit, because clients can produce any number of distinct denials.
+///
+/// Thread-safe.
+public final class RecentDenials {
+    private static final Logger LOGGER = LoggerFactory.getLogger(RecentDenials.class);
+    private static final int ENTRIES_MAX = 200;
+    private static final int LOGGED_PER_MINUTE_MAX = 30;
+    private static final long MINUTE_MS = 60_000;
+
+    private final Clock clock;
+
+    /// In access order: the least recently denied entry comes first.
+    private final Map<AuthorizationRequest, AuthorizationDenial> denials = new LinkedHashMap<>(16, 0.75f, true);
+
+    private long minuteStartMs = Long.MIN_VALUE;
+    private int loggedThisMinute;
+
+    public RecentDenials(Clock clock) {
+        this.clock = clock;
+    }
+
+    public void add(AuthorizationRequest authorizationRequest, AuthorizationResult result, ApiKeys apiKey, String clientId) {
+        if (recordDenial(authorizationRequest, result, apiKey, clientId)) {
+            LOGGER.atWarn()
+                    .addKeyValue("principal", authorizationRequest.principal())
+                    .addKeyValue("host", authorizationRequest.host())
+                    .addKeyValue("clientId", clientId)
+                    .addKeyValue("request", apiKey.name)
+                    .addKeyValue("operation", authorizationRequest.operation())
+                    .addKeyValue("resource", authorizationRequest.resource().type())
+                    .addKeyValue("name", authorizationRequest.resource().name())
+                    .addKeyValue("reason", reason(result))
+                    .log("access denied");
+        }
+    }
+
+    /// Records the denial and returns true if it should be logged.
+    private synchronized boolean recordDenial(
+            AuthorizationRequest authorizationRequest, AuthorizationResult result, ApiKeys apiKey, String clientId) {
+        long nowMs = clock.wallMs();
+        var existing = denials.get(authorizationRequest);
+        if (existing != null) {
+            denials.put(authorizationRequest, existing.withAttempt(apiKey, clientId, nowMs));
+            return false;
+        }
+        denials.put(authorizationRequest, new AuthorizationDenial(authorizationRequest, result, apiKey, clientId, 1, nowMs, nowMs));
+        if (denials.size() > ENTRIES_MAX) {
+            denials.remove(denials.keySet().iterator().next());
+        }
+        if (nowMs - minuteStartMs >= MINUTE_MS || minuteStartMs == Long.MIN_VALUE) {
+            minuteStartMs = nowMs;
+            loggedThisMinute = 0;
+        }
+        return ++loggedThisMinute <= LOGGED_PER_MINUTE_MAX;
+    }
+
+    /// Returns a short explanation of the result.
+    public static String reason(AuthorizationResult result) {
+        return switch (result) {
+            case AuthorizationResult.Denied(var acl) ->
+                    "an ACL denies %s to %s"
+                            .formatted(acl.entry().operation(), acl.entry().principal());
+            case AuthorizationResult.NoMatchingAllow _ -> "no ACL allows the operation";
+            case AuthorizationResult.NoAcls _ -> "the resource has no ACLs";
+            case AuthorizationResult.ByPlugin(var allows) ->
+                    "the authorizer plug-in %s it".formatted(allows ? "allows" : "denies");
+            case AuthorizationResult.PluginFailed(var failure) -> "the authorizer plug-in failed: " + failure;
+            case AuthorizationResult.Allowed _, AuthorizationResult.SuperUser _ -> "the operation is allowed";
+        };
+    }
+
+    /// Returns the denials, most recent first.
+    public synchronized List<AuthorizationDenial> latest() {
+        return new ArrayList<>(denials.values()).reversed();
+    }
+}

@@ -1,0 +1,69 @@
+package io.moldau.broker.admin;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.Collection;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Checks the `Host` header to prevent DNS rebinding, in which a web page points its own domain at
+/// the admin endpoint so that the browser lets it read the responses.
+///
+/// IP addresses, `localhost` and the node's own names are always accepted. Any other name is
+/// accepted only for routes that are public anyway: probes and metrics on an address other than
+/// loopback. `admin.allowed.hosts` adds names and removes that exception.
+public final class AllowedHosts {
+    static final String REJECTION =
+            "The Host header does not name this node. Use its IP address, or add the name to admin.allowed.hosts.\n";
+
+    private static final Pattern HOST_AND_PORT = Pattern.compile("(.*?)\\.?(:\\d*)?");
+    private static final Pattern IP_ADDRESS =
+            Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}|\\[[0-9a-f:.]+(%[^\\]]+)?]");
+
+    private final Set<String> names;
+    private final boolean configured;
+
+    /// @param own the host names in the node's settings
+    /// @param allowed `admin.allowed.hosts`: names, `*.suffix` or `*`
+    public AllowedHosts(Collection<String> own, Collection<String> allowed) {
+        this.names =
+                Stream.of(own, allowed, Set.of("localhost", "*.localhost"))
+                        .flatMap(Collection::stream)
+                        .map(AllowedHosts::normalized)
+                        .collect(Collectors.toUnmodifiableSet());
+        this.configured = !allowed.isEmpty();
+    }
+
+    private static String normalized(String host) {
+        var lower = host.strip().toLowerCase(Locale.ROOT);
+        var parts = HOST_AND_PORT.matcher(lower);
+        return parts.matches() ? parts.group(1) : lower;
+    }
+
+    /// @param isPublic whether other machines get the same response
+    boolean accepts(String header, boolean isPublic) {
+        var host = normalized(header);
+        return (isPublic && !configured)
+                || IP_ADDRESS.matcher(host).matches()
+                || names.stream().anyMatch(name -> matches(name, host))
+                || isMachineName(host);
+    }
+
+    private static boolean matches(String name, String host) {
+        return name.equals(host)
+                || name.equals("*")
+                || (name.startsWith("*.") && host.endsWith(name.substring(1)));
+    }
+
+    /// Never resolves `host`: with rebinding it does resolve to this machine.
+    private static boolean isMachineName(String host) {
+        try {
+            return host.equalsIgnoreCase(InetAddress.getLocalHost().getHostName());
+        } catch (UnknownHostException _) {
+            return false;
+        }
+    }
+}

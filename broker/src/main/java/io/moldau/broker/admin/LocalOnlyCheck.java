@@ -1,0 +1,23 @@
+package io.moldau.broker.admin;
+
+import com.sun.net.httpserver.HttpExchange;
+import java.net.InetAddress;
+
+/// Restricts routes that name clients, users and groups to clients on the node's machine. The admin
+/// endpoint has no authentication, and no encryption that would protect credentials.
+final class LocalOnlyCheck {
+    static final String REJECTION =
+            "This route names clients, users and groups, so it is only available from the node's machine.\n";
+
+    private LocalOnlyCheck() {}
+
+    static boolean isLocalRequest(HttpExchange exchange) {
+        return isLocal(
+                exchange.getRemoteAddress().getAddress(), exchange.getLocalAddress().getAddress());
+    }
+
+    /// @param localAddress the local address that the client connected to
+    static boolean isLocal(InetAddress client, InetAddress localAddress) {
+        return client.isLoopbackAddress() || client.equals(localAddress);
+    }
+}

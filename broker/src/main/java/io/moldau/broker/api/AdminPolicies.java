@@ -1,0 +1,153 @@
+package io.moldau.broker.api;
+
+import io.moldau.broker.access.PluginExecutor;
+import io.moldau.env.RateLimitedLogger;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.MetadataCommand.CreateTopic;
+import io.moldau.metadata.Outcome;
+import io.moldau.metadata.decision.MetadataMachine;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.server.policy.AlterConfigPolicy;
+import org.apache.kafka.server.policy.CreateTopicPolicy;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/// The plug-ins of `create.topic.policy.class.name` and `alter.config.policy.class.name`.
+///
+/// They receive what Kafka 4.4 passes to them, and only for changes that are otherwise valid. They
+/// run on the node that receives the request. A policy that fails or exceeds its time limit rejects
+/// the change.
+public final class AdminPolicies {
+    public static final AdminPolicies NONE = new AdminPolicies(null, null);
+
+    private static final RateLimitedLogger REJECTIONS =
+            new RateLimitedLogger(LoggerFactory.getLogger(AdminPolicies.class), Level.WARN);
+
+    /// A configured policy and the executor that calls it.
+    public record Policy<P>(P plugin, PluginExecutor executor) {}
+
+    private final @Nullable Policy<CreateTopicPolicy> topicPolicy;
+    private final @Nullable Policy<AlterConfigPolicy> configPolicy;
+
+    public AdminPolicies(
+            @Nullable Policy<CreateTopicPolicy> topicPolicy,
+            @Nullable Policy<AlterConfigPolicy> configPolicy) {
+        this.topicPolicy = topicPolicy;
+        this.configPolicy = configPolicy;
+    }
+
+    /// Calls `create` if the policies accept the topic. As in Kafka, the config policy also
+    /// validates the configuration of a new topic.
+    ///
+    /// @param configs as the client sent them
+    public CompletableFuture<Outcome> createTopic(
+            CreateTopic command,
+            Map<String, String> configs,
+            ClusterImage image,
+            Supplier<CompletableFuture<Outcome>> create) {
+        if (topicPolicy == null && configPolicy == null) {
+            return create.get();
+        }
+        if (MetadataMachine.decide(command, image).outcome() instanceof Outcome.Rejected invalid) {
+            return CompletableFuture.completedFuture(invalid);
+        }
+        var resource = new ConfigResource(ConfigResource.Type.TOPIC, command.name());
+        return (configs.isEmpty() ? accepted() : validateConfigs(resource, configs))
+                .thenCompose(result ->
+                        result.isError()
+                                ? CompletableFuture.completedFuture(result)
+                                : validateTopic(command, configs))
+                .thenCompose(result ->
+                        result.isError()
+                                ? CompletableFuture.completedFuture(
+                                        new Outcome.Rejected(result.error(), result.message()))
+                                : create.get());
+    }
+
+    private CompletableFuture<ItemResult> validateTopic(
+            CreateTopic command, Map<String, String> configs) {
+        if (topicPolicy == null) {
+            return accepted();
+        }
+        Map<Integer, List<Integer>> assignment = new HashMap<>();
+        command.assignment().forEach(replicas -> assignment.put(assignment.size(), replicas));
+        var request =
+                assignment.isEmpty()
+                        ? new CreateTopicPolicy.RequestMetadata(
+                                command.name(),
+                                command.partitionCount(),
+                                command.replicationFactor(),
+                                null,
+                                configs)
+                        : new CreateTopicPolicy.RequestMetadata(
+                                command.name(), null, null, assignment, configs);
+        return validate(topicPolicy, command.name(), policy -> policy.validate(request));
+    }
+
+    /// @param changed the new values; null for a deleted entry
+    public CompletableFuture<ItemResult> validateConfigs(ConfigResource resource, Map<String, String> changed) {
+        if (configPolicy == null) {
+            return accepted();
+        }
+        var request =
+                new AlterConfigPolicy.RequestMetadata(
+                        resource, Collections.unmodifiableMap(changed));
+        return validate(configPolicy, resource.name(), policy -> policy.validate(request));
+    }
+
+    private static <P> CompletableFuture<ItemResult> validate(
+            Policy<P> policy, String name, Consumer<P> validation) {
+        return policy.executor()
+                .call(() -> {
+                    try {
+                        validation.accept(policy.plugin());
+                        return ItemResult.OK;
+                    } catch (ApiException rejection) {
+                        return rejected(name, rejection);
+                    }
+                })
+                .exceptionally(failure -> failed(policy, PluginExecutor.causeOf(failure)));
+    }
+
+    /// Logged because the client of an automatically created topic does not receive the message.
+    private static ItemResult rejected(String name, ApiException rejection) {
+        var error = Errors.forException(rejection);
+        var message = Objects.requireNonNullElse(rejection.getMessage(), error.message());
+        REJECTIONS
+                .event(name)
+                .addKeyValue("name", name)
+                .addKeyValue("reason", message)
+                .log("policy rejected a change");
+        return new ItemResult(error, message);
+    }
+
+    private static ItemResult failed(Policy<?> policy, Throwable cause) {
+        var className = policy.plugin().getClass().getName();
+        return cause instanceof TimeoutException || cause instanceof RejectedExecutionException
+                ? new ItemResult(
+                        Errors.REQUEST_TIMED_OUT,
+                        "The policy %s did not respond within %s ms; nothing was changed."
+                                .formatted(className, policy.executor().timeoutMs()))
+                : new ItemResult(
+                        Errors.UNKNOWN_SERVER_ERROR,
+                        "The policy %s failed; nothing was changed. See the broker's log."
+                                .formatted(className));
+    }
+
+    private static CompletableFuture<ItemResult> accepted() {
+        return CompletableFuture.completedFuture(ItemResult.OK);
+    }
+}

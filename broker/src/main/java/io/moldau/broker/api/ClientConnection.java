@@ -1,0 +1,76 @@
+package io.moldau.broker.api;
+
+import io.moldau.broker.quota.FetchQuota;
+import io.moldau.broker.quota.MutationQuota;
+import io.moldau.broker.security.SaslAuthenticator;
+import io.moldau.broker.shard.WorkTime;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.jspecify.annotations.Nullable;
+
+/// The view that handlers have of the connection on which a request arrived.
+public interface ClientConnection {
+    /// The name of the listener that accepted the connection, such as `PLAINTEXT`.
+    String listener();
+
+    InetSocketAddress clientAddress();
+
+    /// The address that the client connected to. It is advertised if `advertised.listeners` is not
+    /// set.
+    InetSocketAddress localAddress();
+
+    /// The authenticated principal; `User:ANONYMOUS` if the listener does not authenticate clients.
+    default KafkaPrincipal principal() {
+        return KafkaPrincipal.ANONYMOUS;
+    }
+
+    /// The SASL authentication state; empty on a listener without SASL.
+    default Optional<SaslAuthenticator> saslAuthenticator() {
+        return Optional.empty();
+    }
+
+    /// The event loop that serves this connection.
+    Executor eventLoop();
+
+    /// Runs `task` on the event loop after `delayMs`. Running the returned handle cancels it.
+    Runnable schedule(long delayMs, Runnable task);
+
+    /// Records the software name and version that the client sent in ApiVersions v3+ (KIP-511).
+    void clientSoftware(String name, String version);
+
+    /// Returns `unknown` until the client has sent its software name.
+    default String clientSoftwareName() {
+        return "unknown";
+    }
+
+    default String clientSoftwareVersion() {
+        return "unknown";
+    }
+
+    /// Returns the accumulator for the thread time spent on the current request, or null if the
+    /// time is not measured. Valid while the request is being handled.
+    default @Nullable WorkTime workTime() {
+        return null;
+    }
+
+    /// The client's `consumer_byte_rate`. Valid while a Fetch request is being handled.
+    default FetchQuota fetchQuota() {
+        return FetchQuota.UNLIMITED;
+    }
+
+    /// The client's `controller_mutation_rate` for the request that is being handled.
+    default MutationQuota mutationQuota() {
+        return MutationQuota.UNLIMITED;
+    }
+
+    /// Runs `task` on the event loop once the client can send no more requests and is probably not
+    /// waiting for responses; immediately if that is already the case. Running the returned handle
+    /// deregisters the task, so that completed requests do not accumulate on the connection.
+    Runnable onEnd(Runnable task);
+
+    /// Closes the connection after the requests already received have been handled and their
+    /// responses sent.
+    void close();
+}

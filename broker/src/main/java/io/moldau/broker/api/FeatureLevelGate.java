@@ -1,0 +1,37 @@
+package io.moldau.broker.api;
+
+import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.MetadataStore;
+import io.moldau.metadata.Outcome;
+import io.moldau.metadata.decision.FeatureDecisions;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/// Submits commands that require a minimum feature level. A new cluster finalizes its level shortly
+/// after its nodes have registered, so a command that arrives before then waits instead of being
+/// rejected.
+final class FeatureLevelGate {
+    private static final long POLL_INTERVAL_MS = 50;
+    private static final int POLLS_MAX = 100;
+
+    private FeatureLevelGate() {}
+
+    static CompletableFuture<Outcome> submit(MetadataStore store, MetadataCommand command) {
+        return submit(store, command, POLLS_MAX);
+    }
+
+    private static CompletableFuture<Outcome> submit(
+            MetadataStore store, MetadataCommand command, int pollsLeft) {
+        var image = store.image();
+        var rejection = FeatureDecisions.checkSupported(command, image);
+        if (rejection == null) {
+            return store.submit(command);
+        }
+        if (pollsLeft == 0 || !image.isNew()) {
+            return CompletableFuture.completedFuture(rejection);
+        }
+        return new CompletableFuture<Void>()
+                .completeOnTimeout(null, POLL_INTERVAL_MS, TimeUnit.MILLISECONDS)
+                .thenCompose(_ -> submit(store, command, pollsLeft - 1));
+    }
+}

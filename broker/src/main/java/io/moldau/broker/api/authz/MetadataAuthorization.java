@@ -1,0 +1,99 @@
+package io.moldau.broker.api.authz;
+
+import static io.moldau.broker.api.authz.AuthorizationChecks.all;
+import static io.moldau.broker.api.authz.AuthorizationChecks.filterResponse;
+import static io.moldau.broker.api.authz.AuthorizationChecks.requireForEach;
+import static io.moldau.broker.api.authz.AuthorizationChecks.topic;
+import static io.moldau.broker.api.authz.AuthorizationChecks.unlessClusterAllows;
+import static org.apache.kafka.common.acl.AclOperation.CREATE;
+import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Metadata requires DESCRIBE on each topic. A request for all topics returns those that the client
+/// is authorized to describe. Automatic topic creation also requires CREATE on the cluster or on
+/// the topic.
+final class MetadataAuthorization {
+    private MetadataAuthorization() {}
+
+    private static final short TOPIC_ID_VERSION = 12;
+
+    private static final AuthorizationCheck<MetadataRequestData, MetadataResponseData> ALL_TOPICS =
+            filterResponse(DESCRIBE, MetadataResponseData::topics, topic(each -> each.name()));
+    private static final AuthorizationCheck<MetadataRequestData, MetadataResponseData> REQUESTED_TOPICS =
+            requireForEach(
+                    DESCRIBE,
+                    MetadataRequestData::topics,
+                    topic(each -> each.name(), each -> each.topicId()),
+                    MetadataResponseData::topics,
+                    MetadataAuthorization::errorResponse);
+    private static final AuthorizationCheck<MetadataRequestData, MetadataResponseData> AUTO_CREATED_TOPICS =
+            requireForEach(
+                    CREATE,
+                    MetadataRequestData::topics,
+                    (context, requestTopic) ->
+                            requestTopic.name() == null || context.image().topic(requestTopic.name()) != null
+                                    ? null
+                                    : unlessClusterAllows(CREATE, topic(MetadataAuthorization::name)).resolve(context, requestTopic),
+                    MetadataResponseData::topics);
+
+    /// Omits the name of a denied topic that was requested by id. The name is nullable only since
+    /// v12.
+    private static MetadataResponseData errorResponse(
+            AuthorizationContext<MetadataRequestData, MetadataResponseData> context,
+            MetadataRequestData request,
+            Errors error) {
+        var response = context.errorResponse(request, error);
+        if (context.client().apiVersion() >= TOPIC_ID_VERSION) {
+            response.topics().stream()
+                    .filter(topic -> !topic.topicId().equals(Uuid.ZERO_UUID))
+                    .forEach(topic -> topic.setName(null));
+        }
+        return response;
+    }
+
+    private static String name(MetadataRequestTopic requestTopic) {
+        return requestTopic.name();
+    }
+
+    static AuthorizationCheck<MetadataRequestData, MetadataResponseData> check(BooleanSupplier autoCreateTopics) {
+        return all(
+                AuthorizedOperationsFilter.ofTopics(),
+                (context, request, next) -> {
+                    if (isAllTopics(context, request)) {
+                        return ALL_TOPICS.apply(context, request, next);
+                    }
+                    boolean mayCreate =
+                            request.allowAutoTopicCreation() && autoCreateTopics.getAsBoolean();
+                    return (mayCreate ? REQUESTED_TOPICS.and(AUTO_CREATED_TOPICS) : REQUESTED_TOPICS)
+                            .apply(context, request, allowed -> forwardRequestedTopics(allowed, next));
+                });
+    }
+
+    private static boolean isAllTopics(AuthorizationContext<?, ?> context, MetadataRequestData request) {
+        return request.topics() == null
+                || (context.client().apiVersion() == 0 && request.topics().isEmpty());
+    }
+
+    /// Handles a request whose topics may all have been denied. In v0, an empty list means all
+    /// topics, so the topics are then removed from the response.
+    private static CompletableFuture<MetadataResponseData> forwardRequestedTopics(
+            MetadataRequestData allowed,
+            Function<MetadataRequestData, CompletableFuture<MetadataResponseData>> next) {
+        return allowed.topics().isEmpty()
+                ? next.apply(allowed)
+                        .thenApply(response -> {
+                            var withoutTopics = AuthorizationChecks.copy(response);
+                            withoutTopics.topics().clear();
+                            return withoutTopics;
+                        })
+                : next.apply(allowed);
+    }
+}

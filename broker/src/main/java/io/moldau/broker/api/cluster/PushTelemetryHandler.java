@@ -1,0 +1,55 @@
+package io.moldau.broker.api.cluster;
+
+import io.moldau.broker.api.RequestContext;
+import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.telemetry.ClientTelemetry;
+import io.moldau.broker.telemetry.TelemetryPush;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.PushTelemetryRequestData;
+import org.apache.kafka.common.message.PushTelemetryResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/// `PushTelemetry`, API key 72, version 0: receives client metrics (KIP-714).
+public final class PushTelemetryHandler
+        implements RequestHandler<PushTelemetryRequestData, PushTelemetryResponseData> {
+    private final ClientTelemetry telemetry;
+
+    public PushTelemetryHandler(ClientTelemetry telemetry) {
+        this.telemetry = telemetry;
+    }
+
+    @Override
+    public ApiKeys key() {
+        return ApiKeys.PUSH_TELEMETRY;
+    }
+
+    @Override
+    public boolean keepsRequestBuffer() {
+        return true;
+    }
+
+    @Override
+    public boolean isAdvertised() {
+        return telemetry.hasSubscriptions();
+    }
+
+    @Override
+    public CompletableFuture<PushTelemetryResponseData> handle(
+            RequestContext context, PushTelemetryRequestData request) {
+        var push =
+                new TelemetryPush(
+                        request.subscriptionId(),
+                        request.terminating(),
+                        request.compressionType(),
+                        request.metrics());
+        var error = telemetry.push(context.telemetrySender(request.clientInstanceId()), push);
+        return CompletableFuture.completedFuture(errorResponse(request, error, ""));
+    }
+
+    @Override
+    public PushTelemetryResponseData errorResponse(
+            PushTelemetryRequestData request, Errors error, String message) {
+        return new PushTelemetryResponseData().setErrorCode(error.code());
+    }
+}

@@ -1,0 +1,161 @@
+package io.moldau.broker.api.group;
+
+import io.moldau.broker.api.Futures;
+import io.moldau.broker.api.RequestContext;
+import io.moldau.broker.api.RequestFailure;
+import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.group.GroupCoordinator;
+import io.moldau.broker.group.consumer.ConsumerGroupView;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.MetadataStore;
+import io.moldau.metadata.PartitionId;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
+import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
+import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.Assignment;
+import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.DescribedGroup;
+import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.Member;
+import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.TopicPartitions;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/// `ConsumerGroupDescribe`, API key 69, versions 0–1 (KIP-848).
+///
+/// Tools send this request first, and fall back to DescribeGroups for the groups that return
+/// GROUP_ID_NOT_FOUND.
+///
+/// - v1: the protocol that each member uses (KIP-1099)
+public final class ConsumerGroupDescribeHandler
+        implements RequestHandler<
+                ConsumerGroupDescribeRequestData, ConsumerGroupDescribeResponseData> {
+    private static final byte CLASSIC_MEMBER = 0;
+    private static final byte CONSUMER_MEMBER = 1;
+
+    private final GroupCoordinator groups;
+    private final MetadataStore store;
+    private final boolean isEnabled;
+
+    /// @param isEnabled whether `group.coordinator.rebalance.protocols` includes `consumer`
+    public ConsumerGroupDescribeHandler(
+            GroupCoordinator groups, MetadataStore store, boolean isEnabled) {
+        this.groups = groups;
+        this.store = store;
+        this.isEnabled = isEnabled;
+    }
+
+    @Override
+    public ApiKeys key() {
+        return ApiKeys.CONSUMER_GROUP_DESCRIBE;
+    }
+
+    @Override
+    public CompletableFuture<ConsumerGroupDescribeResponseData> handle(
+            RequestContext context, ConsumerGroupDescribeRequestData request) {
+        if (!isEnabled) {
+            return CompletableFuture.completedFuture(
+                    errorResponse(
+                            request,
+                            Errors.UNSUPPORTED_VERSION,
+                            ConsumerGroupHeartbeatHandler.DISABLED));
+        }
+        var described =
+                request.groupIds().stream()
+                        .map(groupId -> describe(groupId, request.includeAuthorizedOperations()))
+                        .toList();
+        return Futures.inOrder(described)
+                .thenApply(all -> new ConsumerGroupDescribeResponseData().setGroups(all));
+    }
+
+    private CompletableFuture<DescribedGroup> describe(String groupId, boolean withOperations) {
+        if (groupId.isEmpty()) {
+            return CompletableFuture.completedFuture(
+                    groupError(groupId, Errors.INVALID_GROUP_ID, "The group id is empty."));
+        }
+        return groups.describeConsumerGroup(groupId)
+                .thenApply(view -> {
+                    if (view.isEmpty()) {
+                        return groupError(
+                                groupId,
+                                Errors.GROUP_ID_NOT_FOUND,
+                                store.image().group(groupId) == null
+                                        ? "Group %s not found.".formatted(groupId)
+                                        : "Group %s is not a consumer group.".formatted(groupId));
+                    }
+                    var group = describe(view.get(), store.image());
+                    return withOperations
+                            ? group.setAuthorizedOperations(DescribeGroupsHandler.ALL_OPERATIONS)
+                            : group;
+                })
+                .exceptionally(failure -> {
+                    var mapped = RequestFailure.of(key(), failure);
+                    return groupError(groupId, mapped.error(), mapped.message());
+                });
+    }
+
+    private static DescribedGroup groupError(String groupId, Errors error, String message) {
+        return new DescribedGroup()
+                .setGroupId(groupId)
+                .setErrorCode(error.code())
+                .setErrorMessage(message);
+    }
+
+    private static DescribedGroup describe(ConsumerGroupView group, ClusterImage image) {
+        return new DescribedGroup()
+                .setGroupId(group.groupId())
+                .setGroupState(group.state())
+                .setGroupEpoch(group.epoch())
+                .setAssignmentEpoch(group.assignmentEpoch())
+                .setAssignorName(group.assignorName())
+                .setMembers(
+                        group.members().stream().map(member -> describe(member, image)).toList());
+    }
+
+    private static Member describe(ConsumerGroupView.Member member, ClusterImage image) {
+        var state = member.image();
+        return new Member()
+                .setMemberId(state.memberId())
+                .setInstanceId(state.instanceId())
+                .setRackId(state.rackId())
+                .setMemberEpoch(state.epoch())
+                .setClientId(state.clientId())
+                .setClientHost(state.clientHost())
+                .setSubscribedTopicNames(state.topics())
+                .setSubscribedTopicRegex(state.topicRegex() == null ? "" : state.topicRegex())
+                .setAssignment(assignment(state.partitions(), image))
+                .setTargetAssignment(assignment(member.target(), image))
+                .setMemberType(state.classic() == null ? CONSUMER_MEMBER : CLASSIC_MEMBER);
+    }
+
+    /// Omits deleted topics.
+    private static Assignment assignment(Set<PartitionId> partitions, ClusterImage image) {
+        var byTopic = new TreeMap<Uuid, TreeSet<Integer>>();
+        partitions.forEach(partition ->
+                byTopic.computeIfAbsent(partition.topicId(), _ -> new TreeSet<>())
+                        .add(partition.partition()));
+        return new Assignment()
+                .setTopicPartitions(
+                        byTopic.entrySet().stream()
+                                .filter(topic -> image.topic(topic.getKey()) != null)
+                                .map(topic ->
+                                        new TopicPartitions()
+                                                .setTopicId(topic.getKey())
+                                                .setTopicName(image.topicName(topic.getKey()))
+                                                .setPartitions(List.copyOf(topic.getValue())))
+                                .toList());
+    }
+
+    @Override
+    public ConsumerGroupDescribeResponseData errorResponse(
+            ConsumerGroupDescribeRequestData request, Errors error, String message) {
+        return new ConsumerGroupDescribeResponseData()
+                .setGroups(
+                        request.groupIds().stream()
+                                .map(groupId -> groupError(groupId, error, message))
+                                .toList());
+    }
+}

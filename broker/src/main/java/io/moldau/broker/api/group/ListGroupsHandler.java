@@ -1,0 +1,69 @@
+package io.moldau.broker.api.group;
+
+import io.moldau.broker.api.RequestContext;
+import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.group.GroupCoordinator;
+import io.moldau.broker.group.GroupView;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/// `ListGroups`, API key 16, versions 0–5.
+///
+/// - v3: flexible versions
+/// - v4: filter by state (KIP-518)
+/// - v5: filter by type (KIP-848)
+///
+/// Filters are case-insensitive. An unknown state or type matches no group.
+public final class ListGroupsHandler
+        implements RequestHandler<ListGroupsRequestData, ListGroupsResponseData> {
+    private final GroupCoordinator groups;
+
+    public ListGroupsHandler(GroupCoordinator groups) {
+        this.groups = groups;
+    }
+
+    @Override
+    public ApiKeys key() {
+        return ApiKeys.LIST_GROUPS;
+    }
+
+    @Override
+    public CompletableFuture<ListGroupsResponseData> handle(
+            RequestContext context, ListGroupsRequestData request) {
+        return groups.list().thenApply(views -> response(request, views));
+    }
+
+    private static ListGroupsResponseData response(
+            ListGroupsRequestData request, Collection<GroupView> views) {
+        return new ListGroupsResponseData()
+                .setGroups(
+                        views.stream()
+                                .filter(view -> matches(request.typesFilter(), view.type()))
+                                .filter(view -> matches(request.statesFilter(), view.state()))
+                                .sorted(Comparator.comparing(GroupView::groupId))
+                                .map(view ->
+                                        new ListedGroup()
+                                                .setGroupId(view.groupId())
+                                                .setProtocolType(view.protocolType())
+                                                .setGroupState(view.state())
+                                                .setGroupType(view.type()))
+                                .toList());
+    }
+
+    private static boolean matches(List<String> filter, String value) {
+        return filter.isEmpty() || filter.stream().anyMatch(value::equalsIgnoreCase);
+    }
+
+    @Override
+    public ListGroupsResponseData errorResponse(
+            ListGroupsRequestData request, Errors error, String message) {
+        return new ListGroupsResponseData().setErrorCode(error.code());
+    }
+}

@@ -1,0 +1,302 @@
+package io.moldau.broker.api.group;
+
+import io.moldau.broker.api.Futures;
+import io.moldau.broker.api.RequestContext;
+import io.moldau.broker.api.RequestFailure;
+import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.group.GroupCoordinator;
+import io.moldau.metadata.MetadataStore;
+import io.moldau.metadata.OffsetAndMetadata;
+import io.moldau.metadata.PartitionId;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartition;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopic;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// `OffsetFetch`, API key 9, versions 1–10.
+///
+/// The group coordinator responds from memory, after a read barrier confirms that its state is
+/// current. Otherwise a node that was paused while another took over could return stale offsets,
+/// and consumers would rewind.
+///
+/// - v2: a null topic list means all topics
+/// - v5: the leader epoch of the last consumed record (KIP-320)
+/// - v6: flexible versions
+/// - v7: UNSTABLE_OFFSET_COMMIT for offsets that are pending in an open transaction; the client
+///   retries (KIP-447)
+/// - v8: batches of groups (KIP-709)
+/// - v9: the member id and epoch of the consumer protocol (KIP-848), which are validated first;
+///   classic groups ignore them
+/// - v10: topic ids replace names (KIP-848)
+public final class OffsetFetchHandler
+        implements RequestHandler<OffsetFetchRequestData, OffsetFetchResponseData> {
+    private static final short GROUPS_VERSION = 8;
+    private static final short TOPIC_ID_VERSION = 10;
+    private static final long NO_OFFSET = -1;
+    private static final int NO_EPOCH = -1;
+
+    private final GroupCoordinator groups;
+    private final MetadataStore store;
+
+    public OffsetFetchHandler(GroupCoordinator groups, MetadataStore store) {
+        this.groups = groups;
+        this.store = store;
+    }
+
+    @Override
+    public ApiKeys key() {
+        return ApiKeys.OFFSET_FETCH;
+    }
+
+    @Override
+    public CompletableFuture<OffsetFetchResponseData> handle(
+            RequestContext context, OffsetFetchRequestData request) {
+        var groupsWithMember =
+                request.groups().stream()
+                        .filter(group -> group.memberId() != null || group.memberEpoch() >= 0)
+                        .toList();
+        return groupsWithMember.isEmpty()
+                ? fetch(context, request)
+                : Futures.inOrder(groupsWithMember.stream().map(this::validateMember).toList())
+                        .thenCompose(errors ->
+                                fetch(context, request)
+                                        .thenApply(response ->
+                                                withErrors(response, groupsWithMember, errors)));
+    }
+
+    /// A fenced member must not resume from offsets that other members have committed since.
+    private CompletableFuture<Errors> validateMember(OffsetFetchRequestGroup group) {
+        return groups.validateOffsetFetch(group.groupId(), group.memberId(), group.memberEpoch())
+                .exceptionally(failure -> RequestFailure.of(key(), failure).error());
+    }
+
+    private static OffsetFetchResponseData withErrors(
+            OffsetFetchResponseData response,
+            List<OffsetFetchRequestGroup> groups,
+            List<Errors> errors) {
+        for (int i = 0; i < groups.size(); i++) {
+            if (errors.get(i) != Errors.NONE) {
+                var rejectedGroupId = groups.get(i).groupId();
+                short code = errors.get(i).code();
+                response.groups().stream()
+                        .filter(group -> group.groupId().equals(rejectedGroupId))
+                        .forEach(group -> group.setErrorCode(code).setTopics(List.of()));
+            }
+        }
+        return response;
+    }
+
+    private CompletableFuture<OffsetFetchResponseData> fetch(
+            RequestContext context, OffsetFetchRequestData request) {
+        var barrier = store.barrier();
+        if (barrier.isDone() && !barrier.isCompletedExceptionally()) {
+            return CompletableFuture.completedFuture(readOffsets(context, request));
+        }
+        // Respond on the event loop, not on the thread that applies metadata. If the barrier fails,
+        // NOT_COORDINATOR makes the client rediscover the coordinator.
+        return barrier.handleAsync(
+                (_, failure) ->
+                        failure == null
+                                ? readOffsets(context, request)
+                                : errorResponse(request, Errors.NOT_COORDINATOR, ""),
+                context.connection().eventLoop());
+    }
+
+    private OffsetFetchResponseData readOffsets(RequestContext context, OffsetFetchRequestData request) {
+        boolean byId = context.apiVersion() >= TOPIC_ID_VERSION;
+        var response = new OffsetFetchResponseData();
+        if (context.apiVersion() >= GROUPS_VERSION) {
+            request.groups()
+                    .forEach(group ->
+                            response.groups()
+                                    .add(readOffsets(group, byId, unstable(request, group.groupId()))));
+        } else if (!groups.coordinates(request.groupId())) {
+            return errorResponse(request, Errors.NOT_COORDINATOR, "");
+        } else {
+            response.setTopics(
+                    toLegacyFormat(
+                            readOffsets(
+                                    toBatchedFormat(request),
+                                    false,
+                                    unstable(request, request.groupId()))));
+        }
+        return response;
+    }
+
+    private Set<PartitionId> unstable(OffsetFetchRequestData request, String group) {
+        return request.requireStable() ? store.image().transactions().unstablePartitions(group) : Set.of();
+    }
+
+    private OffsetFetchResponseGroup readOffsets(
+            OffsetFetchRequestGroup group, boolean byId, Set<PartitionId> unstable) {
+        if (!groups.coordinates(group.groupId())) {
+            return new OffsetFetchResponseGroup()
+                    .setGroupId(group.groupId())
+                    .setErrorCode(Errors.NOT_COORDINATOR.code());
+        }
+        return new OffsetFetchResponseGroup()
+                .setGroupId(group.groupId())
+                .setTopics(
+                        group.topics() == null
+                                ? allOffsets(group.groupId(), unstable)
+                                : group.topics().stream()
+                                        .map(topic -> topicOffsets(group.groupId(), topic, byId, unstable))
+                                        .toList());
+    }
+
+    private List<OffsetFetchResponseTopics> allOffsets(String group, Set<PartitionId> unstable) {
+        Map<String, OffsetFetchResponseTopics> topics = new LinkedHashMap<>();
+        store.offsets()
+                .all(group)
+                .forEach((partition, offset) ->
+                        topics.computeIfAbsent(
+                                        partition.topic(),
+                                        name ->
+                                                new OffsetFetchResponseTopics()
+                                                        .setName(name)
+                                                        .setTopicId(offset.topicId()))
+                                .partitions()
+                                .add(
+                                        committed(
+                                                partition.partition(),
+                                                offset.topicId(),
+                                                offset,
+                                                unstable)));
+        return new ArrayList<>(topics.values());
+    }
+
+    private OffsetFetchResponseTopics topicOffsets(
+            String group, OffsetFetchRequestTopics topic, boolean byId, Set<PartitionId> unstable) {
+        var image = store.image();
+        var found = byId ? image.topic(topic.topicId()) : image.topic(topic.name());
+        var name = byId ? (found == null ? null : found.name()) : topic.name();
+        var partitions =
+                new ArrayList<OffsetFetchResponsePartitions>(topic.partitionIndexes().size());
+        for (int partition : topic.partitionIndexes()) {
+            if (name == null) {
+                partitions.add(noOffset(partition).setErrorCode(Errors.UNKNOWN_TOPIC_ID.code()));
+                continue;
+            }
+            var offset = store.offsets().get(group, name, partition);
+            var topicId = found == null ? Uuid.ZERO_UUID : found.id();
+            partitions.add(committed(partition, topicId, offset, unstable));
+        }
+        return new OffsetFetchResponseTopics()
+                .setName(topic.name())
+                .setTopicId(topic.topicId() == null ? Uuid.ZERO_UUID : topic.topicId())
+                .setPartitions(partitions);
+    }
+
+    private static OffsetFetchResponsePartitions committed(
+            int partition,
+            Uuid topicId,
+            @Nullable OffsetAndMetadata offset,
+            Set<PartitionId> unstable) {
+        if (!unstable.isEmpty() && unstable.contains(new PartitionId(topicId, partition))) {
+            return noOffset(partition).setErrorCode(Errors.UNSTABLE_OFFSET_COMMIT.code());
+        }
+        if (offset == null) {
+            return noOffset(partition);
+        }
+        return new OffsetFetchResponsePartitions()
+                .setPartitionIndex(partition)
+                .setCommittedOffset(offset.offset())
+                .setCommittedLeaderEpoch(offset.leaderEpoch())
+                .setMetadata(offset.metadata());
+    }
+
+    private static OffsetFetchResponsePartitions noOffset(int partition) {
+        return new OffsetFetchResponsePartitions()
+                .setPartitionIndex(partition)
+                .setCommittedOffset(NO_OFFSET)
+                .setCommittedLeaderEpoch(NO_EPOCH)
+                .setMetadata("");
+    }
+
+    private static OffsetFetchRequestGroup toBatchedFormat(OffsetFetchRequestData request) {
+        var group = new OffsetFetchRequestGroup().setGroupId(request.groupId());
+        return group.setTopics(
+                request.topics() == null
+                        ? null
+                        : request.topics().stream()
+                                .map(topic ->
+                                        new OffsetFetchRequestTopics()
+                                                .setName(topic.name())
+                                                .setPartitionIndexes(topic.partitionIndexes()))
+                                .toList());
+    }
+
+    private static List<OffsetFetchResponseTopic> toLegacyFormat(OffsetFetchResponseGroup group) {
+        return group.topics().stream()
+                .map(topic ->
+                        new OffsetFetchResponseTopic()
+                                .setName(topic.name())
+                                .setPartitions(
+                                        topic.partitions().stream()
+                                                .map(OffsetFetchHandler::toLegacyFormat)
+                                                .toList()))
+                .toList();
+    }
+
+    private static OffsetFetchResponsePartition toLegacyFormat(OffsetFetchResponsePartitions from) {
+        return new OffsetFetchResponsePartition()
+                .setPartitionIndex(from.partitionIndex())
+                .setCommittedOffset(from.committedOffset())
+                .setCommittedLeaderEpoch(from.committedLeaderEpoch())
+                .setMetadata(from.metadata())
+                .setErrorCode(from.errorCode());
+    }
+
+    @Override
+    public OffsetFetchResponseData errorResponse(
+            OffsetFetchRequestData request, Errors error, String message) {
+        if (request.groups().isEmpty()) {
+            return legacyErrorResponse(request, error);
+        }
+        var response = new OffsetFetchResponseData();
+        request.groups()
+                .forEach(group ->
+                        response.groups()
+                                .add(
+                                        new OffsetFetchResponseGroup()
+                                                .setGroupId(group.groupId())
+                                                .setErrorCode(error.code())));
+        return response;
+    }
+
+    /// v1 has no top-level error code, so the error is also set on each partition.
+    private static OffsetFetchResponseData legacyErrorResponse(
+            OffsetFetchRequestData request, Errors error) {
+        var group = toBatchedFormat(request);
+        var response = new OffsetFetchResponseData().setErrorCode(error.code());
+        if (group.topics() != null) {
+            for (var topic : group.topics()) {
+                var partitions =
+                        topic.partitionIndexes().stream()
+                                .map(p -> toLegacyFormat(noOffset(p).setErrorCode(error.code())))
+                                .toList();
+                response.topics()
+                        .add(
+                                new OffsetFetchResponseTopic()
+                                        .setName(topic.name())
+                                        .setPartitions(partitions));
+            }
+        }
+        return response;
+    }
+}

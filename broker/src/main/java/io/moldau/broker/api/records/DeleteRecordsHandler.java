@@ -1,0 +1,126 @@
+package io.moldau.broker.api.records;
+
+import io.moldau.broker.api.RequestContext;
+import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.partition.Partition;
+import io.moldau.broker.partition.PartitionLookup;
+import io.moldau.broker.partition.RecordDeletionResult;
+import io.moldau.broker.partition.ReplicaManager;
+import java.util.ArrayList;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.DeleteRecordsResponseData;
+import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPartitionResult;
+import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsTopicResult;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/// `DeleteRecords`, API key 21, versions 0–2.
+///
+/// Advances a partition's log start offset (KIP-107); −1 means the high watermark. As in Kafka, the
+/// request is rejected for a topic whose cleanup policy is only `compact`. The response is sent
+/// when every in-sync replica has persisted the new offset, or when the request times out. Kafka
+/// responds before the offset is persisted.
+///
+/// - v2: flexible versions
+public final class DeleteRecordsHandler
+        implements RequestHandler<DeleteRecordsRequestData, DeleteRecordsResponseData> {
+    private final ReplicaManager partitions;
+
+    public DeleteRecordsHandler(ReplicaManager partitions) {
+        this.partitions = partitions;
+    }
+
+    @Override
+    public ApiKeys key() {
+        return ApiKeys.DELETE_RECORDS;
+    }
+
+    @Override
+    public CompletableFuture<DeleteRecordsResponseData> handle(
+            RequestContext context, DeleteRecordsRequestData request) {
+        var topics = new ArrayList<DeleteRecordsTopicResult>();
+        var futures = new ArrayList<CompletableFuture<?>>();
+        for (var topic : request.topics()) {
+            var result = new DeleteRecordsTopicResult().setName(topic.name());
+            topics.add(result);
+            for (var requested : topic.partitions()) {
+                var partitionResult =
+                        new DeleteRecordsPartitionResult()
+                                .setPartitionIndex(requested.partitionIndex())
+                                .setLowWatermark(-1);
+                result.partitions().add(partitionResult);
+                futures.add(
+                        delete(
+                                new TopicPartition(topic.name(), requested.partitionIndex()),
+                                requested.offset(),
+                                request.timeoutMs(),
+                                partitionResult));
+            }
+        }
+        return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
+                .thenApply(_ -> {
+                    var response = new DeleteRecordsResponseData();
+                    topics.forEach(response.topics()::add);
+                    return response;
+                });
+    }
+
+    private CompletableFuture<?> delete(
+            TopicPartition name, long offset, int timeoutMs, DeleteRecordsPartitionResult partitionResult) {
+        if (Topic.isInternal(name.topic())) {
+            partitionResult.setErrorCode(Errors.INVALID_TOPIC_EXCEPTION.code());
+            return CompletableFuture.completedFuture(null);
+        }
+        return switch (partitions.findLeader(name, -1)) {
+            case PartitionLookup.Found(var partition) -> {
+                var deleted = new CompletableFuture<RecordDeletionResult>();
+                partition
+                        .shard()
+                        .execute(() -> deleteFrom(partition, offset, timeoutMs, deleted::complete));
+                yield deleted.thenAccept(result ->
+                        partitionResult.setLowWatermark(result.logStartOffset())
+                                .setErrorCode(result.error().code()));
+            }
+            case PartitionLookup.Unavailable(var error, _, _) -> {
+                partitionResult.setErrorCode(error.code());
+                yield CompletableFuture.completedFuture(null);
+            }
+        };
+    }
+
+    private static void deleteFrom(
+            Partition partition, long offset, int timeoutMs, Consumer<RecordDeletionResult> callback) {
+        // An empty cleanup policy allows deletion too; a compact-only log must keep its latest
+        // values.
+        boolean deletable =
+                partition.query(log -> log.config().deletes() || !log.config().compacts(), true);
+        if (deletable) {
+            partition.recordDeleter().delete(offset, timeoutMs, callback);
+        } else {
+            callback.accept(new RecordDeletionResult(-1, Errors.POLICY_VIOLATION));
+        }
+    }
+
+    @Override
+    public DeleteRecordsResponseData errorResponse(
+            DeleteRecordsRequestData request, Errors error, String message) {
+        var response = new DeleteRecordsResponseData();
+        for (var topic : request.topics()) {
+            var result = new DeleteRecordsTopicResult().setName(topic.name());
+            for (var requested : topic.partitions()) {
+                result.partitions()
+                        .add(
+                                new DeleteRecordsPartitionResult()
+                                        .setPartitionIndex(requested.partitionIndex())
+                                        .setLowWatermark(-1)
+                                        .setErrorCode(error.code()));
+            }
+            response.topics().add(result);
+        }
+        return response;
+    }
+}

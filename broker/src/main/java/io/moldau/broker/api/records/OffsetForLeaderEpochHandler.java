@@ -1,0 +1,109 @@
+package io.moldau.broker.api.records;
+
+import io.moldau.broker.api.RequestContext;
+import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.partition.Partition;
+import io.moldau.broker.partition.PartitionLookup;
+import io.moldau.broker.partition.ReplicaManager;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEndOffset;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetForLeaderTopicResult;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/// `OffsetForLeaderEpoch`, API key 23, versions 2–4.
+///
+/// Returns the end offset of a leader epoch, with which a consumer detects log truncation
+/// (KIP-320).
+///
+/// - v3: the replica id, which distinguishes consumers from followers
+/// - v4: flexible versions
+public final class OffsetForLeaderEpochHandler
+        implements RequestHandler<
+                OffsetForLeaderEpochRequestData, OffsetForLeaderEpochResponseData> {
+    private final ReplicaManager partitions;
+
+    public OffsetForLeaderEpochHandler(ReplicaManager partitions) {
+        this.partitions = partitions;
+    }
+
+    @Override
+    public ApiKeys key() {
+        return ApiKeys.OFFSET_FOR_LEADER_EPOCH;
+    }
+
+    @Override
+    public CompletableFuture<OffsetForLeaderEpochResponseData> handle(
+            RequestContext context, OffsetForLeaderEpochRequestData request) {
+        List<OffsetForLeaderTopicResult> topics = new ArrayList<>();
+        List<CompletableFuture<?>> futures = new ArrayList<>();
+        for (var topic : request.topics()) {
+            var result = new OffsetForLeaderTopicResult().setTopic(topic.topic());
+            topics.add(result);
+            for (var requested : topic.partitions()) {
+                var partitionResult = new EpochEndOffset().setPartition(requested.partition());
+                result.partitions().add(partitionResult);
+                futures.add(find(new TopicPartition(topic.topic(), requested.partition()), requested, partitionResult));
+            }
+        }
+        return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
+                .thenApply(_ -> {
+                    var response = new OffsetForLeaderEpochResponseData();
+                    topics.forEach(response.topics()::add);
+                    return response;
+                });
+    }
+
+    private CompletableFuture<?> find(
+            TopicPartition name, OffsetForLeaderPartition requested, EpochEndOffset partitionResult) {
+        return switch (partitions.findLeader(name, requested.currentLeaderEpoch())) {
+            case PartitionLookup.Found(var partition) ->
+                    CompletableFuture.runAsync(
+                            () -> findIn(partition, requested.leaderEpoch(), partitionResult),
+                            partition.shard());
+            case PartitionLookup.Unavailable(var error, _, _) -> {
+                partitionResult.setErrorCode(error.code());
+                yield CompletableFuture.completedFuture(null);
+            }
+        };
+    }
+
+    private static void findIn(Partition partition, int leaderEpoch, EpochEndOffset partitionResult) {
+        boolean found =
+                partition.query(
+                        log -> {
+                            int currentEpoch = partition.leadership().leaderEpoch();
+                            var end = log.visibleEndFor(leaderEpoch, currentEpoch);
+                            partitionResult.setLeaderEpoch(end.epoch()).setEndOffset(end.endOffset());
+                            return true;
+                        },
+                        false);
+        if (!found) {
+            partitionResult.setErrorCode(Errors.KAFKA_STORAGE_ERROR.code());
+        }
+    }
+
+    @Override
+    public OffsetForLeaderEpochResponseData errorResponse(
+            OffsetForLeaderEpochRequestData request, Errors error, String message) {
+        var response = new OffsetForLeaderEpochResponseData();
+        for (var topic : request.topics()) {
+            var result = new OffsetForLeaderTopicResult().setTopic(topic.topic());
+            for (var requested : topic.partitions()) {
+                result.partitions()
+                        .add(
+                                new EpochEndOffset()
+                                        .setPartition(requested.partition())
+                                        .setErrorCode(error.code()));
+            }
+            response.topics().add(result);
+        }
+        return response;
+    }
+}

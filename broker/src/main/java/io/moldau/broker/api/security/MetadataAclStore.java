@@ -1,0 +1,119 @@
+package io.moldau.broker.api.security;
+
+import io.moldau.broker.access.AclValidation;
+import io.moldau.broker.access.HostPattern;
+import io.moldau.broker.access.HostPatternSupport;
+import io.moldau.broker.api.Futures;
+import io.moldau.broker.api.MetadataAccess;
+import io.moldau.broker.api.RequestContext;
+import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.MetadataCommand.CreateAcl;
+import io.moldau.metadata.MetadataCommand.DeleteAcl;
+import io.moldau.metadata.Outcome;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.server.authorizer.AclCreateResult;
+import org.apache.kafka.server.authorizer.AclDeleteResult;
+import org.apache.kafka.server.authorizer.AclDeleteResult.AclBindingDeleteResult;
+import org.jspecify.annotations.Nullable;
+
+/// The ACLs of the built-in authorizer, which are stored in the cluster metadata. A change is
+/// acknowledged when every live node enforces it.
+///
+/// @param nodeId the id of this node
+public record MetadataAclStore(MetadataAccess metadata, int nodeId, boolean isEnforced)
+        implements AclStore {
+    /// Overlapping filters each delete and report the same ACL. This limits how far the matches of
+    /// one request may exceed the number of ACLs.
+    private static final int REPEATED_MATCHES_MAX = 10_000;
+
+    @Override
+    public CompletableFuture<List<AclBinding>> describe(AclBindingFilter filter) {
+        return CompletableFuture.completedFuture(matching(filter));
+    }
+
+    private List<AclBinding> matching(AclBindingFilter filter) {
+        return metadata.image().acls().sorted().stream().filter(filter::matches).toList();
+    }
+
+    @Override
+    public CompletableFuture<List<AclCreateResult>> create(
+            RequestContext client, List<AclBinding> acls) {
+        return Futures.inOrder(acls.stream().map(this::create).toList());
+    }
+
+    private CompletableFuture<AclCreateResult> create(AclBinding acl) {
+        return AclValidation.problem(acl)
+                .<ApiException>map(InvalidRequestException::new)
+                .or(() -> checkHostPatternSupport(acl.entry().host()))
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> submit(new CreateAcl(acl)))
+                .thenApply(AclCreateResult::new);
+    }
+
+    private Optional<ApiException> checkHostPatternSupport(String host) {
+        var olderNodes =
+                HostPattern.isCanonical(host)
+                        ? List.of()
+                        : HostPatternSupport.missingOn(metadata.image(), nodeId);
+        return olderNodes.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        new UnsupportedVersionException(
+                                "The nodes %s run a version that would not enforce the host '%s': upgrade or remove them, or name single addresses in full, such as 10.0.0.1 or 0:0:0:0:0:0:0:1."
+                                        .formatted(olderNodes, host)));
+    }
+
+    @Override
+    public CompletableFuture<List<AclDeleteResult>> delete(
+            RequestContext client, List<AclBindingFilter> filters) {
+        return Futures.offloadIfMany(filters.size(), () -> deleteAll(filters));
+    }
+
+    private CompletableFuture<List<AclDeleteResult>> deleteAll(List<AclBindingFilter> filters) {
+        var acls = metadata.image().acls().sorted();
+        var matches = new ArrayList<List<AclBinding>>();
+        long total = 0;
+        for (var filter : filters) {
+            matches.add(acls.stream().filter(filter::matches).toList());
+            total += matches.getLast().size();
+            if (total > (long) acls.size() + REPEATED_MATCHES_MAX) {
+                var rejected =
+                        new AclDeleteResult(
+                                Errors.POLICY_VIOLATION.exception(
+                                        "The filters match the same ACLs too many times."));
+                return CompletableFuture.completedFuture(
+                        Collections.nCopies(filters.size(), rejected));
+            }
+        }
+        return Futures.inOrder(matches.stream().map(this::deleteMatching).toList());
+    }
+
+    private CompletableFuture<AclDeleteResult> deleteMatching(List<AclBinding> acls) {
+        return Futures.inOrder(acls.stream().map(this::delete).toList())
+                .thenApply(AclDeleteResult::new);
+    }
+
+    private CompletableFuture<AclBindingDeleteResult> delete(AclBinding acl) {
+        return submit(new DeleteAcl(acl))
+                .thenApply(error -> new AclBindingDeleteResult(acl, error));
+    }
+
+    /// @return the error, or null
+    private CompletableFuture<@Nullable ApiException> submit(MetadataCommand command) {
+        return metadata.submitAndPropagate(command)
+                .thenApply(outcome ->
+                        outcome instanceof Outcome.Rejected(var error, var message)
+                                ? error.exception(message)
+                                : null);
+    }
+}

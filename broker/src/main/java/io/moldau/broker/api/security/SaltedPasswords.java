@@ -1,0 +1,49 @@
+package io.moldau.broker.api.security;
+
+import com.google.protobuf.ByteString;
+import io.moldau.metadata.SaltedCredential;
+import java.security.GeneralSecurityException;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.common.security.scram.internals.ScramFormatter;
+
+/// Derives the stored SCRAM credentials from passwords (RFC 5802, §3).
+public final class SaltedPasswords {
+    private SaltedPasswords() {}
+
+    /// Derives a credential with a new random salt.
+    public static SaltedCredential credential(
+            ScramMechanism mechanism, int iterations, byte[] password) {
+        var formatter = formatter(mechanism);
+        var salt = formatter.secureRandomBytes();
+        try {
+            return credential(
+                    mechanism, iterations, salt, formatter.hi(password, salt, iterations));
+        } catch (GeneralSecurityException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    static SaltedCredential credential(
+            ScramMechanism mechanism, int iterations, byte[] salt, byte[] saltedPassword) {
+        var formatter = formatter(mechanism);
+        try {
+            return new SaltedCredential(
+                    iterations,
+                    ByteString.copyFrom(salt),
+                    ByteString.copyFrom(formatter.storedKey(formatter.clientKey(saltedPassword))),
+                    ByteString.copyFrom(formatter.serverKey(saltedPassword)));
+        } catch (GeneralSecurityException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    private static ScramFormatter formatter(ScramMechanism mechanism) {
+        try {
+            return new ScramFormatter(
+                    org.apache.kafka.common.security.scram.internals.ScramMechanism
+                            .forMechanismName(mechanism.mechanismName()));
+        } catch (GeneralSecurityException missing) {
+            throw new IllegalStateException(missing); // Every JDK has both hash functions.
+        }
+    }
+}

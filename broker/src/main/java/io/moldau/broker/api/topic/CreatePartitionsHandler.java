@@ -1,0 +1,133 @@
+package io.moldau.broker.api.topic;
+
+import io.moldau.broker.api.Futures;
+import io.moldau.broker.api.MetadataAccess;
+import io.moldau.broker.api.RequestContext;
+import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.quota.MutationQuota;
+import io.moldau.metadata.MetadataCommand.CreatePartitions;
+import io.moldau.metadata.Outcome;
+import io.moldau.metadata.decision.BrokerOnlyPlacement;
+import io.moldau.metadata.decision.MetadataMachine;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import org.apache.kafka.common.message.CreatePartitionsRequestData;
+import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
+import org.apache.kafka.common.message.CreatePartitionsResponseData;
+import org.apache.kafka.common.message.CreatePartitionsResponseData.CreatePartitionsTopicResult;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/// `CreatePartitions`, API key 37, versions 0–3.
+///
+/// The partition count of a topic can only increase (KIP-195).
+///
+/// - v2: flexible versions
+/// - v3: THROTTLING_QUOTA_EXCEEDED if the client exceeds `controller_mutation_rate` (KIP-599)
+public final class CreatePartitionsHandler
+        implements RequestHandler<CreatePartitionsRequestData, CreatePartitionsResponseData> {
+    private final MetadataAccess metadata;
+
+    public CreatePartitionsHandler(MetadataAccess metadata) {
+        this.metadata = metadata;
+    }
+
+    @Override
+    public ApiKeys key() {
+        return ApiKeys.CREATE_PARTITIONS;
+    }
+
+    @Override
+    public CompletableFuture<CreatePartitionsResponseData> handle(
+            RequestContext context, CreatePartitionsRequestData request) {
+        var quota = context.connection().mutationQuota();
+        return Futures.offloadIfMany(request.topics().size(), () -> addPartitionsToAll(request, quota));
+    }
+
+    private CompletableFuture<CreatePartitionsResponseData> addPartitionsToAll(
+            CreatePartitionsRequestData request, MutationQuota quota) {
+        var names = new HashSet<String>();
+        var futures = new ArrayList<CompletableFuture<CreatePartitionsTopicResult>>();
+        for (var requested : request.topics()) {
+            if (names.add(requested.name())) {
+                futures.add(
+                        request.topics().findAll(requested.name()).size() > 1
+                                ? CompletableFuture.completedFuture(duplicate(requested.name()))
+                                : addPartitions(requested, request.validateOnly(), quota));
+            }
+        }
+        return Futures.inOrder(futures)
+                .thenApply(results -> new CreatePartitionsResponseData().setResults(results));
+    }
+
+    private CompletableFuture<CreatePartitionsTopicResult> addPartitions(
+            CreatePartitionsTopic requested, boolean validateOnly, MutationQuota quota) {
+        if (requested.assignments() != null && requested.assignments().isEmpty()) {
+            return CompletableFuture.completedFuture(
+                    topicError(
+                            requested.name(),
+                            Errors.INVALID_REPLICA_ASSIGNMENT,
+                            "The replica assignment must not be empty."));
+        }
+        List<List<Integer>> assignment =
+                requested.assignments() == null
+                        ? List.of()
+                        : requested.assignments().stream()
+                                .map(replicas -> List.copyOf(replicas.brokerIds()))
+                                .toList();
+        var command =
+                new CreatePartitions(
+                        requested.name(),
+                        requested.count(),
+                        assignment,
+                        ThreadLocalRandom.current().nextLong());
+        var pendingOutcome =
+                validateOnly
+                        ? CompletableFuture.completedFuture(
+                                MetadataMachine.decide(
+                                                command,
+                                                BrokerOnlyPlacement.brokersOf(metadata.image()))
+                                        .outcome())
+                        : metadata.submitWithinQuota(quota, addedPartitions(requested), command);
+        return pendingOutcome.thenApply(outcome -> result(requested.name(), outcome));
+    }
+
+    private int addedPartitions(CreatePartitionsTopic requested) {
+        var topic = metadata.image().topic(requested.name());
+        return topic == null || requested.count() < 0
+                ? 0
+                : requested.count() - topic.partitions().size();
+    }
+
+    private static CreatePartitionsTopicResult result(String name, Outcome outcome) {
+        return outcome instanceof Outcome.Rejected(var error, var message)
+                ? topicError(name, error, message)
+                : new CreatePartitionsTopicResult().setName(name);
+    }
+
+    private static CreatePartitionsTopicResult duplicate(String name) {
+        return topicError(
+                name,
+                Errors.INVALID_REQUEST,
+                "The request contains the topic %s more than once.".formatted(name));
+    }
+
+    private static CreatePartitionsTopicResult topicError(String name, Errors error, String message) {
+        return new CreatePartitionsTopicResult()
+                .setName(name)
+                .setErrorCode(error.code())
+                .setErrorMessage(message);
+    }
+
+    @Override
+    public CreatePartitionsResponseData errorResponse(
+            CreatePartitionsRequestData request, Errors error, String message) {
+        var response = new CreatePartitionsResponseData();
+        request.topics()
+                .forEach(topic -> response.results().add(topicError(topic.name(), error, message)));
+        return response;
+    }
+}

@@ -1,0 +1,375 @@
+package io.moldau.broker.api.topic;
+
+import io.moldau.broker.api.AuthorizedOperations;
+import io.moldau.broker.api.CoordinatorTopic;
+import io.moldau.broker.api.Futures;
+import io.moldau.broker.api.LeaderElectionWait;
+import io.moldau.broker.api.MetadataAccess;
+import io.moldau.broker.api.NodeAddresses;
+import io.moldau.broker.api.ReachableNodes;
+import io.moldau.broker.api.RequestContext;
+import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.api.TopicNameRules;
+import io.moldau.broker.quota.MutationQuota;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.Outcome;
+import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.TopicImage;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/// `Metadata`, API key 3, versions 0–13.
+///
+/// - v0: an empty topic list means all topics, and offline replicas are omitted
+/// - v1: null means all topics and an empty list means none; controller, racks, internal topics
+/// - v4: whether missing topics may be auto-created
+/// - v5: offline replicas (KIP-112)
+/// - v7: leader epochs (KIP-320)
+/// - v8: authorized operations (KIP-430); those of the cluster only up to v10
+/// - v10: topic ids in the response, and from v12 in the request (KIP-516)
+/// - v13: a top-level error code (KIP-1102), which a normal response never sets
+///
+/// An auto-created topic is usually included in the same response, so the client need not retry.
+/// The wait for the creation is short, because the request may include other topics, and is skipped
+/// while the quorum has no leader.
+public final class MetadataHandler
+        implements RequestHandler<MetadataRequestData, MetadataResponseData> {
+    private static final short TOPIC_ID_VERSION = 12;
+
+    /// The maximum number of topics with a null or duplicate name in one response; clients treat
+    /// the rest as unknown. The response is a hash table by name, in which equal keys take cubic
+    /// time.
+    private static final int UNNAMED_TOPICS_MAX = 500;
+
+    /// The maximum time that a response waits for auto-creation. Clients retry for missing topics.
+    private static final long CREATION_WAIT_MS = 1_000;
+
+    private final MetadataAccess metadata;
+    private final NodeAddresses addresses;
+    private final TopicCreator topicCreator;
+    private final List<CoordinatorTopic> coordinatorTopics;
+    private final AtomicInteger creationsInFlight = new AtomicInteger();
+
+    public MetadataHandler(
+            MetadataAccess metadata,
+            NodeAddresses addresses,
+            TopicCreator topicCreator,
+            List<CoordinatorTopic> coordinatorTopics) {
+        this.metadata = metadata;
+        this.addresses = addresses;
+        this.topicCreator = topicCreator;
+        this.coordinatorTopics = coordinatorTopics;
+    }
+
+    @Override
+    public ApiKeys key() {
+        return ApiKeys.METADATA;
+    }
+
+    @Override
+    public CompletableFuture<MetadataResponseData> handle(
+            RequestContext context, MetadataRequestData request) {
+        return LeaderElectionWait.await(
+                        metadata, context.connection(), () -> requested(context, request))
+                .thenCompose(_ -> respond(context, request));
+    }
+
+    /// Returns the requested topics that exist.
+    private Stream<TopicImage> requested(RequestContext context, MetadataRequestData request) {
+        var image = metadata.image();
+        if (isForAllTopics(context, request)) {
+            return image.topics().stream();
+        }
+        return request.topics().stream()
+                .map(topic ->
+                        topic.name() == null || !topic.topicId().equals(Uuid.ZERO_UUID)
+                                ? topic.topicId()
+                                : topic.name())
+                .distinct()
+                .map(key -> key instanceof Uuid id ? image.topic(id) : image.topic((String) key))
+                .filter(Objects::nonNull);
+    }
+
+    private CompletableFuture<MetadataResponseData> respond(
+            RequestContext context, MetadataRequestData request) {
+        if (isForAllTopics(context, request)) {
+            var builder = new ResponseBuilder(context, request, metadata.image(), Map.of());
+            builder.image.topics().forEach(builder::add);
+            return CompletableFuture.completedFuture(builder.response);
+        }
+        if (hasTopicIds(request)) {
+            return CompletableFuture.completedFuture(byId(context, request));
+        }
+        var names = new LinkedHashSet<String>();
+        for (var topic : request.topics()) {
+            if (topic.name() == null) {
+                return CompletableFuture.completedFuture(
+                        errorResponse(
+                                request, Errors.INVALID_REQUEST, "A topic has neither a name nor an id."));
+            }
+            names.add(topic.name());
+        }
+        return create(context, request, names)
+                .thenApply(creationErrors -> {
+                    var builder = new ResponseBuilder(context, request, metadata.image(), creationErrors);
+                    // Presized, because growing the table would cost more than filling it.
+                    builder.response.setTopics(
+                            new MetadataResponseData.MetadataResponseTopicCollection(names.size()));
+                    names.forEach(builder::addByName);
+                    return builder.response;
+                });
+    }
+
+    private static boolean isForAllTopics(RequestContext context, MetadataRequestData request) {
+        return request.topics() == null
+                || (context.apiVersion() == 0 && request.topics().isEmpty());
+    }
+
+    private static boolean hasTopicIds(MetadataRequestData request) {
+        return request.topics().stream().anyMatch(topic -> !topic.topicId().equals(Uuid.ZERO_UUID));
+    }
+
+    private MetadataResponseData byId(RequestContext context, MetadataRequestData request) {
+        if (context.apiVersion() < TOPIC_ID_VERSION) {
+            return errorResponse(
+                    request, Errors.INVALID_REQUEST, "Topic ids require version 12 or later.");
+        }
+        var builder = new ResponseBuilder(context, request, metadata.image(), Map.of());
+        request.topics().stream()
+                .map(MetadataRequestTopic::topicId)
+                .filter(id -> !id.equals(Uuid.ZERO_UUID))
+                .distinct()
+                .forEach(builder::addById);
+        return builder.response;
+    }
+
+    /// Auto-creates the missing topics, if both the request and the broker allow it.
+    ///
+    /// @return the errors of the topics that could not be created
+    private CompletableFuture<Map<String, Errors>> create(
+            RequestContext context, MetadataRequestData request, Set<String> names) {
+        if (!request.allowAutoTopicCreation()
+                || !topicCreator.isAutoCreateEnabled()
+                || !metadata.hasLeader()) {
+            return CompletableFuture.completedFuture(Map.of());
+        }
+        var missing = reserveMissing(names);
+        if (missing.isEmpty()) {
+            return CompletableFuture.completedFuture(Map.of());
+        }
+        var quota = context.connection().mutationQuota();
+        Map<String, Errors> creationErrors = new ConcurrentHashMap<>();
+        var created =
+                Futures.offloadIfMany(missing.size(), () -> createAll(missing, quota, creationErrors));
+        var _ = created.whenComplete((_, _) -> creationsInFlight.addAndGet(-missing.size()));
+        // Build the response on the event loop, not on the thread that applies metadata.
+        return created.copy()
+                .completeOnTimeout(null, CREATION_WAIT_MS, TimeUnit.MILLISECONDS)
+                .thenApplyAsync(_ -> creationErrors, context.connection().eventLoop());
+    }
+
+    /// Returns the missing topics that `auto.create.topics.max.in.flight` allows to be created now.
+    /// The others are reported as unknown, and clients request them again.
+    private List<String> reserveMissing(Set<String> names) {
+        var image = metadata.image();
+        int limit = topicCreator.autoCreationsMax();
+        var missing = new ArrayList<String>();
+        for (var name : names) {
+            if (image.topic(name) == null && TopicNameRules.validate(name).isEmpty()) {
+                if (creationsInFlight.getAndUpdate(count -> count < limit ? count + 1 : count)
+                        >= limit) {
+                    break;
+                }
+                missing.add(name);
+            }
+        }
+        return missing;
+    }
+
+    private CompletableFuture<Void> createAll(
+            List<String> names, MutationQuota quota, Map<String, Errors> creationErrors) {
+        var creations = new ArrayList<CompletableFuture<?>>();
+        for (var name : names) {
+            creations.add(
+                    create(name, quota)
+                            .thenAccept(error -> {
+                                if (error != Errors.NONE) {
+                                    creationErrors.put(name, error);
+                                }
+                            }));
+        }
+        return CompletableFuture.allOf(creations.toArray(CompletableFuture[]::new));
+    }
+
+    private CompletableFuture<Errors> create(String name, MutationQuota quota) {
+        for (var topic : coordinatorTopics) {
+            if (name.equals(topic.name())) {
+                return topic.ensureExists();
+            }
+        }
+        if (Topic.isInternal(name) || TopicNameRules.isReserved(name)) {
+            return CompletableFuture.completedFuture(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        }
+        return topicCreator
+                .autoCreate(name, quota)
+                .thenApply(outcome ->
+                        outcome instanceof Outcome.Rejected(var error, _)
+                                        && error != Errors.TOPIC_ALREADY_EXISTS
+                                        && error != Errors.THROTTLING_QUOTA_EXCEEDED
+                                        && error != Errors.REQUEST_TIMED_OUT // Not created yet.
+                                        && error != Errors.POLICY_VIOLATION // Unknown, as in Kafka.
+                                ? error
+                                : Errors.NONE);
+    }
+
+    /// Builds one response.
+    private final class ResponseBuilder {
+        final ClusterImage image;
+        final MetadataResponseData response;
+        private final ReachableNodes nodes;
+        private final Map<String, Errors> creationErrors;
+        private final int operations;
+        private final boolean liveReplicasOnly;
+        private int unknownIds;
+
+        /// @param creationErrors the errors of the topics that could not be created
+        ResponseBuilder(
+                RequestContext context,
+                MetadataRequestData request,
+                ClusterImage image,
+                Map<String, Errors> creationErrors) {
+            this.image = image;
+            this.creationErrors = creationErrors;
+            nodes = new ReachableNodes(image, addresses, context);
+            operations =
+                    request.includeTopicAuthorizedOperations()
+                            ? AuthorizedOperations.TOPIC
+                            : AuthorizedOperations.NOT_REQUESTED;
+            liveReplicasOnly = context.apiVersion() == 0;
+            response =
+                    new MetadataResponseData()
+                            .setClusterId(image.clusterId())
+                            .setControllerId(nodes.controllerId());
+            if (request.includeClusterAuthorizedOperations()) {
+                response.setClusterAuthorizedOperations(AuthorizedOperations.CLUSTER);
+            }
+            for (var node : nodes.inOrder()) {
+                response.brokers()
+                        .add(
+                                new MetadataResponseBroker()
+                                        .setNodeId(node.image().id())
+                                        .setHost(node.address().host())
+                                        .setPort(node.address().port())
+                                        .setRack(node.image().rack()));
+            }
+        }
+
+        void addByName(String name) {
+            var topic = image.topic(name);
+            if (topic != null) {
+                add(topic);
+                return;
+            }
+            var error = creationErrors.getOrDefault(name, TopicNameRules.unknownTopicError(name));
+            response.topics()
+                    .add(
+                            new MetadataResponseTopic()
+                                    .setErrorCode(error.code())
+                                    .setName(name)
+                                    .setIsInternal(Topic.isInternal(name))
+                                    .setTopicAuthorizedOperations(operations));
+        }
+
+        void addById(Uuid id) {
+            var topic = image.topic(id);
+            if (topic != null) {
+                add(topic);
+                return;
+            }
+            if (++unknownIds > UNNAMED_TOPICS_MAX) {
+                return;
+            }
+            response.topics()
+                    .add(
+                            new MetadataResponseTopic()
+                                    .setErrorCode(Errors.UNKNOWN_TOPIC_ID.code())
+                                    .setName(null)
+                                    .setTopicId(id));
+        }
+
+        void add(TopicImage topic) {
+            var partitions = new ArrayList<MetadataResponsePartition>(topic.partitions().size());
+            for (int i = 0; i < topic.partitions().size(); i++) {
+                partitions.add(describe(i, topic.partitions().get(i)));
+            }
+            response.topics()
+                    .add(
+                            new MetadataResponseTopic()
+                                    .setName(topic.name())
+                                    .setTopicId(topic.id())
+                                    .setIsInternal(topic.internal())
+                                    .setPartitions(partitions)
+                                    .setTopicAuthorizedOperations(operations));
+        }
+
+        private MetadataResponsePartition describe(int index, PartitionImage partition) {
+            return new MetadataResponsePartition()
+                    .setErrorCode(nodes.leaderError(partition).code())
+                    .setPartitionIndex(index)
+                    .setLeaderId(nodes.leaderOf(partition))
+                    .setLeaderEpoch(partition.leaderEpoch())
+                    .setReplicaNodes(visibleReplicas(partition.replicas()))
+                    .setIsrNodes(visibleReplicas(partition.isr()))
+                    .setOfflineReplicas(nodes.offlineReplicas(partition));
+        }
+
+        private List<Integer> visibleReplicas(List<Integer> replicas) {
+            return liveReplicasOnly ? replicas.stream().filter(nodes::isAlive).toList() : replicas;
+        }
+    }
+
+    @Override
+    public MetadataResponseData errorResponse(
+            MetadataRequestData request, Errors error, String message) {
+        var response = new MetadataResponseData().setErrorCode(error.code());
+        if (request.topics() != null) {
+            response.setTopics(
+                    new MetadataResponseData.MetadataResponseTopicCollection(
+                            request.topics().size()));
+            var names = new HashSet<String>();
+            int repeated = 0;
+            for (var topic : request.topics()) {
+                if (!names.add(topic.name()) && ++repeated > UNNAMED_TOPICS_MAX) {
+                    continue;
+                }
+                response.topics()
+                        .add(
+                                new MetadataResponseTopic()
+                                        .setErrorCode(error.code())
+                                        .setName(topic.name() == null ? "" : topic.name())
+                                        .setTopicId(topic.topicId()));
+            }
+        }
+        return response;
+    }
+}

@@ -1,0 +1,58 @@
+package io.moldau.broker.api.txn;
+
+import io.moldau.broker.api.RequestContext;
+import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.txn.TransactionCoordinator;
+import io.moldau.metadata.ProducerEpoch;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
+import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/// `AddOffsetsToTxn`, API key 25, versions 0–4: adds a group to a transaction, so that the
+/// transaction can commit its offsets. Clients from Kafka 4.0 on skip this request (KIP-890).
+///
+/// - v2: PRODUCER_FENCED replaces INVALID_PRODUCER_EPOCH (KIP-588)
+/// - v3: flexible versions
+public final class AddOffsetsToTxnHandler
+        implements RequestHandler<AddOffsetsToTxnRequestData, AddOffsetsToTxnResponseData> {
+    private static final short FENCED_VERSION = 2;
+
+    private final TransactionCoordinator transactions;
+
+    public AddOffsetsToTxnHandler(TransactionCoordinator transactions) {
+        this.transactions = transactions;
+    }
+
+    @Override
+    public ApiKeys key() {
+        return ApiKeys.ADD_OFFSETS_TO_TXN;
+    }
+
+    @Override
+    public CompletableFuture<AddOffsetsToTxnResponseData> handle(
+            RequestContext context, AddOffsetsToTxnRequestData request) {
+        return transactions
+                .addToTransaction(
+                        request.transactionalId(),
+                        new ProducerEpoch(request.producerId(), request.producerEpoch()),
+                        List.of(),
+                        List.of(request.groupId()))
+                .thenApply(outcome ->
+                        response(
+                                TransactionErrors.forVersion(
+                                        FENCED_VERSION, context, TransactionErrors.of(outcome))));
+    }
+
+    private static AddOffsetsToTxnResponseData response(Errors error) {
+        return new AddOffsetsToTxnResponseData().setErrorCode(error.code());
+    }
+
+    @Override
+    public AddOffsetsToTxnResponseData errorResponse(
+            AddOffsetsToTxnRequestData request, Errors error, String message) {
+        return response(error);
+    }
+}

@@ -1,0 +1,69 @@
+package io.moldau.broker.api.txn;
+
+import io.moldau.broker.api.RequestContext;
+import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.txn.EarlyCommits;
+import io.moldau.broker.txn.TransactionCoordinator;
+import io.moldau.metadata.Outcome;
+import io.moldau.metadata.ProducerEpoch;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.EndTxnRequestData;
+import org.apache.kafka.common.message.EndTxnResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/// `EndTxn`, API key 26, versions 0–5: commits or aborts a transaction. The response is sent when
+/// the decision is durable; the partition leaders write the markers asynchronously.
+///
+/// - v2: PRODUCER_FENCED replaces INVALID_PRODUCER_EPOCH (KIP-588)
+/// - v3: flexible versions
+/// - v5: the producer epoch is bumped and returned in the response (KIP-890)
+public final class EndTxnHandler implements RequestHandler<EndTxnRequestData, EndTxnResponseData> {
+    private static final short FENCED_VERSION = 2;
+    private static final short EPOCH_BUMP_VERSION = 5;
+
+    private final TransactionCoordinator transactions;
+    private final EarlyCommits earlyCommits = new EarlyCommits();
+
+    public EndTxnHandler(TransactionCoordinator transactions) {
+        this.transactions = transactions;
+    }
+
+    @Override
+    public ApiKeys key() {
+        return ApiKeys.END_TXN;
+    }
+
+    @Override
+    public CompletableFuture<EndTxnResponseData> handle(
+            RequestContext context, EndTxnRequestData request) {
+        boolean bumpsEpoch = context.apiVersion() >= EPOCH_BUMP_VERSION;
+        var sender = new ProducerEpoch(request.producerId(), request.producerEpoch());
+        return transactions
+                .end(request.transactionalId(), sender, request.committed(), bumpsEpoch)
+                .thenApply(outcome -> {
+                    var response = new EndTxnResponseData();
+                    return switch (outcome) {
+                        case Outcome.ProducerEpochAssigned(var producer) when bumpsEpoch ->
+                                response.setProducerId(producer.producerId())
+                                        .setProducerEpoch(producer.epoch());
+                        case Outcome.Accepted _ -> response;
+                        case Outcome.Rejected(var error, _)
+                                when error == Errors.INVALID_TXN_STATE
+                                        && bumpsEpoch
+                                        && earlyCommits.isFirstAttempt(sender) ->
+                                response.setErrorCode(Errors.CONCURRENT_TRANSACTIONS.code());
+                        case Outcome.Rejected(var error, _) ->
+                                response.setErrorCode(
+                                        TransactionErrors.forVersion(FENCED_VERSION, context, error)
+                                                .code());
+                    };
+                });
+    }
+
+    @Override
+    public EndTxnResponseData errorResponse(
+            EndTxnRequestData request, Errors error, String message) {
+        return new EndTxnResponseData().setErrorCode(error.code());
+    }
+}

@@ -1,0 +1,202 @@
+package io.moldau.broker.api.txn;
+
+import io.moldau.broker.api.RequestContext;
+import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.api.group.ParsedOffsetCommit;
+import io.moldau.broker.group.GroupCoordinator;
+import io.moldau.broker.txn.TransactionCoordinator;
+import io.moldau.env.Clock;
+import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.MetadataCommand.CommitOffsets;
+import io.moldau.metadata.MetadataCommand.TxnOffsetCommit;
+import io.moldau.metadata.MetadataStore;
+import io.moldau.metadata.OffsetBlock;
+import io.moldau.metadata.Outcome;
+import io.moldau.metadata.ProducerEpoch;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
+import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
+import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponsePartition;
+import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponseTopic;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/// `TxnOffsetCommit`, API key 28, versions 0–6: adds offsets to a transaction. They take effect
+/// atomically when the transaction commits.
+///
+/// - v2: the leader epoch of the last consumed record (KIP-320)
+/// - v3: flexible versions; the member id and generation (KIP-447)
+/// - v4: TRANSACTION_ABORTABLE (KIP-890)
+/// - v5: the group is added to the transaction implicitly, without AddOffsetsToTxn (KIP-890)
+/// - v6: topic ids replace names (KIP-1319)
+public final class TxnOffsetCommitHandler
+        implements RequestHandler<TxnOffsetCommitRequestData, TxnOffsetCommitResponseData> {
+    private static final short ABORTABLE_VERSION = 4;
+    private static final short IMPLICIT_ADD_VERSION = 5;
+    private static final short TOPIC_ID_VERSION = 6;
+
+    private static final Set<Errors> MEMBER_ERRORS =
+            Set.of(
+                    Errors.FENCED_INSTANCE_ID,
+                    Errors.GROUP_ID_NOT_FOUND,
+                    Errors.ILLEGAL_GENERATION,
+                    Errors.STALE_MEMBER_EPOCH,
+                    Errors.UNKNOWN_MEMBER_ID);
+
+    private final GroupCoordinator groups;
+    private final MetadataStore store;
+    private final TransactionCoordinator transactions;
+    private final IntSupplier metadataMaxChars;
+    private final Clock clock;
+
+    /// @param metadataMaxChars `offset.metadata.max.bytes`, which Kafka counts in characters
+    public TxnOffsetCommitHandler(
+            GroupCoordinator groups,
+            MetadataStore store,
+            TransactionCoordinator transactions,
+            IntSupplier metadataMaxChars,
+            Clock clock) {
+        this.groups = groups;
+        this.store = store;
+        this.transactions = transactions;
+        this.metadataMaxChars = metadataMaxChars;
+        this.clock = clock;
+    }
+
+    @Override
+    public ApiKeys key() {
+        return ApiKeys.TXN_OFFSET_COMMIT;
+    }
+
+    @Override
+    public CompletableFuture<TxnOffsetCommitResponseData> handle(
+            RequestContext context, TxnOffsetCommitRequestData request) {
+        if (!transactions.isSupported()) {
+            return CompletableFuture.completedFuture(
+                    errorResponse(request, Errors.UNSUPPORTED_VERSION, ""));
+        }
+        var commits =
+                ParsedOffsetCommit.parse(
+                        request.topics().stream().map(TxnOffsetCommitHandler::asCommit).toList(),
+                        context.apiVersion() >= TOPIC_ID_VERSION,
+                        store.image(),
+                        metadataMaxChars.getAsInt());
+        if (commits.isEmpty()) {
+            return CompletableFuture.completedFuture(toTxnResponse(commits.response()));
+        }
+        var producer = new ProducerEpoch(request.producerId(), request.producerEpoch());
+        long nowMs = clock.wallMs();
+        var command =
+                new CommitOffsets(
+                        request.groupId(),
+                        nowMs,
+                        -1,
+                        commits.valid(),
+                        MetadataCommand.ANY_COORDINATOR);
+        return transactions
+                .whenMayBegin(request.transactionalId(), producer)
+                .thenCompose(_ ->
+                        groups.commitInTransaction(
+                                command,
+                                request.memberId(),
+                                Optional.ofNullable(request.groupInstanceId()),
+                                request.generationIdOrMemberEpoch(),
+                                commit ->
+                                        new TxnOffsetCommit(
+                                                request.transactionalId(),
+                                                producer,
+                                                context.apiVersion() >= IMPLICIT_ADD_VERSION,
+                                                OffsetBlock.of(commit),
+                                                nowMs)))
+                .thenCompose(outcome -> addGroupIfRejected(context, request, outcome))
+                .thenApply(outcome -> toTxnResponse(commits.complete(asAbortable(context, outcome))));
+    }
+
+    /// Kafka adds the group to the transaction before it validates the member. So the transaction
+    /// is open after a rejected commit too, and a fenced producer gets that error first.
+    private CompletableFuture<Outcome> addGroupIfRejected(
+            RequestContext context, TxnOffsetCommitRequestData request, Outcome outcome) {
+        if (context.apiVersion() < IMPLICIT_ADD_VERSION
+                || !MEMBER_ERRORS.contains(TransactionErrors.of(outcome))) {
+            return CompletableFuture.completedFuture(outcome);
+        }
+        var producer = new ProducerEpoch(request.producerId(), request.producerEpoch());
+        return transactions
+                .addToTransaction(request.transactionalId(), producer, List.of(), List.of(request.groupId()))
+                .thenApply(joined -> joined instanceof Outcome.Rejected ? joined : outcome);
+    }
+
+    /// A producer can recover from a group that is not part of its transaction by aborting.
+    private static Outcome asAbortable(RequestContext context, Outcome outcome) {
+        return outcome instanceof Outcome.Rejected(var error, var message)
+                        && error == Errors.INVALID_TXN_STATE
+                        && context.apiVersion() >= ABORTABLE_VERSION
+                ? new Outcome.Rejected(Errors.TRANSACTION_ABORTABLE, message)
+                : outcome;
+    }
+
+    private static OffsetCommitRequestTopic asCommit(TxnOffsetCommitRequestTopic topic) {
+        return new OffsetCommitRequestTopic()
+                .setName(topic.name())
+                .setTopicId(topic.topicId())
+                .setPartitions(
+                        topic.partitions().stream().map(TxnOffsetCommitHandler::asCommit).toList());
+    }
+
+    private static OffsetCommitRequestPartition asCommit(
+            TxnOffsetCommitRequestPartition partition) {
+        return new OffsetCommitRequestPartition()
+                .setPartitionIndex(partition.partitionIndex())
+                .setCommittedOffset(partition.committedOffset())
+                .setCommittedLeaderEpoch(partition.committedLeaderEpoch())
+                .setCommittedMetadata(partition.committedMetadata());
+    }
+
+    private static TxnOffsetCommitResponseData toTxnResponse(OffsetCommitResponseData commitResponse) {
+        var response = new TxnOffsetCommitResponseData();
+        for (var topic : commitResponse.topics()) {
+            var partitions =
+                    topic.partitions().stream()
+                            .map(p -> result(p.partitionIndex(), p.errorCode()))
+                            .toList();
+            response.topics().add(results(topic.name(), topic.topicId(), partitions));
+        }
+        return response;
+    }
+
+    @Override
+    public TxnOffsetCommitResponseData errorResponse(
+            TxnOffsetCommitRequestData request, Errors error, String message) {
+        var response = new TxnOffsetCommitResponseData();
+        for (var topic : request.topics()) {
+            var partitions =
+                    topic.partitions().stream()
+                            .map(p -> result(p.partitionIndex(), error.code()))
+                            .toList();
+            response.topics().add(results(topic.name(), topic.topicId(), partitions));
+        }
+        return response;
+    }
+
+    private static TxnOffsetCommitResponseTopic results(
+            String name, Uuid id, List<TxnOffsetCommitResponsePartition> partitions) {
+        return new TxnOffsetCommitResponseTopic()
+                .setName(name)
+                .setTopicId(id)
+                .setPartitions(partitions);
+    }
+
+    private static TxnOffsetCommitResponsePartition result(int index, short error) {
+        return new TxnOffsetCommitResponsePartition().setPartitionIndex(index).setErrorCode(error);
+    }
+}

@@ -1,0 +1,117 @@
+package io.moldau.broker.app;
+
+import io.moldau.broker.admin.AdminServer;
+import io.moldau.broker.admin.AllowedHosts;
+import io.moldau.broker.admin.NodeView;
+import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.definition.HostPort;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The optional admin endpoint of this node. It opens before the node waits for other nodes, so
+/// that a liveness probe does not restart a node that is only waiting.
+final class AdminEndpoint implements AutoCloseable {
+    private static final Logger LOGGER = LoggerFactory.getLogger(AdminEndpoint.class);
+
+    private final BrokerConfig config;
+    private final CompletableFuture<NodeView> node = new CompletableFuture<>();
+    private AdminServer server;
+    private boolean closed;
+
+    private AdminEndpoint(BrokerConfig config) {
+        this.config = config;
+    }
+
+    /// Opens the endpoint. The default port is bound in the background: it must neither delay
+    /// startup nor prevent a second node on the same machine from starting.
+    ///
+    /// @throws StartupException if `admin.listen` is set and cannot be bound
+    static AdminEndpoint open(BrokerConfig config) {
+        var adminEndpoint = new AdminEndpoint(config);
+        var cluster = config.cluster();
+        if (cluster.adminRequired()) {
+            cluster.admin().ifPresent(adminEndpoint::bindOrFail);
+        } else if (!cluster.join().isEmpty()) {
+            adminEndpoint.bindInBackground();
+        } else {
+            var _ = adminEndpoint.node.thenRun(adminEndpoint::bindInBackground); // A standalone node never waits.
+        }
+        return adminEndpoint;
+    }
+
+    /// Starts serving all routes.
+    ///
+    /// @return this endpoint, which must be closed before the components that `view` reads
+    AdminEndpoint serve(NodeView view) {
+        node.complete(view);
+        return this;
+    }
+
+    private void bindOrFail(HostPort hostPort) {
+        try {
+            bind(hostPort);
+        } catch (UncheckedIOException e) {
+            throw new StartupException(
+                    ExitReason.ADDRESS_IN_USE,
+                    "The admin endpoint cannot listen on %s: %s. Free the port, or set admin.listen to another address."
+                            .formatted(hostPort, e.getCause().getMessage()),
+                    e);
+        }
+    }
+
+    private void bindInBackground() {
+        Thread.ofPlatform()
+                .name("admin-start")
+                .daemon(true)
+                .start(() -> config.cluster().admin().ifPresent(this::tryToBind));
+    }
+
+    private void tryToBind(HostPort hostPort) {
+        try {
+            bind(hostPort);
+        } catch (UncheckedIOException e) {
+            LOGGER.atInfo()
+                    .addKeyValue("admin.listen", hostPort)
+                    .addKeyValue("why", e.getCause().getMessage())
+                    .log("admin endpoint disabled: cannot bind the default port");
+        }
+    }
+
+    private synchronized void bind(HostPort hostPort) {
+        if (closed) {
+            return;
+        }
+        var address =
+                hostPort.host().isEmpty()
+                        ? new InetSocketAddress((InetAddress) null, hostPort.port())
+                        : new InetSocketAddress(hostPort.host(), hostPort.port());
+        server = AdminServer.open(address, allowedHosts(hostPort), node);
+    }
+
+    private AllowedHosts allowedHosts(HostPort hostPort) {
+        var localAddresses = new ArrayList<>(config.cluster().join());
+        localAddresses.add(hostPort);
+        localAddresses.add(config.cluster().listen());
+        Stream.concat(config.listeners().stream(), config.controllerListeners().stream())
+                .forEach(listener -> {
+                    localAddresses.add(new HostPort(listener.host(), listener.port()));
+                    listener.advertised().ifPresent(localAddresses::add);
+                });
+        return new AllowedHosts(
+                localAddresses.stream().map(HostPort::host).toList(), config.getList("admin.allowed.hosts"));
+    }
+
+    @Override
+    public synchronized void close() {
+        if (server != null && !closed) {
+            server.close();
+        }
+        closed = true;
+    }
+}

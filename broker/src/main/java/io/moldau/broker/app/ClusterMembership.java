@@ -1,0 +1,444 @@
+package io.moldau.broker.app;
+
+import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.ClusterConfig;
+import io.moldau.broker.config.NodeRole;
+import io.moldau.peer.PeerAddress;
+import io.moldau.peer.PeerChannels;
+import io.moldau.peer.PeerServer;
+import io.moldau.peer.PeerUnavailableException;
+import io.moldau.quorum.MetadataQuorum;
+import io.moldau.quorum.QuorumConfig;
+import io.moldau.quorum.QuorumIdentity;
+import io.moldau.quorum.QuorumMember;
+import io.moldau.quorum.bootstrap.BootstrapException;
+import io.moldau.quorum.bootstrap.BootstrapRules;
+import io.moldau.quorum.bootstrap.ClusterBootstrap;
+import io.moldau.quorum.bootstrap.ClusterPeer;
+import io.moldau.quorum.bootstrap.DiscoveryResponse;
+import io.moldau.quorum.bootstrap.InitialMembership;
+import io.moldau.quorum.bootstrap.JoinAttempt;
+import io.moldau.quorum.bootstrap.MembershipCheck;
+import io.moldau.quorum.bootstrap.MembershipService;
+import io.moldau.quorum.bootstrap.StoredMembership;
+import io.moldau.quorum.bootstrap.StoredMembership.NodeMembership;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.Security;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// This node's membership of its cluster: the port between nodes, bootstrap or join, and the local
+/// member of the metadata quorum.
+///
+/// A standalone node opens the port last, when it already serves clients. Other nodes can then join
+/// it.
+final class ClusterMembership implements AutoCloseable {
+    private static final Logger LOGGER = LoggerFactory.getLogger(ClusterMembership.class);
+    private static final String QUORUM_DIRECTORY = "quorum";
+    private static final int FIRST_NODE_ID = 1;
+
+    /// The JVM's DNS cache TTL. It is short because the addresses of nodes change.
+    private static final String DNS_TTL_S = "3";
+
+    private static final String DNS_NEGATIVE_TTL_S = "1";
+
+    private final ClusterPlan plan;
+    private final BrokerConfig config;
+    private final ClusterConfig settings;
+    private final LocalPeerAddress localAddress;
+    private final Path directory;
+    private final RequiredIds requiredIds;
+    private final Uuid directoryId;
+    private final boolean hasMetadata;
+    private final CompletableFuture<String> failure;
+    private final Deque<AutoCloseable> components = new ArrayDeque<>();
+
+    private StoredMembership stored;
+    private volatile boolean peerPortUnavailable;
+    private volatile Optional<PeerLink> link = Optional.empty();
+    private volatile MembershipService service;
+    private volatile MetadataQuorum quorum;
+    private volatile ClusterPeer self;
+
+    /// The ids that the node's data directories or settings require.
+    private record RequiredIds(OptionalInt nodeId, Optional<String> clusterId) {}
+
+    /// The server for inbound connections from other nodes, and the outbound channels to them.
+    record PeerLink(PeerServer server, PeerChannels channels) {}
+
+    private ClusterMembership(
+            ClusterPlan plan,
+            Optional<MetaProperties> identity,
+            CompletableFuture<String> failure) {
+        this.plan = plan;
+        this.config = plan.config();
+        this.settings = config.cluster();
+        this.localAddress = new LocalPeerAddress(settings);
+        this.failure = failure;
+        this.directory = quorumDirectory(config);
+        var quorumIdentity = identityOf(directory);
+        this.directoryId = quorumIdentity.directoryId();
+        this.hasMetadata = quorumIdentity.clusterId() != null;
+        this.stored = loadMembership(directory, directoryId);
+        var nodeId =
+                identity.map(MetaProperties::nodeId)
+                        .or(() ->
+                                config.nodeId() < 0
+                                        ? Optional.empty()
+                                        : Optional.of(config.nodeId()));
+        this.requiredIds =
+                new RequiredIds(
+                        nodeId.map(OptionalInt::of).orElseGet(OptionalInt::empty),
+                        identity.map(MetaProperties::clusterId).or(config::clusterId));
+    }
+
+    /// Returns when the node belongs to a cluster and has caught up with its metadata. A node that
+    /// bootstraps a cluster with other nodes waits for them without a timeout.
+    ///
+    /// @param identity the identity stored in the data directories; empty for a new node
+    /// @param failure completed on a fatal error
+    static ClusterMembership start(
+            BrokerConfig config,
+            ClusterPlan plan,
+            Optional<MetaProperties> identity,
+            CompletableFuture<String> failure) {
+        var listen = plan.config().cluster().listen();
+        if (!listen.equals(config.cluster().listen())) {
+            LOGGER.atInfo()
+                    .addKeyValue("address", listen)
+                    .log(
+                            "keeping the port between nodes that this data directory was created"
+                                    + " with; set cluster.listen to change it");
+        }
+        var membership = new ClusterMembership(plan, identity, failure);
+        try {
+            membership.start();
+            return membership;
+        } catch (BootstrapException rejected) {
+            membership.close();
+            throw new StartupException(
+                    rejected.otherCluster() ? ExitReason.OTHER_CLUSTER : ExitReason.FAILURE,
+                    rejected.getMessage(),
+                    rejected);
+        } catch (PeerUnavailableException bindFailure) {
+            membership.close();
+            throw new StartupException(ExitReason.ADDRESS_IN_USE, bindFailure.getMessage(), bindFailure);
+        } catch (UncheckedIOException unreadable) {
+            membership.close();
+            throw new StartupException(ExitReason.FAILURE, unreadable.getMessage(), unreadable);
+        } catch (RuntimeException failed) {
+            membership.close();
+            throw failed;
+        }
+    }
+
+    /// Returns true if the node was started before, so that the cluster may have dynamic settings
+    /// for it.
+    static boolean hasStartedBefore(BrokerConfig config) {
+        return Files.exists(quorumDirectory(config));
+    }
+
+    static Path quorumDirectory(BrokerConfig config) {
+        return config.metadataDir().resolve(QUORUM_DIRECTORY);
+    }
+
+    private static QuorumIdentity identityOf(Path directory) {
+        try {
+            return QuorumIdentity.readOrCreate(directory);
+        } catch (IOException unreadable) {
+            throw new StartupException(
+                    ExitReason.DATA_DIRECTORY,
+                    "the metadata in %s cannot be read (%s): check its permissions"
+                            .formatted(directory, unreadable.getMessage()),
+                    unreadable);
+        }
+    }
+
+    private static StoredMembership loadMembership(Path directory, Uuid directoryId) {
+        try {
+            return StoredMembership.of(directory, directoryId);
+        } catch (IllegalStateException corrupt) {
+            throw new StartupException(ExitReason.DATA_DIRECTORY, corrupt.getMessage(), corrupt);
+        }
+    }
+
+    private void start() {
+        Security.setProperty("networkaddress.cache.ttl", DNS_TTL_S);
+        Security.setProperty("networkaddress.cache.negative.ttl", DNS_NEGATIVE_TTL_S);
+        boolean isMember = stored.membership().isPresent();
+        if (isMember || settings.listenRequired()) {
+            openPort();
+        }
+        if (isMember || hasMetadata) {
+            verifyMembership();
+        }
+        if (isMember || hasMetadata || settings.join().isEmpty()) {
+            startQuorum();
+        } else {
+            discoverOrBootstrap();
+            startQuorum();
+        }
+        if (summary().nodeIds().size() == 1) {
+            plan.errorIfAlone().ifPresent(error -> LOGGER.atError().log(error));
+        }
+    }
+
+    private void openPort() {
+        var peers = PeerPort.open(config, localAddress);
+        // These close after the quorum, regardless of which was opened first.
+        components.addLast(peers.channels());
+        components.addLast(peers.server());
+        link = Optional.of(peers);
+    }
+
+    private <T extends AutoCloseable> T addComponent(T component) {
+        components.push(component);
+        return component;
+    }
+
+    private void verifyMembership() {
+        if (settings.join().isEmpty() || link.isEmpty()) {
+            return;
+        }
+        var clusterId =
+                stored.membership()
+                        .map(NodeMembership::clusterId)
+                        .orElseGet(() -> identityOf(directory).clusterId());
+        MembershipCheck.check(clusterId, directoryId, localAddress.joinAddresses(), link.get().channels());
+    }
+
+    /// Discovers an existing cluster, or bootstraps one with the other nodes.
+    private void discoverOrBootstrap() {
+        var peers = link.orElseThrow();
+        var bootstrapConfig =
+                new ClusterBootstrap.Config(
+                        requiredIds.nodeId(),
+                        requiredIds.clusterId(),
+                        localAddress.fromSettings(port()),
+                        port(),
+                        localAddress.joinAddresses(),
+                        new BootstrapRules(
+                                settings.joinSetting(),
+                                config.role() == NodeRole.BROKER,
+                                settings.isPartialList(),
+                                settings.voterCount()));
+        var bootstrap = new ClusterBootstrap(directory, stored, bootstrapConfig, peers.channels());
+        service = new MembershipService(peers.channels(), bootstrap::onDiscoveryRequest);
+        peers.server().serve(service.bindService());
+        stored = bootstrap.awaitMembership();
+    }
+
+    private int port() {
+        return link.map(peers -> peers.server().address().getPort())
+                .orElseGet(() -> settings.listen().port());
+    }
+
+    private void startQuorum() {
+        int nodeId =
+                stored.membership()
+                        .map(NodeMembership::nodeId)
+                        .orElseGet(() -> requiredIds.nodeId().orElse(FIRST_NODE_ID));
+        self =
+                new ClusterPeer(
+                        nodeId,
+                        directoryId,
+                        localAddress.advertised(stored.membership().map(NodeMembership::address), port()));
+        link.ifPresent(peers -> serveMembership(peers.channels(), peers.server()));
+        stored.membership()
+                .filter(membership -> membership.initialMembership().voter(directoryId).isEmpty())
+                .ifPresent(this::startJoinAttempt);
+        quorum = addComponent(MetadataQuorum.start(quorumConfig()));
+        quorum.onFailure(failure::complete);
+        openMembership();
+    }
+
+    private void serveMembership(PeerChannels channels, PeerServer server) {
+        if (service == null) {
+            service = new MembershipService(channels, _ -> discoveryResponse());
+            server.serve(service.bindService());
+        } else {
+            service.setDiscoveryResponder(_ -> discoveryResponse());
+        }
+    }
+
+    private DiscoveryResponse discoveryResponse() {
+        var running = quorum;
+        var members = running == null ? List.<ClusterPeer>of() : new QuorumMembers(running, self).all();
+        return new DiscoveryResponse(
+                directoryId,
+                OptionalInt.of(self.nodeId()),
+                Optional.of(initialMembership().clusterId()),
+                Optional.of(self.address()),
+                new DiscoveryResponse.Formed(initialMembership(), members, running != null && running.isLeader()));
+    }
+
+    /// Returns the cluster's initial membership. For a node that started standalone, that is the
+    /// node itself.
+    private InitialMembership initialMembership() {
+        return stored.membership()
+                .map(NodeMembership::initialMembership)
+                .orElseGet(() ->
+                        new InitialMembership(
+                                quorum == null
+                                        ? identityOf(directory).clusterId()
+                                        : quorum.image().clusterId(),
+                                List.of(self)));
+    }
+
+    private void startJoinAttempt(NodeMembership membership) {
+        addComponent(
+                JoinAttempt.start(
+                        self,
+                        config.role() == NodeRole.BROKER,
+                        membership,
+                        localAddress.joinAddresses(),
+                        link.orElseThrow().channels(),
+                        failure::complete));
+    }
+
+    private QuorumConfig quorumConfig() {
+        var membership = stored.membership();
+        var base = QuorumConfig.of(directory, self.nodeId());
+        var group =
+                membership.map(this::groupOf)
+                        .orElseGet(
+                                () -> new QuorumConfig.Group.Standalone(requiredIds.clusterId().orElse(null)));
+        var grouped = base.withGroup(group);
+        return link.map(peers ->
+                        grouped.withPeers(peers.server(), peers.channels())
+                                .withAddress(self.address()))
+                .orElse(grouped);
+    }
+
+    private QuorumConfig.Group groupOf(NodeMembership membership) {
+        boolean isInitialVoter = membership.initialMembership().voter(directoryId).isPresent();
+        return isInitialVoter
+                ? new QuorumConfig.Group.Bootstrapping(
+                        membership.clusterId(), members(membership.initialMembership().voters()))
+                : new QuorumConfig.Group.Joining(membership.clusterId(), members(membership.voters()));
+    }
+
+    private static List<QuorumMember> members(List<ClusterPeer> peers) {
+        return peers.stream()
+                .map(peer -> new QuorumMember(peer.nodeId(), peer.directoryId(), peer.address()))
+                .toList();
+    }
+
+    private void openMembership() {
+        if (service != null) {
+            service.open(
+                    new MembershipService.ClusterContext(
+                            initialMembership(), new QuorumMembers(quorum, self), this::persistMembership));
+        }
+    }
+
+    /// Persists the membership before the first node joins a standalone node. From then on, startup
+    /// must open the port between nodes first.
+    private void persistMembership() {
+        synchronized (components) {
+            if (stored.membership().isEmpty()) {
+                var initial = initialMembership();
+                stored =
+                        stored.with(
+                                new NodeMembership(
+                                        self.nodeId(),
+                                        initial,
+                                        initial.voters(),
+                                        self.address()));
+                stored.write(directory);
+            }
+        }
+    }
+
+    /// Opens the port between nodes of a standalone node, so that other nodes can join. The port
+    /// was not configured explicitly, so the node continues standalone if it cannot be bound.
+    ///
+    /// @return the link, or empty if the port could not be opened
+    Optional<PeerLink> openToPeers() {
+        try {
+            openPort();
+        } catch (PeerUnavailableException bindFailure) {
+            LOGGER.atInfo()
+                    .addKeyValue("address", settings.listen())
+                    .addKeyValue("reason", bindFailure.getMessage())
+                    .log("cannot open the port between nodes; other nodes cannot join this node");
+            peerPortUnavailable = true;
+            return Optional.empty();
+        }
+        var peers = link.orElseThrow();
+        quorum.openTo(peers.server(), peers.channels());
+        serveMembership(peers.channels(), peers.server());
+        openMembership();
+        return link;
+    }
+
+    ClusterSummary summary() {
+        var voters = quorum.membership().voters();
+        var members = Stream.concat(voters.stream(), quorum.membership().observers().stream());
+        return new ClusterSummary(
+                Stream.concat(members.map(QuorumMember::nodeId), quorum.image().nodes().keySet().stream())
+                        .distinct()
+                        .sorted()
+                        .toList(),
+                voters.stream().anyMatch(voter -> voter.directoryId().equals(directoryId)),
+                peerPortUnavailable ? Optional.empty() : Optional.of(self.address()));
+    }
+
+    /// Returns the effective settings; see [ClusterPlan#config].
+    BrokerConfig config() {
+        return config;
+    }
+
+    MetadataQuorum quorum() {
+        return quorum;
+    }
+
+    ClusterPeer self() {
+        return self;
+    }
+
+    int nodeId() {
+        return self.nodeId();
+    }
+
+    Uuid directoryId() {
+        return directoryId;
+    }
+
+    /// Returns the advertised address of the port between nodes, even if the port is not open.
+    PeerAddress address() {
+        return self.address();
+    }
+
+    /// Returns empty while the port between nodes is not open.
+    Optional<PeerLink> link() {
+        return link;
+    }
+
+    /// Returns empty while the port between nodes is not open.
+    Optional<MembershipService> membershipService() {
+        return Optional.ofNullable(service);
+    }
+
+    @Override
+    public void close() {
+        while (!components.isEmpty()) {
+            try {
+                components.pop().close();
+            } catch (Exception e) {
+                LOGGER.atError().setCause(e).log("failed to close a cluster component");
+            }
+        }
+    }
+}

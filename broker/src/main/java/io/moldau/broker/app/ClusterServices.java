@@ -1,0 +1,259 @@
+package io.moldau.broker.app;
+
+import io.grpc.Channel;
+import io.grpc.ServerServiceDefinition;
+import io.moldau.broker.api.MetadataPropagation;
+import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.ConfigService;
+import io.moldau.broker.partition.ClusterAccess;
+import io.moldau.broker.partition.ReplicaManager;
+import io.moldau.broker.partition.ReplicationService;
+import io.moldau.broker.replication.ReplicationSettings;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.NodeImage;
+import io.moldau.metadata.decision.LeadershipCounts;
+import io.moldau.peer.PeerAddress;
+import io.moldau.peer.PeerChannels;
+import io.moldau.quorum.MetadataQuorum;
+import io.moldau.quorum.controller.ControllerSettings;
+import io.moldau.quorum.session.NodeRegistration;
+import io.moldau.quorum.session.NodeSession;
+import io.moldau.quorum.session.QuorumController;
+import io.moldau.quorum.session.SessionService;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The services that involve other nodes: the session with the controller, partition replication,
+/// and the controller itself, which is active while this node leads the quorum.
+final class ClusterServices implements AutoCloseable {
+    private static final Logger LOGGER = LoggerFactory.getLogger(ClusterServices.class);
+
+    /// The maximum time that a controlled shutdown waits for leadership to move.
+    private static final long CONTROLLED_SHUTDOWN_MS_MAX = 20_000;
+
+    /// Longer than a quorum election takes.
+    private static final long LEADERLESS_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
+
+    /// How long the node keeps serving after leadership has moved. A client that receives the new
+    /// leader in a response switches at once; one whose connection closes backs off and then
+    /// refreshes its metadata.
+    private static final long DRAIN_MS = 300;
+
+    private static final long POLL_INTERVAL_MS = 5;
+
+    private static final MetadataPropagation SINGLE_NODE = MetadataPropagation.singleNode();
+
+    private final BrokerConfig config;
+    private final MetadataQuorum quorum;
+    private final ReplicaManager replicaManager;
+    private final CompletableFuture<String> failure;
+    private final QuorumController controller;
+    private final Supplier<PeerChannels> channels;
+    private volatile Optional<ClusterMembership.PeerLink> link = Optional.empty();
+    private volatile NodeSession session;
+    private boolean registered;
+    private ReplicationService replication;
+
+    /// @param settings the dynamic settings, which the controller reads when it becomes active
+    /// @param failure completed when the cluster rejects this incarnation of the node
+    ClusterServices(
+            BrokerConfig config,
+            ConfigService settings,
+            MetadataQuorum quorum,
+            ReplicaManager replicaManager,
+            CompletableFuture<String> failure) {
+        this.config = config;
+        this.quorum = quorum;
+        this.replicaManager = replicaManager;
+        this.failure = failure;
+        this.channels = () -> link.orElseThrow().channels();
+        this.controller =
+                QuorumController.open(
+                        quorum,
+                        config.nodeId(),
+                        channels,
+                        () -> controllerSettings(settings.current()));
+    }
+
+    private static ControllerSettings controllerSettings(BrokerConfig config) {
+        var defaults = ControllerSettings.DEFAULTS;
+        return new ControllerSettings(
+                config.getLong("broker.session.timeout.ms"),
+                defaults.reconnectGraceMs(),
+                config.getLong("quorum.voter.replace.after.ms"),
+                config.getBoolean("auto.leader.rebalance.enable"),
+                config.getLong("leader.imbalance.check.interval.seconds") * 1_000,
+                config.getShort("offsets.topic.replication.factor"),
+                defaults.transactionsReplicationFactor(),
+                config.getLong("cluster.upgrade.finalize.after.ms"));
+    }
+
+    /// Enables replication with other nodes, and serves their sessions while this node is the
+    /// controller.
+    void start(ClusterMembership.PeerLink peers) {
+        link = Optional.of(peers);
+        var clusterId = (Supplier<String>) () -> quorum.image().clusterId();
+        peers.server().serve(new SessionService(controller, clusterId).bindService());
+        maybeStartReplication();
+    }
+
+    /// Replication must not start before the registration. Until then the local metadata may show
+    /// the previous incarnation as a leader, and followers would truncate records that this node
+    /// has lost.
+    private synchronized void onRegistered() {
+        registered = true;
+        maybeStartReplication();
+    }
+
+    private synchronized void maybeStartReplication() {
+        if (!registered || link.isEmpty() || replication != null) {
+            return;
+        }
+        replication =
+                ReplicationService.start(
+                        replicaManager,
+                        quorum,
+                        new PeerClusterAccess(link.get()),
+                        ReplicationSettings.DEFAULT.withLagTimeMaxMs(
+                                config.getLong("replica.lag.time.max.ms")));
+    }
+
+    private final class PeerClusterAccess implements ClusterAccess {
+        private final ClusterMembership.PeerLink peers;
+
+        PeerClusterAccess(ClusterMembership.PeerLink peers) {
+            this.peers = peers;
+        }
+
+        @Override
+        public void serve(ServerServiceDefinition service) {
+            peers.server().serveOnEventLoop(service);
+        }
+
+        @Override
+        public Channel channelTo(PeerAddress node) {
+            return peers.channels().to(node);
+        }
+
+        @Override
+        public long nodeEpoch() {
+            return session.nodeEpoch();
+        }
+    }
+
+    /// Registers the node's endpoints with the cluster, and returns when the registration is
+    /// complete.
+    ///
+    /// @throws StartupException if the cluster rejects the node
+    void register(NodeRegistration registration) {
+        var rejected = new CompletableFuture<Void>();
+        session =
+                NodeSession.open(
+                        quorum,
+                        channels,
+                        controller,
+                        registration,
+                        () -> replicaManager.visibleIndex(quorum.image()),
+                        config.getLong("broker.session.timeout.ms"),
+                        reason -> {
+                            rejected.completeExceptionally(
+                                    new StartupException(
+                                            ExitReason.FAILURE,
+                                            "the cluster rejected this node: " + reason));
+                            failure.complete(reason);
+                        });
+        quorum.onPublished((before, after) -> {
+            if (!after.topicChangesSince(before).isEmpty()) {
+                session.reportVisible();
+            }
+        });
+        try {
+            var fatalError =
+                    failure.thenAccept(reason -> {
+                        throw new StartupException(ExitReason.FAILURE, reason);
+                    });
+            CompletableFuture.anyOf(session.registered(), rejected, fatalError).join();
+            onRegistered();
+        } catch (CompletionException failed) {
+            throw failed.getCause() instanceof StartupException rejection ? rejection : failed;
+        }
+    }
+
+    /// Returns a view of how far the metadata has propagated to the other nodes.
+    MetadataPropagation metadataPropagation() {
+        return new MetadataPropagation() {
+            @Override
+            public CompletableFuture<Boolean> await(long index, long waitMsMax) {
+                return hasLivePeers(quorum.image())
+                        ? session.awaitVisible(index, waitMsMax)
+                        : SINGLE_NODE.await(index, waitMsMax);
+            }
+
+            @Override
+            public boolean isRecentlyDisconnected(NodeImage node) {
+                var address = node.clusterAddress();
+                return link.isPresent()
+                        && address != null
+                        && node.id() != config.nodeId()
+                        && channels.get().isRecentlyDisconnected(new PeerAddress(address.host(), address.port()));
+            }
+        };
+    }
+
+    private boolean hasLivePeers(ClusterImage image) {
+        return image.nodes().values().stream().anyMatch(this::isLivePeer);
+    }
+
+    private boolean isLivePeer(NodeImage node) {
+        return node.id() != config.nodeId() && !node.fenced();
+    }
+
+    /// Performs a controlled shutdown if other nodes are alive: transfers partition leadership
+    /// first, and then quorum leadership. Clients are served meanwhile.
+    void controlledShutdown(boolean hasClients) {
+        var currentSession = session;
+        if (currentSession != null
+                && config.getBoolean("controlled.shutdown.enable")
+                && hasLivePeers(quorum.image())) {
+            boolean leadsPartitions = LeadershipCounts.pendingTransfers(config.nodeId(), quorum.image()) > 0;
+            awaitLeadershipTransfer(currentSession.shutDown(CONTROLLED_SHUTDOWN_MS_MAX), leadsPartitions && hasClients ? DRAIN_MS : 0);
+            quorum.transferLeadership().join();
+        }
+    }
+
+    /// Waits for the leadership transfer. Stops waiting if the quorum stays without a leader, as
+    /// when all nodes stop at once.
+    private void awaitLeadershipTransfer(CompletableFuture<Void> transferred, long drainMs) {
+        long leaderSeenNanos = System.nanoTime();
+        try {
+            while (!transferred.isDone()) {
+                if (quorum.leaderId().isPresent()) {
+                    leaderSeenNanos = System.nanoTime();
+                } else if (System.nanoTime() - leaderSeenNanos > LEADERLESS_NANOS_MAX) {
+                    LOGGER.atInfo().log("skipping controlled shutdown: the metadata quorum has no leader");
+                    return;
+                }
+                TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MS);
+            }
+            TimeUnit.MILLISECONDS.sleep(drainMs);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public void close() {
+        if (replication != null) {
+            replication.close();
+        }
+        if (session != null) {
+            session.close();
+        }
+        controller.close();
+    }
+}

@@ -1,0 +1,117 @@
+package io.moldau.broker.app;
+
+import io.moldau.broker.api.security.SaltedPasswords;
+import io.moldau.broker.config.InitialUser;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.ImageListener;
+import io.moldau.metadata.MetadataCommand.EnsureUser;
+import io.moldau.metadata.Outcome;
+import io.moldau.metadata.SaltedCredential;
+import io.moldau.metadata.UserImage;
+import io.moldau.quorum.MetadataQuorum;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Creates the users that the node was started with, as soon as the cluster's feature level
+/// supports users.
+final class InitialUserCreator implements ImageListener {
+    private static final Logger LOGGER = LoggerFactory.getLogger(InitialUserCreator.class);
+
+    /// A new cluster reaches that feature level shortly after its first node has registered.
+    private static final long TIMEOUT_MS = 10_000;
+
+    private static final int ITERATIONS = 8192;
+
+    private final MetadataQuorum quorum;
+    private final List<UserImage> users;
+    private final AtomicBoolean submitted = new AtomicBoolean();
+    private final CompletableFuture<Void> completed = new CompletableFuture<>();
+
+    private InitialUserCreator(MetadataQuorum quorum, List<UserImage> users) {
+        this.quorum = quorum;
+        this.users = users;
+    }
+
+    /// Creates the users and waits for the result. If the cluster's feature level does not support
+    /// users yet, logs a warning and returns at once; they are created when the level is raised.
+    static void ensure(MetadataQuorum quorum, List<UserImage> users) {
+        if (users.isEmpty()) {
+            return;
+        }
+        var creator = new InitialUserCreator(quorum, users);
+        quorum.follow(creator::maybeCreateUsers, creator);
+        if (!quorum.image().isNew() && !creator.submitted.get()) {
+            LOGGER.atWarn()
+                    .log(
+                            "initial users are not created until every node runs this version and 'moldau cluster upgrade finalize' has been run");
+            return;
+        }
+        creator.completed.completeOnTimeout(null, TIMEOUT_MS, TimeUnit.MILLISECONDS).join();
+    }
+
+    /// Creates the users of a new cluster. Does nothing if the cluster has users, so that a joining
+    /// node does not recreate a deleted user.
+    static void seed(MetadataQuorum quorum, List<InitialUser> initial) {
+        if (!quorum.image().users().isEmpty()) {
+            return;
+        }
+        var credentials = new TreeMap<String, Map<ScramMechanism, SaltedCredential>>();
+        for (var user : initial) {
+            var mechanism = ScramMechanism.fromMechanismName(user.mechanism());
+            var password = user.password().value().getBytes(StandardCharsets.UTF_8);
+            credentials
+                    .computeIfAbsent(user.name(), _ -> new HashMap<>())
+                    .put(mechanism, SaltedPasswords.credential(mechanism, ITERATIONS, password));
+        }
+        ensure(
+                quorum,
+                credentials.entrySet().stream()
+                        .map(user ->
+                                new UserImage(user.getKey(), Map.copyOf(user.getValue()), false))
+                        .toList());
+    }
+
+    @Override
+    public void onImageChanged(ClusterImage before, ClusterImage after) {
+        maybeCreateUsers(after);
+    }
+
+    private void maybeCreateUsers(ClusterImage image) {
+        if (image.featureLevel() >= ClusterImage.SECURITY_LEVEL
+                && submitted.compareAndSet(false, true)) {
+            var _ =
+                    CompletableFuture.allOf(
+                                    users.stream()
+                                            .map(this::create)
+                                            .toArray(CompletableFuture<?>[]::new))
+                            .whenComplete((_, _) -> completed.complete(null));
+        }
+    }
+
+    private CompletableFuture<?> create(UserImage user) {
+        return quorum.submit(new EnsureUser(user))
+                .whenComplete((outcome, error) -> {
+                    if (error != null) {
+                        logFailure(user, error.getMessage());
+                    } else if (outcome instanceof Outcome.Rejected(_, var message)) {
+                        logFailure(user, message);
+                    }
+                });
+    }
+
+    private static void logFailure(UserImage user, String reason) {
+        LOGGER.atError()
+                .addKeyValue("user", user.name())
+                .addKeyValue("reason", reason)
+                .log("failed to create an initial user; restart the node to retry");
+    }
+}

@@ -1,0 +1,73 @@
+package io.moldau.broker.app;
+
+import io.moldau.broker.config.ClusterConfig;
+import io.moldau.peer.PeerAddress;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Resolves the bind address and the advertised address of this node's port between nodes.
+record LocalPeerAddress(ClusterConfig settings) {
+    private static final Logger LOGGER = LoggerFactory.getLogger(LocalPeerAddress.class);
+
+    InetSocketAddress bindAddress() {
+        var listen = settings.listen();
+        return isWildcard()
+                ? new InetSocketAddress(listen.port())
+                : new InetSocketAddress(listen.host(), listen.port());
+    }
+
+    boolean isOpenToOtherMachines() {
+        var address = bindAddress().getAddress();
+        return address != null && !address.isLoopbackAddress();
+    }
+
+    private boolean isWildcard() {
+        var host = settings.listen().host();
+        return host.isEmpty() || host.equals("0.0.0.0") || host.equals("::");
+    }
+
+    /// Returns the advertised address if the settings determine a host.
+    ///
+    /// @param port the bound port, which the operating system may have chosen
+    Optional<PeerAddress> fromSettings(int port) {
+        var host = isWildcard() ? settings.host() : Optional.of(settings.listen().host());
+        return host.map(name -> new PeerAddress(name, port));
+    }
+
+    /// Returns the advertised address. The stored host is kept if the port is bound to all
+    /// interfaces or the join addresses still contain that host; otherwise the settings determine
+    /// it.
+    PeerAddress advertised(Optional<PeerAddress> stored, int port) {
+        var storedHost =
+                stored
+                        .map(PeerAddress::host)
+                        .filter(host ->
+                                isWildcard()
+                                        || joinAddresses().stream().anyMatch(address -> address.host().equals(host)));
+        return storedHost
+                .map(host -> new PeerAddress(host, port))
+                .or(() -> fromSettings(port))
+                .orElseGet(() -> new PeerAddress(localHost(), port));
+    }
+
+    /// Returns the addresses in `cluster.join`, or the controller addresses in Kafka's settings.
+    List<PeerAddress> joinAddresses() {
+        return settings.join().stream()
+                .map(address -> new PeerAddress(address.host(), address.port()))
+                .toList();
+    }
+
+    private static String localHost() {
+        try {
+            return InetAddress.getLocalHost().getHostAddress();
+        } catch (UnknownHostException e) {
+            LOGGER.atDebug().setCause(e).log("cannot resolve the local host name; using 127.0.0.1");
+            return "127.0.0.1";
+        }
+    }
+}

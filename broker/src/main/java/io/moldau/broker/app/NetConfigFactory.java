@@ -1,0 +1,49 @@
+package io.moldau.broker.app;
+
+import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.ListenerOptions;
+import io.moldau.broker.net.ListenerConfig;
+import io.moldau.broker.net.NetConfig;
+import io.moldau.broker.net.RequestLimits;
+import io.moldau.broker.security.DynamicListenerSecurity;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Derives the socket server's configuration from the broker settings.
+final class NetConfigFactory {
+    private NetConfigFactory() {}
+
+    /// @param security the security state of each listener, in the order of the `listeners` setting
+    static NetConfig netConfig(BrokerConfig config, List<DynamicListenerSecurity> security) {
+        var listeners = new ArrayList<ListenerConfig>();
+        for (var spec : config.listeners()) {
+            var options = new ListenerOptions(config, spec);
+            listeners.add(
+                    new ListenerConfig(
+                            spec.name(),
+                            spec.host(),
+                            spec.port(),
+                            options.maxConnections().orElse(Integer.MAX_VALUE),
+                            Math.min(
+                                    options.networkThreads().orElse(0),
+                                    NetConfig.defaultNetworkThreads()),
+                            security.get(listeners.size())));
+        }
+        long queuedBytes = config.getLong("queued.max.request.bytes");
+        return new NetConfig(
+                listeners,
+                Math.min(config.getInt("num.network.threads"), NetConfig.defaultNetworkThreads()),
+                config.getInt("socket.request.max.bytes"),
+                queuedBytes > 0 ? queuedBytes : NetConfig.defaultQueuedRequestBytes(),
+                Math.min(
+                        config.getInt("max.connections"),
+                        FileDescriptors.forConnections(FileDescriptors.limit())),
+                config.getInt("max.connections.per.ip"),
+                config.connectionsPerIpOverrides(),
+                config.getLong("connections.max.idle.ms"),
+                config.getInt("socket.send.buffer.bytes"),
+                config.getInt("socket.receive.buffer.bytes"),
+                config.getInt("socket.listen.backlog.size"),
+                RequestLimits.read(config::getInt));
+    }
+}

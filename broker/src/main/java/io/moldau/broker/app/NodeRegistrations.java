@@ -1,0 +1,72 @@
+package io.moldau.broker.app;
+
+import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.NodeRole;
+import io.moldau.broker.net.BoundListener;
+import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.NodeAddress;
+import io.moldau.metadata.NodeEndpoint;
+import io.moldau.peer.PeerAddress;
+import io.moldau.quorum.session.NodeRegistration;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.Uuid;
+
+/// Builds this node's registration once its ports are bound.
+final class NodeRegistrations {
+    private NodeRegistrations() {}
+
+    /// @param directoryId the id of the node's metadata directory
+    /// @param clean whether the node still has all records that it acknowledged
+    static NodeRegistration of(
+            BrokerConfig config,
+            List<BoundListener> listeners,
+            Uuid directoryId,
+            PeerAddress clusterAddress,
+            boolean clean,
+            List<MetadataCommand> beforeSession) {
+        return new NodeRegistration(
+                config.nodeId(),
+                Uuid.randomUuid(),
+                directoryId,
+                config.role() == NodeRole.CONTROLLER
+                        ? List.of(controllerEndpoint(config, clusterAddress))
+                        : endpoints(config, listeners),
+                new NodeAddress(clusterAddress.host(), clusterAddress.port()),
+                config.rack().orElse(null),
+                clean,
+                beforeSession);
+    }
+
+    private static NodeEndpoint controllerEndpoint(BrokerConfig config, PeerAddress address) {
+        return new NodeEndpoint(
+                NodeEndpoint.CONTROLLER_ONLY,
+                address.host(),
+                address.port(),
+                config.controllerListeners().getFirst().securityProtocol());
+    }
+
+    /// Returns the advertised endpoint of each listener. A listener that is bound to all interfaces
+    /// and has no advertised address gets an empty host. This node then advertises the address that
+    /// the client connected to, and other nodes advertise the host by which they know this node.
+    private static List<NodeEndpoint> endpoints(
+            BrokerConfig config, List<BoundListener> listeners) {
+        List<NodeEndpoint> endpoints = new ArrayList<>();
+        for (int i = 0; i < config.listeners().size(); i++) {
+            var spec = config.listeners().get(i);
+            var bound = listeners.get(i);
+            var advertised = spec.advertised();
+            endpoints.add(
+                    new NodeEndpoint(
+                            spec.name(),
+                            advertised.map(address -> address.host()).orElse(boundHost(spec.host())),
+                            advertised.map(address -> address.port()).orElse(bound.port()),
+                            spec.securityProtocol()));
+        }
+        return List.copyOf(endpoints);
+    }
+
+    private static String boundHost(String host) {
+        return host.equals("0.0.0.0") || host.equals("::") ? "" : host;
+    }
+}

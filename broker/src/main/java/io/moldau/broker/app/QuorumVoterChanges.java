@@ -1,0 +1,101 @@
+package io.moldau.broker.app;
+
+import io.moldau.broker.api.cluster.VoterChanges;
+import io.moldau.broker.config.CommonSettings;
+import io.moldau.metadata.MetadataCommand.SetObserverOnly;
+import io.moldau.quorum.bootstrap.MembershipService;
+import io.moldau.quorum.bootstrap.MembershipService.Change;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Executes the changes of the quorum's membership that clients request.
+///
+/// @param cluster provides the membership service once the port between nodes is open
+record QuorumVoterChanges(ClusterMembership cluster) implements VoterChanges {
+    private static final Result STANDALONE =
+            new Result(
+                    Errors.INVALID_REQUEST,
+                    "The node is standalone: its port between nodes is not open.");
+
+    @Override
+    public CompletableFuture<Result> addVoter(int nodeId, Optional<Uuid> directoryId) {
+        boolean isVoter =
+                cluster.quorum().membership().voters().stream()
+                        .anyMatch(voter -> voter.nodeId() == nodeId);
+        if (!isVoter && CommonSettings.isBrokerOnly(nodeId, cluster.quorum().image())) {
+            return CompletableFuture.completedFuture(
+                    new Result(
+                            Errors.INVALID_REQUEST,
+                            ("Node %s has process.roles=broker and cannot vote; restart it with"
+                                            + " process.roles=broker,controller first.")
+                                    .formatted(nodeId)));
+        }
+        return withObserverOnly(nodeId, false, () -> change(Change.PROMOTE, nodeId, directoryId));
+    }
+
+    @Override
+    public CompletableFuture<Result> removeVoter(int nodeId, Optional<Uuid> directoryId) {
+        return withObserverOnly(nodeId, true, () -> change(Change.DEMOTE, nodeId, directoryId));
+    }
+
+    /// Commits the node's observer-only flag before the change, so that the controller, which
+    /// maintains the number of voters, does not undo it. Restores the flag if the change returns an
+    /// error.
+    private CompletableFuture<Result> withObserverOnly(
+            int nodeId, boolean observerOnly, Supplier<CompletableFuture<Result>> change) {
+        var node = cluster.quorum().image().node(nodeId);
+        if (node == null || node.observerOnly() == observerOnly) {
+            return change.get();
+        }
+        return cluster.quorum()
+                .submit(new SetObserverOnly(nodeId, observerOnly))
+                .thenCompose(_ -> change.get())
+                .thenCompose(result ->
+                        result.error() == Errors.NONE
+                                ? CompletableFuture.completedFuture(result)
+                                : cluster.quorum()
+                                        .submit(new SetObserverOnly(nodeId, !observerOnly))
+                                        .thenApply(_ -> result));
+    }
+
+    @Override
+    public CompletableFuture<Result> removeMember(int nodeId) {
+        boolean isMember =
+                new QuorumMembers(cluster.quorum(), cluster.self())
+                        .all().stream().anyMatch(peer -> peer.nodeId() == nodeId);
+        return isMember
+                ? change(Change.REMOVE, nodeId, Optional.empty())
+                : CompletableFuture.completedFuture(new Result(Errors.NONE, ""));
+    }
+
+    private CompletableFuture<Result> change(
+            Change change, int nodeId, Optional<Uuid> directoryId) {
+        return cluster.membershipService()
+                .map(membership -> executeAsync(membership, change, nodeId, directoryId))
+                .orElseGet(() -> CompletableFuture.completedFuture(STANDALONE));
+    }
+
+    /// Runs the change on its own thread: it waits for other nodes and must not block a network
+    /// thread.
+    private static CompletableFuture<Result> executeAsync(
+            MembershipService membership, Change change, int nodeId, Optional<Uuid> directoryId) {
+        var result = new CompletableFuture<Result>();
+        Thread.ofVirtual()
+                .name("member-change")
+                .start(() -> {
+                    try {
+                        var response = membership.change(change, nodeId, directoryId);
+                        result.complete(
+                                new Result(
+                                        Errors.forCode((short) response.getError()),
+                                        response.getMessage()));
+                    } catch (RuntimeException | Error error) {
+                        result.completeExceptionally(error);
+                    }
+                });
+        return result;
+    }
+}

@@ -1,0 +1,50 @@
+package io.moldau.broker.app;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Determines whether the last shutdown may have lost records that this node had acknowledged.
+///
+/// A process crash loses nothing: written data is in the page cache and reaches the disk
+/// eventually. Only a machine failure can lose the tail of a log. The kernel's boot id
+/// distinguishes the two cases. Without a boot id, every unclean shutdown counts as data loss.
+final class UncleanShutdownDetector {
+    private static final Logger LOGGER = LoggerFactory.getLogger(UncleanShutdownDetector.class);
+    private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
+    private static final String FILE = "boot.id";
+
+    private UncleanShutdownDetector() {}
+
+    /// @param cleanShutdown whether the logs were shut down cleanly
+    /// @return true if no data was lost since the node last ran
+    static boolean isDataIntact(Path directory, boolean cleanShutdown) {
+        try {
+            if (!Files.isReadable(BOOT_ID)) {
+                return cleanShutdown;
+            }
+            var bootId = Files.readString(BOOT_ID).strip();
+            var file = directory.resolve(FILE);
+            boolean sameBoot = Files.exists(file) && Files.readString(file).strip().equals(bootId);
+            return cleanShutdown || sameBoot;
+        } catch (IOException e) {
+            LOGGER.atWarn().setCause(e).log("failed to read the boot id; cannot determine whether the machine was restarted");
+            return cleanShutdown;
+        }
+    }
+
+    /// Stores the current boot id. Must be called only after the registration has reported any data
+    /// loss to the cluster: a node that is killed before that must report it again.
+    static void recordBootId(Path directory) {
+        try {
+            if (Files.isReadable(BOOT_ID)) {
+                Files.writeString(
+                        directory.resolve(FILE), Files.readString(BOOT_ID).strip() + "\n");
+            }
+        } catch (IOException e) {
+            LOGGER.atWarn().setCause(e).log("failed to store the boot id");
+        }
+    }
+}

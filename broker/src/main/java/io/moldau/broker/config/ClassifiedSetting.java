@@ -1,0 +1,19 @@
+package io.moldau.broker.config;
+
+import java.util.Optional;
+
+/// One configured setting or environment variable, and its effect.
+///
+/// @param value as the operator wrote it; empty if it is or may be a secret
+/// @param source the settings file, `--override`, or the name of an environment variable
+public record ClassifiedSetting(
+        String name, Optional<String> value, String source, SettingEffect effect) {
+
+    public boolean isFromFile() {
+        return source.equals(StaticSettings.FILE);
+    }
+
+    Optional<String> message(SettingEffect.Status status) {
+        return effect.status() == status ? effect.message(name) : Optional.empty();
+    }
+}

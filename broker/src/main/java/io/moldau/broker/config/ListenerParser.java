@@ -1,0 +1,231 @@
+package io.moldau.broker.config;
+
+import io.moldau.broker.config.definition.HostPort;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+
+/// Parses and validates `listeners`, `advertised.listeners` and `listener.security.protocol.map`,
+/// which depend on each other.
+final class ListenerParser {
+    private static final Pattern ENDPOINT =
+            Pattern.compile(
+                    "([^:/\\s]+)://(?:\\[([0-9a-fA-F:.%\\w]*)\\]|([^:\\[\\]\\s/]*)):(\\d+)");
+
+    /// One `NAME://host:port` entry of a listener list.
+    record Entry(String name, String host, int port) {}
+
+    private ListenerParser() {}
+
+    static List<ListenerSpec> read(
+            List<String> listeners,
+            List<String> advertised,
+            String protocolMap,
+            List<String> controllerNames,
+            NodeRole role) {
+        Set<String> controllers = new HashSet<>();
+        controllerNames.forEach(name -> controllers.add(upperCase(name)));
+        Map<String, Entry> bound = boundByName(listeners);
+        checkPorts(bound);
+        if (role == NodeRole.CONTROLLER
+                && !bound.isEmpty()
+                && controllers.containsAll(bound.keySet())) {
+            return List.of();
+        }
+        Map<String, Entry> advertisedEntries = advertisedByName(advertised, bound, controllers);
+        Map<String, SecurityProtocol> protocols = protocols(protocolMap);
+
+        List<ListenerSpec> specs = new ArrayList<>();
+        for (Entry entry : bound.values()) {
+            if (!controllers.contains(entry.name())) {
+                specs.add(spec(entry, protocolOf(entry.name(), protocols), advertisedEntries));
+            }
+        }
+        if (specs.isEmpty()) {
+            throw new InvalidSettingException(
+                    "There is no client listener: listeners="
+                            + String.join(",", listeners)
+                            + " is empty or has only controller listeners; add one such as PLAINTEXT://:9092, or set process.roles=controller.");
+        }
+        return List.copyOf(specs);
+    }
+
+    /// Returns the controller listeners that this node binds, in the order of `controllerNames`.
+    static List<ListenerSpec> readControllers(
+            List<String> listeners,
+            List<String> advertised,
+            String protocolMap,
+            List<String> controllerNames) {
+        List<String> names = controllerNames.stream().map(ListenerParser::upperCase).toList();
+        Map<String, Entry> bound = boundByName(listeners);
+        // A controller may share advertised.listeners with the brokers.
+        List<String> controllerAdvertised =
+                advertised.stream()
+                        .filter(text -> names.contains(parse("advertised.listeners", text).name()))
+                        .toList();
+        Map<String, Entry> advertisedEntries = advertisedByName(controllerAdvertised, bound, Set.copyOf(names));
+        return names.stream()
+                .filter(bound::containsKey)
+                .map(name -> spec(bound.get(name), controllerProtocol(name, protocolMap), advertisedEntries))
+                .toList();
+    }
+
+    /// As in Kafka, a controller listener that is not in the map uses `PLAINTEXT`.
+    static SecurityProtocol controllerProtocol(String listener, String protocolMap) {
+        String name = upperCase(listener);
+        Map<String, SecurityProtocol> protocols = protocols(protocolMap);
+        return protocols.containsKey(name) || SecurityProtocol.names().contains(name)
+                ? protocolOf(name, protocols)
+                : SecurityProtocol.PLAINTEXT;
+    }
+
+    private static ListenerSpec spec(
+            Entry entry, SecurityProtocol protocol, Map<String, Entry> advertisedEntries) {
+        Optional<HostPort> advertised =
+                Optional.ofNullable(advertisedEntries.get(entry.name()))
+                        .map(advertisedEntry -> new HostPort(advertisedEntry.host(), advertisedEntry.port()));
+        return new ListenerSpec(entry.name(), protocol, entry.host(), entry.port(), advertised);
+    }
+
+    private static Map<String, Entry> boundByName(List<String> listeners) {
+        Map<String, Entry> byName = new LinkedHashMap<>();
+        for (String text : listeners) {
+            Entry entry = parse("listeners", text);
+            if (byName.putIfAbsent(entry.name(), entry) != null) {
+                throw new InvalidSettingException(
+                        "listeners names "
+                                + entry.name()
+                                + " twice; each listener needs a unique name.");
+            }
+        }
+        return byName;
+    }
+
+    /// Rejects two listeners on the same port, unless they bind different addresses.
+    private static void checkPorts(Map<String, Entry> bound) {
+        Map<Integer, List<Entry>> byPort = new HashMap<>();
+        for (Entry entry : bound.values()) {
+            List<Entry> others = byPort.computeIfAbsent(entry.port(), _ -> new ArrayList<>());
+            for (Entry other : others) {
+                if (entry.port() != 0 && overlap(entry.host(), other.host())) {
+                    throw new InvalidSettingException(
+                            "listeners assigns port "
+                                    + entry.port()
+                                    + " to both "
+                                    + other.name()
+                                    + " and "
+                                    + entry.name()
+                                    + "; each listener needs its own port.");
+                }
+            }
+            others.add(entry);
+        }
+    }
+
+    private static boolean overlap(String host, String other) {
+        return HostPort.isWildcard(host) || HostPort.isWildcard(other) || host.equalsIgnoreCase(other);
+    }
+
+    private static Map<String, Entry> advertisedByName(
+            List<String> advertised, Map<String, Entry> bound, Set<String> controllers) {
+        Map<String, Entry> byName = new LinkedHashMap<>();
+        for (String text : advertised) {
+            Entry entry = parse("advertised.listeners", text);
+            if (HostPort.isWildcard(entry.host()) && !entry.host().isEmpty()) {
+                throw new InvalidSettingException(
+                        "advertised.listeners cannot be "
+                                + text
+                                + ": clients cannot connect to a wildcard address; use a host name or address that they can reach.");
+            }
+            if (byName.putIfAbsent(entry.name(), entry) != null) {
+                throw new InvalidSettingException(
+                        "advertised.listeners names " + entry.name() + " twice.");
+            }
+            if (!bound.containsKey(entry.name()) && !controllers.contains(entry.name())) {
+                throw new InvalidSettingException(
+                        "advertised.listeners names "
+                                + entry.name()
+                                + ", which is not in listeners; listeners has "
+                                + String.join(", ", bound.keySet())
+                                + ".");
+            }
+        }
+        // An empty host is equivalent to having no advertised address.
+        byName.values().removeIf(entry -> entry.host().isEmpty());
+        return byName;
+    }
+
+    private static Map<String, SecurityProtocol> protocols(String map) {
+        Map<String, SecurityProtocol> protocols = new HashMap<>();
+        for (String pair : map.split(",", -1)) {
+            if (pair.isBlank()) {
+                continue;
+            }
+            int colon = pair.lastIndexOf(':');
+            String protocol = pair.substring(colon + 1).strip();
+            if (colon < 1 || !SecurityProtocol.names().contains(upperCase(protocol))) {
+                throw new InvalidSettingException(
+                        "listener.security.protocol.map has the invalid entry "
+                                + pair.strip()
+                                + ": an entry is NAME:PROTOCOL, and the protocols are "
+                                + String.join(", ", SecurityProtocol.names())
+                                + ".");
+            }
+            protocols.put(
+                    upperCase(pair.substring(0, colon).strip()),
+                    SecurityProtocol.forName(upperCase(protocol)));
+        }
+        return protocols;
+    }
+
+    private static SecurityProtocol protocolOf(
+            String name, Map<String, SecurityProtocol> protocols) {
+        SecurityProtocol mapped = protocols.get(name);
+        if (mapped != null) {
+            return mapped;
+        }
+        if (SecurityProtocol.names().contains(name)) {
+            return SecurityProtocol.forName(name);
+        }
+        throw new InvalidSettingException(
+                "Listener "
+                        + name
+                        + " has no security protocol: add "
+                        + name
+                        + ":PLAINTEXT to listener.security.protocol.map.");
+    }
+
+    static Entry parse(String setting, String text) {
+        Matcher parts = ENDPOINT.matcher(text.strip());
+        if (!parts.matches() || parts.group(4).length() > 5) {
+            throw invalidEntry(setting, text);
+        }
+        int port = Integer.parseInt(parts.group(4));
+        if (port > 65535) {
+            throw invalidEntry(setting, text);
+        }
+        String host = parts.group(2) != null ? parts.group(2) : parts.group(3);
+        return new Entry(upperCase(parts.group(1)), host, port);
+    }
+
+    private static InvalidSettingException invalidEntry(String setting, String text) {
+        return new InvalidSettingException(
+                setting
+                        + " has the invalid entry '"
+                        + text
+                        + "': the format is NAME://host:port, such as PLAINTEXT://:9092.");
+    }
+
+    private static String upperCase(String name) {
+        return name.toUpperCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,93 @@
+package io.moldau.broker.config.definition;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.config.ConfigDef.LambdaValidator;
+import org.apache.kafka.common.config.ConfigDef.Validator;
+import org.apache.kafka.common.config.ConfigException;
+
+/// Parses and validates the addresses in the cluster and admin settings, and defines their default
+/// ports.
+public final class ClusterSettingParser {
+    public static final int CLUSTER_PORT = 9094;
+
+    /// Broker-only nodes use 9700 to 9799, a range that Kafka listeners do not commonly use.
+    public static final int BROKER_PORT_FIRST = 9700;
+
+    public static final int BROKER_PORT_COUNT = 100;
+    public static final int ADMIN_PORT = 9644;
+    public static final String NONE = "none";
+    public static final String REPLACE_AFTER = "quorum.voter.replace.after.ms";
+    public static final String REPLACE_AFTER_WITH_UNIT = "quorum.voter.replace.after";
+    public static final List<String> TLS =
+            List.of("cluster.tls.certificate", "cluster.tls.key", "cluster.tls.trusted");
+
+    private static final Pattern HOST_PORT =
+            Pattern.compile("(?:\\[([0-9a-fA-F:.%\\w]+)\\]|([^:\\[\\]\\s/,]*))(?::(\\d{1,5}))?");
+    private static final int PORT_MAX = 65_535;
+
+    static final Validator ADDRESS =
+            LambdaValidator.with(
+                    (name, value) -> checkAddress(name, (String) value, CLUSTER_PORT), () -> "HOST:PORT");
+
+    static final Validator ADDRESS_OR_NONE =
+            LambdaValidator.with(
+                    (name, value) -> {
+                        if (!NONE.equals(value)) {
+                            checkAddress(name, (String) value, ADMIN_PORT);
+                        }
+                    },
+                    () -> "HOST:PORT or none");
+
+    static final Validator ADDRESSES =
+            LambdaValidator.with(
+                    (name, value) -> checkPeerAddresses(name, (List<?>) value),
+                    () -> "HOST:PORT,HOST:PORT,...");
+
+    private ClusterSettingParser() {}
+
+    private static void checkAddress(String name, String text, int defaultPort) {
+        if (text != null && !text.isEmpty() && parse(text, defaultPort).isEmpty()) {
+            throw new ConfigException(name, text, "Value must be HOST:PORT, such as 10.0.0.1:9094");
+        }
+    }
+
+    private static void checkPeerAddresses(String name, List<?> addresses) {
+        if (addresses == null) {
+            return;
+        }
+        for (Object address : addresses) {
+            boolean hasHost =
+                    parse((String) address, CLUSTER_PORT)
+                            .filter(parsed -> !HostPort.isWildcard(parsed.host()))
+                            .isPresent();
+            if (!hasHost) {
+                throw new ConfigException(
+                        name, address, "Value must be HOST or HOST:PORT, such as 10.0.0.1:9094");
+            }
+        }
+    }
+
+    /// Parses `HOST` or `HOST:PORT`. Returns empty if `text` is not a valid address.
+    public static Optional<HostPort> parse(String text, int defaultPort) {
+        var parts = HOST_PORT.matcher(text.strip());
+        if (!parts.matches() || text.isBlank()) {
+            return Optional.empty();
+        }
+        String host = parts.group(1) != null ? parts.group(1) : parts.group(2);
+        int port = parts.group(3) == null ? defaultPort : Integer.parseInt(parts.group(3));
+        return port > PORT_MAX ? Optional.empty() : Optional.of(new HostPort(host, port));
+    }
+
+    public static List<HostPort> addresses(List<String> texts) {
+        List<HostPort> addresses = new ArrayList<>();
+        for (String text : texts) {
+            parse(text, CLUSTER_PORT)
+                    .filter(parsed -> !addresses.contains(parsed))
+                    .ifPresent(addresses::add);
+        }
+        return List.copyOf(addresses);
+    }
+}

@@ -1,0 +1,113 @@
+package io.moldau.broker.config.definition;
+
+import static io.moldau.broker.config.definition.Setting.ofInt;
+import static io.moldau.broker.config.definition.Setting.withoutDefault;
+
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigDef.LambdaValidator;
+import org.apache.kafka.common.config.ConfigDef.Range;
+import org.apache.kafka.common.config.ConfigException;
+
+/// Defines the settings for client telemetry (KIP-714) and for the export of metrics over OTLP.
+public final class MetricsSettings {
+    private static final Set<String> SCHEMES = Set.of("http", "https");
+
+    private static final ConfigDef.Validator ENDPOINT =
+            LambdaValidator.with(
+                    (name, value) -> checkEndpoint(name, (String) value), () -> "http://host:port");
+
+    private static final List<Setting> GENERAL =
+            List.of(
+                    ofInt(
+                                    "telemetry.max.bytes",
+                                    1024 * 1024,
+                                    "The maximum size of the metrics that a client may send in one PushTelemetry request. Clients send metrics if they match a subscription created with kafka-client-metrics.")
+                            .withValidator(Range.atLeast(1)),
+                    withoutDefault(
+                                    "otel.exporter.otlp.endpoint",
+                                    ConfigDef.Type.STRING,
+                                    "The base URL of an OpenTelemetry collector, such as http://localhost:4318, to which this node exports the metrics of /metrics over HTTP. OTEL_EXPORTER_OTLP_ENDPOINT also sets it.")
+                            .withValidator(ENDPOINT),
+                    withoutDefault(
+                                    "otel.exporter.otlp.metrics.endpoint",
+                                    ConfigDef.Type.STRING,
+                                    "The complete URL for metrics, used unchanged. Overrides otel.exporter.otlp.endpoint.")
+                            .withValidator(ENDPOINT),
+                    withoutDefault(
+                            "otel.metrics.exporter",
+                            ConfigDef.Type.STRING,
+                            "A value that does not list otlp, such as none, turns the export off."),
+                    ofInt(
+                                    "otel.metric.export.interval",
+                                    60_000,
+                                    "The interval between exports to the collector, in milliseconds.")
+                            .withValidator(Range.atLeast(1)));
+
+    public static final List<Setting> ALL =
+            Stream.of(
+                            GENERAL,
+                            exporterOption(
+                                    "headers",
+                                    ConfigDef.Type.PASSWORD,
+                                    "HTTP headers for the collector, as name=value,name=value."),
+                            exporterOption(
+                                    "timeout",
+                                    ConfigDef.Type.STRING,
+                                    "The timeout for connecting to the collector and for its response, in milliseconds; 10000 if not set."),
+                            exporterOption(
+                                    "compression",
+                                    ConfigDef.Type.STRING,
+                                    "The compression of export requests: gzip or none; gzip if not set."),
+                            exporterOption(
+                                    "protocol",
+                                    ConfigDef.Type.STRING,
+                                    "The OTLP transport. Only http/protobuf is supported; any other value is logged and ignored."),
+                            exporterOption(
+                                    "certificate",
+                                    ConfigDef.Type.STRING,
+                                    "A PEM file with the certificates to trust for an https endpoint."),
+                            exporterOption(
+                                    "client.certificate",
+                                    ConfigDef.Type.STRING,
+                                    "A PEM file with the certificate chain to present to the collector."),
+                            exporterOption(
+                                    "client.key",
+                                    ConfigDef.Type.STRING,
+                                    "A PEM file with the PKCS#8 private key for the client certificate."))
+                    .flatMap(List::stream)
+                    .toList();
+
+    private MetricsSettings() {}
+
+    /// Defines an exporter option for all signals and its override for metrics.
+    private static List<Setting> exporterOption(String option, ConfigDef.Type type, String doc) {
+        var general = "otel.exporter.otlp." + option;
+        return List.of(
+                withoutDefault(general, type, doc),
+                withoutDefault("otel.exporter.otlp.metrics." + option, type, "Overrides " + general + "."));
+    }
+
+    private static void checkEndpoint(String name, String value) {
+        if (value == null) {
+            return;
+        }
+        try {
+            var address = new URI(value.replace('_', 'x')); // URI rejects a host such as otel_1.
+            if (address.getHost() != null && SCHEMES.contains(address.getScheme())) {
+                return;
+            }
+        } catch (URISyntaxException malformed) {
+            throw invalidEndpoint(name, value);
+        }
+        throw invalidEndpoint(name, value);
+    }
+
+    private static ConfigException invalidEndpoint(String name, String value) {
+        return new ConfigException(name, value, "Value must be an http or https URL, such as http://host:port");
+    }
+}

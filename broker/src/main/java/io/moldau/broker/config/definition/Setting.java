@@ -1,0 +1,141 @@
+package io.moldau.broker.config.definition;
+
+import java.util.Optional;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigDef.Validator;
+import org.apache.kafka.common.config.ConfigException;
+
+/// The definition of one setting: its name, type, default, valid values and documentation.
+///
+/// @param defaultValue empty if the setting has no default, which Kafka shows as null
+/// @param validator rejects values that have the right type but are invalid
+/// @param documentation the text for DescribeConfigs and `docs/settings.md`; never copied from
+///     Kafka
+/// @param unsupportedFeature the unsupported feature that the setting belongs to, such as "tiered storage";
+///     its value is then stored and described but has no effect. Empty if the setting is honored.
+public record Setting(
+        String name,
+        ConfigDef.Type type,
+        Optional<String> defaultValue,
+        Optional<Validator> validator,
+        String documentation,
+        UpdateMode updateMode,
+        Optional<String> unsupportedFeature) {
+
+    public static Setting ofType(
+            String name, ConfigDef.Type type, Object defaultValue, String documentation) {
+        return new Setting(
+                name,
+                type,
+                Optional.of(defaultValue.toString()),
+                Optional.empty(),
+                documentation,
+                UpdateMode.READ_ONLY,
+                Optional.empty());
+    }
+
+    /// Defines a setting that has no default value.
+    static Setting withoutDefault(String name, ConfigDef.Type type, String documentation) {
+        return new Setting(
+                name,
+                type,
+                Optional.empty(),
+                Optional.empty(),
+                documentation,
+                UpdateMode.READ_ONLY,
+                Optional.empty());
+    }
+
+    /// Defines a broker setting that Moldau does not know. Its value is stored for the plug-ins and
+    /// tools that read it.
+    public static Setting custom(String name) {
+        return withoutDefault(name, ConfigDef.Type.STRING, "");
+    }
+
+    public static Setting ofInt(String name, int defaultValue, String documentation) {
+        return ofType(name, ConfigDef.Type.INT, defaultValue, documentation);
+    }
+
+    static Setting ofLong(String name, long defaultValue, String documentation) {
+        return ofType(name, ConfigDef.Type.LONG, defaultValue, documentation);
+    }
+
+    public static Setting ofBoolean(String name, boolean defaultValue, String documentation) {
+        return ofType(name, ConfigDef.Type.BOOLEAN, defaultValue, documentation);
+    }
+
+    public Setting withValidator(Validator newValidator) {
+        return new Setting(
+                name, type, defaultValue, Optional.of(newValidator), documentation, updateMode, unsupportedFeature);
+    }
+
+    Setting clusterWide() {
+        return new Setting(
+                name,
+                type,
+                defaultValue,
+                validator,
+                documentation,
+                UpdateMode.CLUSTER_WIDE,
+                unsupportedFeature);
+    }
+
+    /// Allows dynamic changes for individual nodes only, because the value refers to a node's files
+    /// or users.
+    Setting perBroker() {
+        return new Setting(
+                name, type, defaultValue, validator, documentation, UpdateMode.PER_BROKER, unsupportedFeature);
+    }
+
+    /// Returns a copy with a different name.
+    public Setting withName(String newName) {
+        return new Setting(newName, type, defaultValue, validator, documentation, updateMode, unsupportedFeature);
+    }
+
+    /// Marks the setting as part of an unsupported feature: its value is stored and described but
+    /// has no effect.
+    public Setting unsupported(String feature) {
+        return new Setting(
+                name, type, defaultValue, validator, documentation, updateMode, Optional.of(feature));
+    }
+
+    public boolean sensitive() {
+        return type == ConfigDef.Type.PASSWORD;
+    }
+
+    /// Parses and validates `text`.
+    ///
+    /// @throws ConfigException if it is invalid; the message has Kafka's format
+    public Object parse(String text) {
+        Object value = ConfigDef.parseType(name, text, valueType());
+        validator.ifPresent(check -> check.ensureValid(name, value));
+        return value;
+    }
+
+    /// Formats a value that [#parse] returned.
+    public String format(Object value) {
+        return ConfigDef.convertToString(value, valueType());
+    }
+
+    /// A class setting is kept as a name until `Plugins` loads it, because `ConfigDef` would not
+    /// search `plugin.path`.
+    private ConfigDef.Type valueType() {
+        return type == ConfigDef.Type.CLASS ? ConfigDef.Type.STRING : type;
+    }
+
+    public Optional<Object> typedDefault() {
+        return defaultValue.map(this::parse);
+    }
+
+    /// Like [#parse], but returns empty if `text` is null or invalid.
+    public Optional<Object> tryParse(String text) {
+        if (text == null) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(parse(text));
+        } catch (ConfigException invalid) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,118 @@
+package io.moldau.broker.disk;
+
+import io.moldau.env.Clock;
+import io.moldau.env.Tasks;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Checks the data directories periodically. Uses a dedicated thread, because disk operations may
+/// block.
+public final class DiskMonitor implements AutoCloseable {
+    private static final Logger LOGGER = LoggerFactory.getLogger(DiskMonitor.class);
+    private static final long CHECK_INTERVAL_MS = 1_000;
+
+    /// A single node delays its reserve file, so that a short trial run does not write one. A node
+    /// of a larger cluster allocates it immediately, because it must persist the metadata that the
+    /// other nodes keep committing.
+    private static final long RESERVE_AFTER_MS = 15_000;
+
+    private final Clock clock;
+    private final BooleanSupplier isSingleNode;
+    private final Consumer<DataDir> listener;
+    private final ScheduledExecutorService executor =
+            Executors.newSingleThreadScheduledExecutor(
+                    Thread.ofPlatform().name("disk-watch").daemon(true).factory());
+    private final long startMs;
+
+    private DiskMonitor(Clock clock, BooleanSupplier isSingleNode, Consumer<DataDir> listener) {
+        this.isSingleNode = isSingleNode;
+        this.clock = clock;
+        this.listener = listener;
+        this.startMs = nowMs();
+    }
+
+    /// @param listener called on the monitor thread when a directory's online state or space level
+    ///     changes
+    public static DiskMonitor start(
+            List<DataDir> directories, Clock clock, Consumer<DataDir> listener) {
+        return start(directories, clock, () -> true, listener, () -> {});
+    }
+
+    /// Starts checking the directories.
+    ///
+    /// @param isSingleNode returns true if the cluster has no other node
+    /// @param extraCheck an additional check that runs at the same interval
+    public static DiskMonitor start(
+            List<DataDir> directories,
+            Clock clock,
+            BooleanSupplier isSingleNode,
+            Consumer<DataDir> listener,
+            Runnable extraCheck) {
+        var monitor = new DiskMonitor(clock, isSingleNode, listener);
+        for (var directory : directories) {
+            directory.setCheckScheduler(() -> monitor.scheduleCheck(directory));
+        }
+        var _ =
+                monitor.executor.scheduleWithFixedDelay(
+                        () -> {
+                            directories.forEach(monitor::checkSafely);
+                            Tasks.runSafely(extraCheck, LOGGER, "periodic check failed");
+                        },
+                        0,
+                        CHECK_INTERVAL_MS,
+                        TimeUnit.MILLISECONDS);
+        return monitor;
+    }
+
+    private long nowMs() {
+        return TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos());
+    }
+
+    private void scheduleCheck(DataDir directory) {
+        try {
+            executor.execute(() -> checkSafely(directory));
+        } catch (RejectedExecutionException stopping) {
+            LOGGER.atDebug().setCause(stopping).log("skipped data directory check: the disk monitor is closed");
+        }
+    }
+
+    private void checkSafely(DataDir directory) {
+        Tasks.runSafely(() -> check(directory), LOGGER, "data directory check failed");
+    }
+
+    private void check(DataDir directory) {
+        long nowMs = nowMs();
+        try {
+            if (directory.check(nowMs)) {
+                logState(directory);
+                listener.accept(directory);
+            }
+            if (nowMs - startMs >= RESERVE_AFTER_MS || !isSingleNode.getAsBoolean()) {
+                directory.allocateReserve();
+            }
+        } catch (RejectedExecutionException stopping) {
+            LOGGER.atDebug().setCause(stopping).log("skipped data directory notification: the node is shutting down");
+        }
+    }
+
+    private static void logState(DataDir directory) {
+        var problem = directory.problem();
+        if (problem.isEmpty()) {
+            LOGGER.atInfo().addKeyValue("directory", directory).log("data directory is healthy again");
+        } else {
+            LOGGER.atError().log(problem);
+        }
+    }
+
+    @Override
+    public void close() {
+        executor.shutdownNow();
+    }
+}

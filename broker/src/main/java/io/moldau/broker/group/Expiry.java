@@ -1,7 +1,0 @@
-package io.moldau.broker.group;
-
-/// The offsets of a group that will expire soon unless a member subscribes to their topics.
-///
-/// @param offsets the number of offsets
-/// @param leftMs the time until the first of them expires
-public record Expiry(String groupId, int offsets, long leftMs) {}

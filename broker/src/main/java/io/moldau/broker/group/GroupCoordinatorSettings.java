@@ -1,0 +1,157 @@
+package io.moldau.broker.group;
+
+import io.moldau.broker.group.consumer.Assignors;
+import io.moldau.broker.group.consumer.ConsumerGroupSettings;
+import io.moldau.broker.group.consumer.MigrationPolicy;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
+
+/// The broker settings of the group coordinator.
+///
+/// @param maxSize the maximum number of members of a classic group
+/// @param offsetsRetentionMs how long the offsets of an empty group are retained
+/// @param maxBytes the maximum size of the member metadata and assignments of a classic group
+/// @param consumers the defaults for consumer groups, which group configs can override
+public record GroupCoordinatorSettings(
+        int minSessionTimeoutMs,
+        int maxSessionTimeoutMs,
+        int initialRebalanceDelayMs,
+        int maxSize,
+        int offsetMetadataMaxBytes,
+        long offsetsRetentionMs,
+        long offsetsRetentionCheckIntervalMs,
+        ConsumerGroupSettings consumers,
+        int maxBytes) {
+
+    /// The maximum number of issued but unused member ids per group. Above it a joining client gets
+    /// a retriable error. An unused id expires after the session timeout.
+    static final int PENDING_MEMBERS_MAX = 10_000;
+
+    private static final int DEFAULT_MAX_BYTES = 1_048_588;
+
+    /// A group is saved in one metadata command, which also holds its members' ids and hosts.
+    private static final int LARGEST_MAX_BYTES = 7 << 20;
+
+    /// A new member cannot heartbeat before its first generation, so its failure would not be
+    /// detected during a long rebalance. After this timeout it is removed and must join again.
+    static final int NEW_MEMBER_JOIN_TIMEOUT_MS = (int) TimeUnit.MINUTES.toMillis(5);
+
+    /// Settings with the default `maxBytes`.
+    public GroupCoordinatorSettings(
+            int minSessionTimeoutMs,
+            int maxSessionTimeoutMs,
+            int initialRebalanceDelayMs,
+            int maxSize,
+            int offsetMetadataMaxBytes,
+            long offsetsRetentionMs,
+            long offsetsRetentionCheckIntervalMs,
+            ConsumerGroupSettings consumers) {
+        this(
+                minSessionTimeoutMs,
+                maxSessionTimeoutMs,
+                initialRebalanceDelayMs,
+                maxSize,
+                offsetMetadataMaxBytes,
+                offsetsRetentionMs,
+                offsetsRetentionCheckIntervalMs,
+                consumers,
+                DEFAULT_MAX_BYTES);
+    }
+
+    public static GroupCoordinatorSettings defaults() {
+        return new GroupCoordinatorSettings(
+                6_000,
+                1_800_000,
+                3_000,
+                Integer.MAX_VALUE,
+                4_096,
+                TimeUnit.DAYS.toMillis(7),
+                600_000,
+                ConsumerGroupSettings.defaults());
+    }
+
+    /// Reads the settings by their Kafka names.
+    ///
+    /// @param migration `group.consumer.migration.policy`
+    /// @param assignors `group.consumer.assignors`
+    public static GroupCoordinatorSettings read(
+            ToLongFunction<String> setting, String migration, List<String> assignors) {
+        return new GroupCoordinatorSettings(
+                (int) setting.applyAsLong("group.min.session.timeout.ms"),
+                (int) setting.applyAsLong("group.max.session.timeout.ms"),
+                (int) setting.applyAsLong("group.initial.rebalance.delay.ms"),
+                (int) setting.applyAsLong("group.max.size"),
+                (int) setting.applyAsLong("offset.metadata.max.bytes"),
+                TimeUnit.MINUTES.toMillis(setting.applyAsLong("offsets.retention.minutes")),
+                setting.applyAsLong("offsets.retention.check.interval.ms"),
+                new ConsumerGroupSettings(
+                        (int) setting.applyAsLong("group.consumer.session.timeout.ms"),
+                        (int) setting.applyAsLong("group.consumer.heartbeat.interval.ms"),
+                        (int) setting.applyAsLong("group.consumer.assignment.interval.ms"),
+                        (int) setting.applyAsLong("group.consumer.max.size"),
+                        MigrationPolicy.of(migration),
+                        Assignors.of(assignors)));
+    }
+
+    public GroupCoordinatorSettings withInitialRebalanceDelayMs(int delayMs) {
+        return new GroupCoordinatorSettings(
+                minSessionTimeoutMs,
+                maxSessionTimeoutMs,
+                delayMs,
+                maxSize,
+                offsetMetadataMaxBytes,
+                offsetsRetentionMs,
+                offsetsRetentionCheckIntervalMs,
+                consumers,
+                maxBytes);
+    }
+
+    public GroupCoordinatorSettings withConsumers(ConsumerGroupSettings changed) {
+        return new GroupCoordinatorSettings(
+                minSessionTimeoutMs,
+                maxSessionTimeoutMs,
+                initialRebalanceDelayMs,
+                maxSize,
+                offsetMetadataMaxBytes,
+                offsetsRetentionMs,
+                offsetsRetentionCheckIntervalMs,
+                changed,
+                maxBytes);
+    }
+
+    /// Kafka stores a group in one record of `__consumer_offsets`, so operators raise that topic's
+    /// `max.message.bytes` for large groups. The same setting raises the limit here; it never
+    /// lowers it.
+    public GroupCoordinatorSettings withMaxMessageBytes(int bytes) {
+        return new GroupCoordinatorSettings(
+                minSessionTimeoutMs,
+                maxSessionTimeoutMs,
+                initialRebalanceDelayMs,
+                maxSize,
+                offsetMetadataMaxBytes,
+                offsetsRetentionMs,
+                offsetsRetentionCheckIntervalMs,
+                consumers,
+                Math.clamp(bytes, DEFAULT_MAX_BYTES, LARGEST_MAX_BYTES));
+    }
+
+    /// Describes a size above [#maxBytes] and the remedy.
+    public String sizeExceeded(long bytes) {
+        return "%s bytes exceed the limit of %s; max.message.bytes of __consumer_offsets raises it up to %s"
+                .formatted(bytes, maxBytes, LARGEST_MAX_BYTES);
+    }
+
+    public GroupCoordinatorSettings withMaxSize(int members) {
+        return new GroupCoordinatorSettings(
+                minSessionTimeoutMs,
+                maxSessionTimeoutMs,
+                initialRebalanceDelayMs,
+                members,
+                offsetMetadataMaxBytes,
+                offsetsRetentionMs,
+                offsetsRetentionCheckIntervalMs,
+                consumers,
+                maxBytes);
+    }
+}

@@ -1,0 +1,198 @@
+package io.moldau.broker.group;
+
+import io.moldau.broker.coordinator.CommandWriter;
+import io.moldau.broker.coordinator.CoordinatorOwnership;
+import io.moldau.broker.coordinator.CoordinatorRuntime;
+import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.MetadataCommand.CommitOffsets;
+import io.moldau.metadata.MetadataCommand.DeleteOffsets;
+import io.moldau.metadata.MetadataCommand.TopicPartitions;
+import io.moldau.metadata.MetadataStore;
+import io.moldau.metadata.Outcome;
+import io.moldau.metadata.PartitionId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Commits, deletes and expires the offsets of one coordinator shard's groups. Must be called on
+/// its serial executor.
+final class GroupOffsetProcessor {
+    private static final Logger LOGGER = LoggerFactory.getLogger(GroupOffsetProcessor.class);
+
+    private final GroupCoordinatorShard groupShard;
+    private final CoordinatorRuntime<GroupEntry> runtime;
+    private final CommandWriter<GroupEntry> commandWriter;
+    private final CoordinatorOwnership ownership;
+    private final MetadataStore store;
+
+    GroupOffsetProcessor(
+            GroupCoordinatorShard groupShard,
+            CoordinatorRuntime<GroupEntry> runtime,
+            CommandWriter<GroupEntry> commandWriter,
+            CoordinatorOwnership ownership,
+            MetadataStore store) {
+        this.groupShard = groupShard;
+        this.runtime = runtime;
+        this.commandWriter = commandWriter;
+        this.ownership = ownership;
+        this.store = store;
+    }
+
+    /// Validates and submits an offset commit.
+    ///
+    /// @param supportsMemberEpochs see [GroupCoordinator#commit]
+    CompletableFuture<Outcome> commit(
+            CommitOffsets commit,
+            String memberId,
+            Optional<String> instanceId,
+            int generation,
+            boolean supportsMemberEpochs) {
+        var entry = runtime.get(commit.group());
+        Errors error;
+        if (generation >= 0 && !groupShard.exists(entry)) {
+            error = supportsMemberEpochs ? Errors.GROUP_ID_NOT_FOUND : Errors.ILLEGAL_GENERATION;
+        } else if (!supportsMemberEpochs
+                && entry.group instanceof ConsumerGroupAdapter adapter
+                && adapter.group.offsetFencing().usesMemberEpochs(memberId)) {
+            error = Errors.UNSUPPORTED_VERSION;
+        } else {
+            error = entry.group.validateCommit(commit, memberId, instanceId, generation, groupShard.nowMs());
+        }
+        if (error != Errors.NONE) {
+            runtime.unloadOrSchedule(entry);
+            return reject(entry, error);
+        }
+        return commandWriter.submitWithoutHandoff(entry, withCoordinatorEpoch(entry, commit));
+    }
+
+    /// See [GroupCoordinator#commitInTransaction].
+    CompletableFuture<Outcome> commitInTransaction(
+            CommitOffsets commit,
+            String memberId,
+            Optional<String> instanceId,
+            int generation,
+            Function<CommitOffsets, MetadataCommand> toCommand) {
+        var entry = runtime.get(commit.group());
+        boolean hasNoMember = generation < 0 && memberId.isEmpty() && instanceId.isEmpty();
+        var error = Errors.NONE;
+        if (!hasNoMember) {
+            error =
+                    generation >= 0 && !groupShard.exists(entry)
+                            ? Errors.GROUP_ID_NOT_FOUND
+                            : entry.group.validateTransactionalCommit(
+                                    commit, memberId, instanceId, generation, groupShard.nowMs());
+        }
+        if (error != Errors.NONE) {
+            runtime.unloadOrSchedule(entry);
+            return reject(entry, error);
+        }
+        return commandWriter.submitWithoutHandoff(entry, toCommand.apply(withCoordinatorEpoch(entry, commit)));
+    }
+
+    private static CommitOffsets withCoordinatorEpoch(GroupEntry entry, CommitOffsets commit) {
+        return new CommitOffsets(
+                commit.group(),
+                commit.commitTimestampMs(),
+                commit.expireTimestampMs(),
+                commit.topics(),
+                entry.coordinatorEpoch());
+    }
+
+    /// Processes OffsetDelete. Topics that the group subscribes to are rejected.
+    ///
+    /// @return the errors by topic, or a top-level error under the key `""`
+    CompletableFuture<Map<String, Errors>> delete(String groupId, List<TopicPartitions> topics) {
+        var entry = runtime.get(groupId);
+        var error = groupShard.exists(entry) ? entry.group.validateOffsetDelete() : Errors.GROUP_ID_NOT_FOUND;
+        if (error != Errors.NONE) {
+            runtime.unloadOrSchedule(entry);
+            return CompletableFuture.completedFuture(Map.of("", error));
+        }
+        var errors = new HashMap<String, Errors>();
+        var allowed = new ArrayList<TopicPartitions>();
+        for (var topic : topics) {
+            if (entry.group.isSubscribedTo(topic.topic())) {
+                errors.put(topic.topic(), Errors.GROUP_SUBSCRIBED_TO_TOPIC);
+            } else {
+                errors.put(topic.topic(), Errors.NONE);
+                allowed.add(topic);
+            }
+        }
+        if (allowed.isEmpty()) {
+            runtime.unloadOrSchedule(entry);
+            return CompletableFuture.completedFuture(errors);
+        }
+        return commandWriter.submit(entry, new DeleteOffsets(groupId, allowed, entry.coordinatorEpoch()))
+                .thenApply(outcome ->
+                        outcome instanceof Outcome.Rejected(var rejection, _)
+                                ? Map.of("", rejection)
+                                : errors);
+    }
+
+    /// Deletes expired offsets, and deletes an empty group that has no offsets left.
+    void expire(String groupId, long wallMs) {
+        if (!ownership.owns(groupId)) {
+            return;
+        }
+        var entry = runtime.get(groupId);
+        if (!entry.isInSyncWithStore()) {
+            // A commit in flight may renew an offset that appears expired. Also, offsets must not
+            // be deleted while the store still contains the members that committed them.
+            return;
+        }
+        // A deletion would drop pending offsets too. They are read first: a transaction that
+        // commits in between is then seen in at least one of the two.
+        var pending = store.image().transactions().unstablePartitions(groupId);
+        var committed = store.offsets().all(groupId);
+        var stable = new HashMap<>(committed);
+        stable.entrySet()
+                .removeIf(offset ->
+                        pending.contains(
+                                new PartitionId(
+                                        offset.getValue().topicId(), offset.getKey().partition())));
+        var expired =
+                OffsetExpiry.expired(
+                        entry.group, stable, groupShard.settings().offsetsRetentionMs(), wallMs);
+        int count = expired.stream().mapToInt(topic -> topic.partitions().size()).sum();
+        if (count == committed.size()
+                && pending.isEmpty()
+                && entry.group.isIdle()
+                && groupShard.exists(entry)) {
+            CommandWriter.logFailure(entry, groupShard.delete(entry));
+            LOGGER.atInfo()
+                    .addKeyValue("group", groupId)
+                    .addKeyValue("offsets", count)
+                    .log("group expired");
+        } else if (count > 0) {
+            CommandWriter.logFailure(
+                    entry,
+                    commandWriter.submit(
+                            entry, new DeleteOffsets(groupId, expired, entry.coordinatorEpoch())));
+            LOGGER.atInfo()
+                    .addKeyValue("group", groupId)
+                    .addKeyValue("offsets", count)
+                    .log("offsets expired");
+        }
+        runtime.unloadOrSchedule(entry);
+    }
+
+    /// Rejects a commit without submitting it. An error that fences the member requires an
+    /// ownership check first.
+    private CompletableFuture<Outcome> reject(GroupEntry entry, Errors error) {
+        return GroupResponse.fencesMember(error) || error == Errors.GROUP_ID_NOT_FOUND
+                ? runtime.ifStillCoordinator(entry, rejection(error))
+                        .exceptionally(_ -> rejection(Errors.NOT_COORDINATOR))
+                : CompletableFuture.completedFuture(rejection(error));
+    }
+
+    private static Outcome rejection(Errors error) {
+        return new Outcome.Rejected(error, error.message());
+    }
+}

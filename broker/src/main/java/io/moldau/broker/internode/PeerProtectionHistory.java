@@ -1,0 +1,95 @@
+package io.moldau.broker.internode;
+
+import io.moldau.env.DurableFiles;
+import io.moldau.quorum.bootstrap.StoredMembership;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The protection of the port between nodes at this node's last start. It is stored in the file
+/// `port-protection` of the quorum directory, which released versions ignore.
+public enum PeerProtectionHistory {
+    /// The node belongs to no cluster yet.
+    NEW,
+    /// The node bootstrapped a single-node cluster, and no other node has joined.
+    ALONE,
+    /// The node is a cluster member and the file does not exist, so the other nodes may expect no
+    /// protection.
+    OPEN,
+    /// The port needed protection and had none, so it was closed or on loopback.
+    CONFINED,
+    /// TLS without client certificates.
+    ENCRYPTED,
+    /// Other nodes had to authenticate.
+    AUTHENTICATED;
+
+    private static final String FILE = "port-protection";
+
+    /// Reads the history without writing anything.
+    ///
+    /// @throws UncheckedIOException if a file cannot be read
+    /// @throws IllegalStateException if a file is corrupt
+    public static PeerProtectionHistory read(Path quorumDirectory) {
+        if (StoredMembership.read(quorumDirectory).flatMap(StoredMembership::membership).isEmpty()) {
+            boolean bootstrapped =
+                    text(quorumDirectory.resolve("quorum.properties")).stream()
+                            .flatMap(String::lines)
+                            .anyMatch(line -> line.startsWith("cluster.id="));
+            return bootstrapped ? ALONE : NEW;
+        }
+        // Content that is not understood counts as the strictest value.
+        return text(quorumDirectory.resolve(FILE))
+                .map(text ->
+                        Stream.of(CONFINED, ENCRYPTED)
+                                .filter(history -> history.text().equals(text))
+                                .findFirst()
+                                .orElse(AUTHENTICATED))
+                .orElse(OPEN);
+    }
+
+    private static Optional<String> text(Path file) {
+        if (Files.isRegularFile(file.getParent()) || Files.notExists(file)) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(Files.readString(file));
+        } catch (NoSuchFileException _) {
+            return Optional.empty();
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(
+                    "%s cannot be read (%s): check its permissions".formatted(file, unreadable),
+                    unreadable);
+        }
+    }
+
+    private String text() {
+        return name().toLowerCase(Locale.ROOT) + "\n";
+    }
+
+    /// Stores this value for the next start. It is durable on return.
+    ///
+    /// @throws UncheckedIOException if it cannot be written
+    public void write(Path quorumDirectory) {
+        var file = quorumDirectory.resolve(FILE);
+        var wanted = this == OPEN ? Optional.<String>empty() : Optional.of(text());
+        if (text(file).equals(wanted)) {
+            return;
+        }
+        try {
+            if (wanted.isEmpty()) {
+                Files.delete(file);
+                DurableFiles.sync(quorumDirectory);
+            } else {
+                DurableFiles.write(file, text());
+            }
+        } catch (IOException failed) {
+            throw new UncheckedIOException(
+                    "%s cannot be written (%s): check the disk".formatted(file, failed), failed);
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package io.moldau.broker.internode;
+
+import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.ClusterConfig;
+import io.moldau.broker.config.NodeListener;
+import io.moldau.broker.config.definition.HostPort;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The inputs that determine how the port between nodes is protected.
+///
+/// @param listener the Kafka listener whose credentials apply, unless all are plaintext
+/// @param loopback whether the port is bound to a loopback address
+/// @param needsPeers whether the node cannot operate without other nodes
+/// @param controllersMayBeOpen whether this is a broker-only node with a plaintext controller
+///     listener, whose controllers may lack the inter-broker listener's settings
+public record PeerProtectionInputs(
+        ClusterConfig cluster,
+        Mode mode,
+        Optional<NodeListener> listener,
+        boolean authenticatesClients,
+        boolean loopback,
+        boolean needsPeers,
+        boolean controllersMayBeOpen,
+        PeerProtectionHistory history) {
+
+    /// The values of `cluster.protection`.
+    public enum Mode {
+        AUTO,
+        REQUIRED,
+        OPTIONAL,
+        NONE
+    }
+
+    public static PeerProtectionInputs of(BrokerConfig config, PeerProtectionHistory history, boolean loopback) {
+        var cluster = config.cluster();
+        var listener = NodeListener.protecting(config);
+        var roles =
+                Stream.of(config.originals().getOrDefault("process.roles", "").split(",", -1))
+                        .map(String::strip)
+                        .collect(Collectors.toSet());
+        return new PeerProtectionInputs(
+                cluster,
+                Mode.valueOf(config.getString("cluster.protection").toUpperCase(Locale.ROOT)),
+                listener,
+                NodeListener.anyAuthenticates(config),
+                loopback,
+                needsPeers(cluster, roles, history),
+                roles.equals(Set.of("broker"))
+                        && NodeListener.controller(config).isPresent()
+                        && listener.filter(NodeListener::isController).isEmpty(),
+                history);
+    }
+
+    private static boolean needsPeers(
+            ClusterConfig cluster, Set<String> roles, PeerProtectionHistory history) {
+        boolean onlyVoter = cluster.join().size() == 1 && roles.contains("controller");
+        return switch (history) {
+            case ALONE -> false;
+            case OPEN, ENCRYPTED, AUTHENTICATED -> true;
+            case NEW, CONFINED ->
+                    roles.equals(Set.of("controller"))
+                            || !(onlyVoter
+                                    || cluster.join().stream().allMatch(at -> isOwn(at, cluster)));
+        };
+    }
+
+    private static boolean isOwn(HostPort address, ClusterConfig cluster) {
+        return address.port() == cluster.listen().port()
+                && (address.host().equals(cluster.listen().host())
+                        || cluster.host().equals(Optional.of(address.host())));
+    }
+
+    boolean isExplicit() {
+        return cluster.tls().isPresent() || cluster.secret().isPresent();
+    }
+
+    /// Whether the settings call for the authentication of other nodes.
+    boolean expectsAuthentication() {
+        return listener.filter(NodeListener::authenticates).isPresent()
+                || (authenticatesClients && !loopback);
+    }
+
+    /// Whether other nodes must present a certificate when `tls` provides the protection. Without
+    /// SASL that can be necessary although `ssl.client.auth` is `none`: this port also carries the
+    /// records that the client listeners protect.
+    public boolean requiresCertificate(NodeListener tls) {
+        if (tls.usesSasl()) {
+            return tls.clientAuth().equals("required");
+        }
+        return tls.authenticates()
+                || authenticatesClients
+                || mode == Mode.REQUIRED
+                || history == PeerProtectionHistory.AUTHENTICATED;
+    }
+}

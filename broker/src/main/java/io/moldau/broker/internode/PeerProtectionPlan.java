@@ -1,0 +1,156 @@
+package io.moldau.broker.internode;
+
+import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.InvalidSettingException;
+import io.moldau.broker.config.NodeListener;
+import io.moldau.broker.config.definition.HostPort;
+import io.moldau.broker.internode.PeerProtectionPolicy.Kind;
+import io.moldau.peer.PeerAddress;
+import io.moldau.peer.PeerProtection;
+import io.moldau.peer.PeerProtection.Fallback;
+import io.moldau.peer.PeerSecret;
+import io.moldau.peer.PeerSslEngineFactory;
+import io.moldau.peer.PeerTls;
+import io.moldau.proto.replication.ReplicationGrpc;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Applies [PeerProtectionPolicy] to a node's settings and files.
+public final class PeerProtectionPlan {
+    private final BrokerConfig config;
+    private final PeerProtectionInputs inputs;
+    private final PeerProtectionPolicy policy;
+
+    private PeerProtectionPlan(BrokerConfig config) {
+        this.config = config;
+        var history = PeerProtectionHistory.read(quorumDirectory());
+        this.inputs = PeerProtectionInputs.of(config, history, isLoopback(config.cluster().listen()));
+        this.policy = PeerProtectionPolicy.decide(inputs, this::credentialError);
+    }
+
+    /// Determines the policy and validates the credentials. Reads files, but writes no file and
+    /// binds no socket.
+    ///
+    /// @throws InvalidSettingException if the node must not start with these settings
+    /// @throws IllegalStateException if the quorum directory is corrupt
+    /// @throws UncheckedIOException if the quorum directory cannot be read
+    public static PeerProtectionPlan of(BrokerConfig config) {
+        var plan = new PeerProtectionPlan(config);
+        if (plan.policy.kind() == Kind.EXPLICIT) {
+            var _ = plan.explicit();
+        }
+        return plan;
+    }
+
+    /// Whether a port that is bound to `listen` is unreachable from other machines.
+    public static boolean isLoopback(HostPort listen) {
+        if (listen.host().isEmpty()) {
+            return false;
+        }
+        var address = new InetSocketAddress(listen.host(), listen.port());
+        return !address.isUnresolved() && address.getAddress().isLoopbackAddress();
+    }
+
+    public PeerProtectionPolicy policy() {
+        return policy;
+    }
+
+    public Path quorumDirectory() {
+        return config.metadataDir().resolve("quorum");
+    }
+
+    /// Whether the port is bound to loopback instead of the configured address.
+    public boolean movesToLoopback() {
+        return policy.kind() == Kind.LOOPBACK
+                || (policy.kind() == Kind.CLOSED
+                        && !inputs.loopback()
+                        && !inputs.cluster().listenRequired());
+    }
+
+    private Optional<String> credentialError(NodeListener listener) {
+        try {
+            if (listener.usesSasl()) {
+                var _ = password(listener);
+            }
+            if (listener.usesTls()) {
+                engines(listener).close();
+            }
+            return Optional.empty();
+        } catch (InvalidSettingException | IllegalArgumentException unusable) {
+            return Optional.of(String.valueOf(unusable.getMessage()).replaceFirst("\\.$", ""));
+        }
+    }
+
+    private String password(NodeListener listener) {
+        return config.plugins().call(() -> ListenerPassword.of(listener));
+    }
+
+    private ListenerSslEngineFactory engines(NodeListener listener) {
+        return new ListenerSslEngineFactory(
+                listener,
+                NodeListener.interBroker(config),
+                inputs.requiresCertificate(listener),
+                config.plugins());
+    }
+
+    /// Loads the credentials.
+    public PeerProtection protection() {
+        return switch (policy.kind()) {
+            case EXPLICIT -> explicit();
+            case LISTENER -> byListener(inputs.listener().orElseThrow());
+            case OPEN, LOOPBACK -> PeerProtection.of(Optional.empty(), Optional.empty());
+            // The node must still be able to connect to itself.
+            case CLOSED ->
+                    PeerProtection.ofListener(
+                            Optional.empty(),
+                            Optional.of(PeerSecret.random()),
+                            new Fallback.Never(),
+                            policy.description());
+        };
+    }
+
+    private PeerProtection explicit() {
+        var cluster = inputs.cluster();
+        try {
+            return PeerProtection.of(
+                    cluster.tls()
+                            .map(tls -> new PeerTls(tls.certificate(), tls.key(), tls.trusted())),
+                    cluster.secret()
+                            .map(secret -> new PeerSecret(secret.read(), secret.required())));
+        } catch (UncheckedIOException unusable) {
+            throw new InvalidSettingException(
+                    "%s; check cluster.tls.certificate, cluster.tls.key and cluster.tls.trusted."
+                            .formatted(unusable.getMessage()));
+        }
+    }
+
+    private PeerProtection byListener(NodeListener listener) {
+        var only = Optional.of(listener);
+        var hint =
+                "this node uses the credentials of %s; all nodes need that listener's settings%s, or the same cluster.secret; to join a cluster without protection, set cluster.protection=none"
+                        .formatted(listener, listener.usesSasl() ? " and the same password" : "");
+        return PeerProtection.ofListener(
+                only.filter(NodeListener::usesTls).<PeerSslEngineFactory>map(this::engines),
+                only.filter(NodeListener::usesSasl).map(this::password).map(PeerSecret::ofPassword),
+                fallback(),
+                hint);
+    }
+
+    private Fallback fallback() {
+        if (inputs.mode() == PeerProtectionInputs.Mode.OPTIONAL) {
+            return new Fallback.Always();
+        }
+        if (!inputs.controllersMayBeOpen()) {
+            return new Fallback.Never();
+        }
+        return new Fallback.WithOpenControllers(
+                inputs.cluster().join().stream()
+                        .map(address -> new PeerAddress(address.host(), address.port()))
+                        .collect(Collectors.toUnmodifiableSet()),
+                Set.of(ReplicationGrpc.SERVICE_NAME));
+    }
+}

@@ -1,0 +1,211 @@
+package io.moldau.broker.internode;
+
+import io.moldau.broker.config.ClusterSecret;
+import io.moldau.broker.config.InvalidSettingException;
+import io.moldau.broker.config.NodeListener;
+import io.moldau.broker.internode.PeerProtectionInputs.Mode;
+import java.util.ArrayList;
+import java.util.Optional;
+import java.util.function.Function;
+
+/// The decision on how the port between nodes is protected. Computing it has no side effects.
+///
+/// @param description states which peers can use the port, and how to change that
+/// @param severity the level at which the description is logged
+/// @param expectsAuthentication whether to raise the alert while the port accepts unauthenticated
+///     connections
+/// @param history the value to store for the next start
+public record PeerProtectionPolicy(
+        Kind kind,
+        String description,
+        Severity severity,
+        boolean expectsAuthentication,
+        PeerProtectionHistory history) {
+    private static final String ANYONE =
+            "anyone who reaches the port between nodes can join the cluster and read everything";
+    private static final String SECRET_REMEDY =
+            "set the same cluster.secret on all nodes (openssl rand -hex 32) or cluster.tls.*";
+    private static final String REMEDY =
+            SECRET_REMEDY
+                    + ", use SSL or SASL with PLAIN or SCRAM on the controller listener, or accept"
+                    + " the risk with cluster.protection=none";
+
+    public enum Kind {
+        /// `cluster.tls.*` or `cluster.secret`.
+        EXPLICIT,
+        /// The credentials of a Kafka listener.
+        LISTENER,
+        /// No protection, at the configured address.
+        OPEN,
+        /// No protection, on loopback instead of the configured address.
+        LOOPBACK,
+        /// No other node is accepted.
+        CLOSED
+    }
+
+    public enum Severity {
+        NONE,
+        INFO,
+        WARNING,
+        ERROR
+    }
+
+    /// @param credentialError returns why a listener's credentials cannot be used; called only if they are
+    ///     needed
+    /// @throws InvalidSettingException if the node needs other nodes and cannot protect the port
+    public static PeerProtectionPolicy decide(
+            PeerProtectionInputs inputs, Function<NodeListener, Optional<String>> credentialError) {
+        if (inputs.isExplicit()) {
+            return explicit(inputs);
+        }
+        if (inputs.mode() == Mode.NONE) {
+            return open(inputs, ANYONE + ", as cluster.protection=none allows", Severity.WARNING);
+        }
+        if (inputs.mode() == Mode.AUTO && inputs.history() == PeerProtectionHistory.OPEN) {
+            return existing(inputs);
+        }
+        if (inputs.listener().isEmpty()) {
+            return withoutCredentials(inputs);
+        }
+        var listener = inputs.listener().get();
+        return credentialError.apply(listener)
+                .map(error ->
+                        closed(inputs, "%s cannot protect it: %s".formatted(listener, error)))
+                .orElseGet(() -> byListener(inputs, listener));
+    }
+
+    private static PeerProtectionPolicy explicit(PeerProtectionInputs inputs) {
+        boolean tls = inputs.cluster().tls().isPresent();
+        boolean secret = inputs.cluster().secret().filter(ClusterSecret::required).isPresent();
+        if (!tls && !secret) {
+            var description = ANYONE + " until cluster.secret.required=false is removed";
+            return new PeerProtectionPolicy(
+                    Kind.EXPLICIT, description, Severity.WARNING, true, PeerProtectionHistory.OPEN);
+        }
+        var requirements = new ArrayList<String>();
+        if (tls) {
+            requirements.add("a certificate that cluster.tls.trusted accepts");
+        }
+        if (secret) {
+            requirements.add("the cluster.secret");
+        }
+        var unused = inputs.listener().filter(listener -> listener.usesTls() && !tls);
+        var warning = "; traffic is not encrypted although %s uses TLS: set cluster.tls.* too";
+        return new PeerProtectionPolicy(
+                Kind.EXPLICIT,
+                "the port between nodes requires "
+                        + String.join(" and ", requirements)
+                        + unused.map(warning::formatted).orElse(""),
+                unused.isPresent() ? Severity.WARNING : Severity.NONE,
+                true,
+                PeerProtectionHistory.AUTHENTICATED);
+    }
+
+    /// The other nodes may run a version or settings without protection, so this node cannot
+    /// require it unilaterally.
+    private static PeerProtectionPolicy existing(PeerProtectionInputs inputs) {
+        if (inputs.listener().isEmpty() && !inputs.expectsAuthentication()) {
+            return unprotected(inputs);
+        }
+        var remedy =
+                inputs.listener()
+                        .map(listener ->
+                                "to protect it with %s, restart each node with cluster.protection=optional, then each with cluster.protection=required"
+                                        .formatted(listener))
+                        .orElse(
+                                "restart each node with the same cluster.secret and cluster.secret.required=false, then each without the latter");
+        return open(
+                inputs,
+                "%s, because this cluster was bootstrapped without protection: %s"
+                        .formatted(ANYONE, remedy),
+                Severity.ERROR);
+    }
+
+    private static PeerProtectionPolicy byListener(PeerProtectionInputs inputs, NodeListener listener) {
+        var requirements = new ArrayList<String>();
+        if (inputs.requiresCertificate(listener)) {
+            requirements.add(NodePrincipals.describe(listener));
+        }
+        if (listener.usesSasl()) {
+            requirements.add("this node's %s password".formatted(listener.mechanism()));
+        }
+        boolean authenticates = !requirements.isEmpty();
+        var description =
+                "the port between nodes uses %s, is %s and requires %s"
+                        .formatted(
+                                listener,
+                                listener.usesTls() ? "encrypted" : "not encrypted",
+                                authenticates
+                                        ? String.join(" and ", requirements)
+                                        : "no credentials, so anyone who reaches it can join");
+        if (inputs.mode() == Mode.OPTIONAL) {
+            description += "; but while cluster.protection=optional, " + ANYONE;
+        } else if (inputs.controllersMayBeOpen()) {
+            description +=
+                    "; if the controllers lack these settings, only replication is protected and"
+                            + " anyone can change the metadata through their plaintext listener";
+        }
+        return new PeerProtectionPolicy(
+                Kind.LISTENER,
+                description,
+                authenticates && inputs.mode() != Mode.OPTIONAL ? Severity.INFO : Severity.WARNING,
+                authenticates,
+                authenticates ? PeerProtectionHistory.AUTHENTICATED : PeerProtectionHistory.ENCRYPTED);
+    }
+
+    private static PeerProtectionPolicy withoutCredentials(PeerProtectionInputs inputs) {
+        if (inputs.history() == PeerProtectionHistory.AUTHENTICATED
+                || inputs.history() == PeerProtectionHistory.ENCRYPTED) {
+            return closed(
+                    inputs, "it was protected at the last start, and those settings are missing");
+        }
+        if (inputs.mode() != Mode.AUTO) {
+            return closed(inputs, "cluster.protection is set, but no setting provides credentials");
+        }
+        if (!inputs.authenticatesClients()) {
+            return unprotected(inputs);
+        }
+        var local = "any process on this machine can join the cluster through the loopback port";
+        if (inputs.loopback()) {
+            return new PeerProtectionPolicy(Kind.OPEN, local, Severity.NONE, false, PeerProtectionHistory.CONFINED);
+        }
+        var cause = "clients must authenticate, but no setting makes other nodes authenticate";
+        if (inputs.needsPeers() || inputs.cluster().listenRequired()) {
+            return closed(inputs, cause);
+        }
+        var description =
+                "%s, but no other machine can, because %s. To add nodes, %s"
+                        .formatted(local, cause, REMEDY);
+        return new PeerProtectionPolicy(
+                Kind.LOOPBACK, description, Severity.INFO, false, PeerProtectionHistory.CONFINED);
+    }
+
+    private static PeerProtectionPolicy unprotected(PeerProtectionInputs inputs) {
+        return inputs.loopback()
+                ? open(
+                        inputs,
+                        "any process on this machine can join the cluster through the loopback port",
+                        Severity.NONE)
+                : open(inputs, ANYONE + ": set the same cluster.secret on all nodes", Severity.WARNING);
+    }
+
+    private static PeerProtectionPolicy open(PeerProtectionInputs inputs, String description, Severity severity) {
+        boolean expected = inputs.expectsAuthentication() || inputs.listener().isPresent();
+        return new PeerProtectionPolicy(Kind.OPEN, description, severity, expected, PeerProtectionHistory.OPEN);
+    }
+
+    private static PeerProtectionPolicy closed(PeerProtectionInputs inputs, String cause) {
+        if (inputs.needsPeers()) {
+            throw new InvalidSettingException(
+                    "The port between nodes (%s) would let anyone join the cluster and read everything: %s. To start, %s."
+                            .formatted(inputs.cluster().listen(), cause, REMEDY));
+        }
+        return new PeerProtectionPolicy(
+                Kind.CLOSED,
+                "the port between nodes accepts no other node: %s. To add nodes, %s"
+                        .formatted(cause, REMEDY),
+                Severity.WARNING,
+                false,
+                PeerProtectionHistory.CONFINED);
+    }
+}

@@ -1,0 +1,87 @@
+package io.moldau.broker.internode;
+
+import io.moldau.broker.config.InvalidSettingException;
+import io.moldau.broker.config.NodeListener;
+import io.moldau.peer.PemKeys;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.types.Password;
+
+/// The settings of a listener in the form that an `SslEngineFactory` receives.
+final class SslEngineSettings {
+    static final String FACTORY = "ssl.engine.factory.class";
+
+    private static final String KEY = "ssl.keystore.key";
+    private static final String LOCATION = "ssl.keystore.location";
+    private static final ConfigDef TYPES = new ConfigDef().withClientSslSupport();
+
+    private final Map<String, String> text;
+    private final boolean requiresCertificate;
+
+    /// @param interBroker provides the key store if `listener` has none: in Kafka a broker only
+    ///     connects to the controller listener, whereas here it also accepts connections
+    SslEngineSettings(NodeListener listener, NodeListener interBroker, boolean requiresCertificate) {
+        this.requiresCertificate = requiresCertificate;
+        this.text = new HashMap<>(listener.settings());
+        if (!hasKeyStore(listener)) {
+            if (!hasKeyStore(interBroker)) {
+                throw new InvalidSettingException(LOCATION + " is not set");
+            }
+            interBroker
+                    .settings()
+                    .forEach((name, value) -> {
+                        if (name.startsWith("ssl.keystore.") || name.equals("ssl.key.password")) {
+                            text.put(name, value);
+                        }
+                    });
+        }
+        text.remove(FACTORY);
+        text.entrySet()
+                .removeIf(entry -> entry.getKey().startsWith("ssl.") && entry.getValue().isBlank());
+    }
+
+    private static boolean hasKeyStore(NodeListener listener) {
+        return Stream.of(LOCATION, KEY, FACTORY).anyMatch(name -> listener.find(name).isPresent());
+    }
+
+    List<Path> files() {
+        return Stream.of(LOCATION, "ssl.truststore.location")
+                .filter(text::containsKey)
+                .map(name -> Path.of(text.get(name).strip()))
+                .toList();
+    }
+
+    /// Returns the settings, parsed to their types if Kafka defines them, and as strings otherwise.
+    Map<String, Object> typed() throws IOException, GeneralSecurityException {
+        var typed = new HashMap<String, Object>(text);
+        typed.putAll(TYPES.parse(text));
+        typed.put("ssl.client.auth", requiresCertificate ? "required" : "none");
+        if ("PEM".equals(typed.get("ssl.keystore.type"))) {
+            convertTraditionalKey(typed);
+        }
+        return typed;
+    }
+
+    private void convertTraditionalKey(Map<String, Object> typed)
+            throws IOException, GeneralSecurityException {
+        if (text.containsKey(KEY)) {
+            typed.put(KEY, new Password(PemKeys.toPkcs8(text.get(KEY))));
+        } else if (typed.get(LOCATION) instanceof String file) {
+            var pem = Files.readString(Path.of(file), StandardCharsets.ISO_8859_1);
+            var converted = PemKeys.toPkcs8(pem);
+            if (!converted.equals(pem)) {
+                typed.remove(LOCATION);
+                typed.put(KEY, new Password(converted));
+                typed.put("ssl.keystore.certificate.chain", new Password(converted));
+            }
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package io.moldau.broker.metrics;
+
+import io.moldau.broker.config.BrokerConfig;
+import io.moldau.peer.HostNames;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.util.Optional;
+import java.util.zip.GZIPOutputStream;
+import javax.net.ssl.HttpsURLConnection;
+import org.apache.kafka.shaded.com.google.protobuf.InvalidProtocolBufferException;
+import org.apache.kafka.shaded.io.opentelemetry.proto.collector.metrics.v1.ExportMetricsPartialSuccess;
+import org.apache.kafka.shaded.io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
+import org.apache.kafka.shaded.io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceResponse;
+
+/// An OpenTelemetry collector that receives metrics over OTLP/HTTP.
+public final class OtlpCollector {
+    private static final int RESPONSE_BYTES_MAX = 64 * 1024;
+
+    private final URI address;
+    private final OtlpSettings settings;
+
+    private OtlpCollector(URI address, OtlpSettings settings) {
+        this.address = address;
+        this.settings = settings;
+    }
+
+    /// Returns empty if no endpoint is configured or the export is disabled.
+    public static Optional<OtlpCollector> of(BrokerConfig config) {
+        return OtlpSettings.endpoint(config)
+                .map(address -> new OtlpCollector(address, OtlpSettings.of(config)));
+    }
+
+    URI address() {
+        return address;
+    }
+
+    /// Opens and closes a connection without sending a request.
+    ///
+    /// @throws IOException if the collector is unreachable
+    void checkReachable() throws IOException {
+        var url = address.toURL(); // Unlike URI, it parses host names with an underscore.
+        int port = url.getPort() < 0 ? url.getDefaultPort() : url.getPort();
+        try (var socket = new Socket()) {
+            socket.connect(new InetSocketAddress(url.getHost(), port), settings.timeoutMs());
+        }
+    }
+
+    /// @return the rejected data points and warnings; the default instance if there are none
+    /// @throws IOException if the whole request failed
+    ExportMetricsPartialSuccess send(ExportMetricsServiceRequest metrics) throws IOException {
+        var connection = open();
+        try (var body =
+                settings.gzip()
+                        ? new GZIPOutputStream(connection.getOutputStream())
+                        : connection.getOutputStream()) {
+            metrics.writeTo(body);
+        }
+        int status = connection.getResponseCode();
+        try (var response =
+                status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
+            if (status / 100 != 2) {
+                throw new IOException("HTTP status " + status);
+            }
+            return partialSuccess(response.readNBytes(RESPONSE_BYTES_MAX));
+        }
+    }
+
+    private HttpURLConnection open() throws IOException {
+        var connection = (HttpURLConnection) address.toURL().openConnection();
+        if (connection instanceof HttpsURLConnection tls) {
+            settings.sslContext()
+                    .ifPresent(context -> tls.setSSLSocketFactory(context.getSocketFactory()));
+            if (tls.getURL().getHost().contains("_")) {
+                tls.setHostnameVerifier(HostNames::isNamed);
+            }
+        }
+        connection.setConnectTimeout(settings.timeoutMs());
+        connection.setReadTimeout(settings.timeoutMs());
+        connection.setInstanceFollowRedirects(false);
+        connection.setDoOutput(true);
+        connection.setRequestProperty("Content-Type", "application/x-protobuf");
+        if (settings.gzip()) {
+            connection.setRequestProperty("Content-Encoding", "gzip");
+        }
+        settings.headers().forEach(connection::setRequestProperty);
+        return connection;
+    }
+
+    /// Some receivers acknowledge with a body in another format, which reports no rejection.
+    private static ExportMetricsPartialSuccess partialSuccess(byte[] response) {
+        try {
+            return ExportMetricsServiceResponse.parseFrom(response).getPartialSuccess();
+        } catch (InvalidProtocolBufferException _) {
+            return ExportMetricsPartialSuccess.getDefaultInstance();
+        }
+    }
+}

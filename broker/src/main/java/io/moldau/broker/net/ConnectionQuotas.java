@@ -1,0 +1,179 @@
+package io.moldau.broker.net;
+
+import io.moldau.env.RateLimitedLogger;
+import io.netty.channel.Channel;
+import io.netty.util.AttributeKey;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/// Counts connections and enforces their limits as Kafka does. At the limit of a listener or of the
+/// broker, accepting stops and new connections wait in the listen backlog. Connections beyond the
+/// limit of an IP address are closed.
+///
+/// Thread-safe: listeners may run on different event loops.
+final class ConnectionQuotas {
+    private static final Logger LOGGER = LoggerFactory.getLogger(ConnectionQuotas.class);
+    private static final RateLimitedLogger REJECTIONS = new RateLimitedLogger(LOGGER, Level.WARN);
+
+    /// Completes when the connection is closed and all of its requests have completed.
+    static final AttributeKey<CompletableFuture<Void>> CONNECTION_FINISHED = AttributeKey.valueOf("connectionFinished");
+
+    private final NetConfig config;
+    private final Map<InetAddress, Integer> overrides = new HashMap<>();
+    private final AtomicInteger total = new AtomicInteger();
+    private final Map<InetAddress, Integer> byAddress = new ConcurrentHashMap<>();
+    private final List<ListenerQuota> listenerQuotas = new CopyOnWriteArrayList<>();
+
+    ConnectionQuotas(NetConfig config) {
+        this.config = config;
+        config.connectionsPerIpOverrides().forEach(this::addOverride);
+    }
+
+    private void addOverride(String host, int max) {
+        try {
+            for (var address : InetAddress.getAllByName(host)) {
+                overrides.put(address, max);
+            }
+        } catch (UnknownHostException e) {
+            LOGGER.atWarn()
+                    .addKeyValue("host", host)
+                    .setCause(e)
+                    .log("ignoring an unknown host in max.connections.per.ip.overrides");
+        }
+    }
+
+    /// The connection count and accept state of one listener.
+    final class ListenerQuota {
+        private final Channel server;
+        private final ListenerConfig listener;
+        private final AtomicInteger connectionCount = new AtomicInteger();
+        private volatile boolean throttled;
+
+        private ListenerQuota(Channel server, ListenerConfig listener) {
+            this.server = server;
+            this.listener = listener;
+        }
+
+        /// Counts `client` until it is closed and all of its requests have completed.
+        ///
+        /// @return false if its IP address has reached the connection limit
+        boolean tryAcquire(Channel client) {
+            var remote = client.remoteAddress();
+            var address = remote instanceof InetSocketAddress inet ? inet.getAddress() : null;
+            if (address != null && countsAddresses() && !tryAcquireForAddress(address)) {
+                return false;
+            }
+            total.incrementAndGet();
+            connectionCount.incrementAndGet();
+            client.closeFuture()
+                    .addListener(_ -> {
+                        var finished = client.attr(CONNECTION_FINISHED).get();
+                        if (finished == null) {
+                            release(address); // It closed before it was initialized.
+                        } else {
+                            var _ = finished.thenRun(() -> release(address));
+                        }
+                    });
+            updateAccepting();
+            return true;
+        }
+
+        private void release(InetAddress address) {
+            if (address != null && countsAddresses()) {
+                byAddress.computeIfPresent(address, (_, count) -> count > 1 ? count - 1 : null);
+            }
+            total.decrementAndGet();
+            connectionCount.decrementAndGet();
+            listenerQuotas.forEach(ListenerQuota::updateAccepting);
+        }
+
+        /// Stops accepting for `ms`, to enforce the connection creation rate.
+        void throttle(long ms) {
+            throttled = true;
+            updateAccepting();
+            var _ =
+                    server.eventLoop()
+                            .schedule(
+                                    () -> {
+                                        throttled = false;
+                                        updateAccepting();
+                                    },
+                                    ms,
+                                    TimeUnit.MILLISECONDS);
+        }
+
+        private boolean mustPauseAccepting() {
+            return throttled
+                    || connectionCount.get() >= listener.connectionsMax()
+                    || total.get() >= config.connectionsMax();
+        }
+
+        /// Starts or stops accepting. The condition is evaluated again on the acceptor's event
+        /// loop, so that the latest state applies after concurrent changes.
+        private void updateAccepting() {
+            boolean accepting = server.config().isAutoRead();
+            if (accepting != mustPauseAccepting() || !server.isRegistered()) {
+                return;
+            }
+            server.eventLoop().execute(() -> server.config().setAutoRead(!mustPauseAccepting()));
+            if (mustPauseAccepting() && !throttled) {
+                REJECTIONS
+                        .event()
+                        .addKeyValue("connections", total.get())
+                        .log(
+                                "stopped accepting connections until some close: reached max.connections or the file descriptor limit");
+            }
+        }
+    }
+
+    ListenerQuota addListener(Channel server, ListenerConfig listener) {
+        var quota = new ListenerQuota(server, listener);
+        listenerQuotas.add(quota);
+        return quota;
+    }
+
+    private boolean countsAddresses() {
+        return config.connectionsPerIpMax() != Integer.MAX_VALUE || !overrides.isEmpty();
+    }
+
+    private boolean tryAcquireForAddress(InetAddress address) {
+        int max = overrides.getOrDefault(address, config.connectionsPerIpMax());
+        int count = byAddress.merge(address, 1, Integer::sum);
+        if (count <= max) {
+            return true;
+        }
+        byAddress.computeIfPresent(address, (_, n) -> n > 1 ? n - 1 : null);
+        REJECTIONS
+                .event()
+                .addKeyValue("address", address.getHostAddress())
+                .addKeyValue("max", max)
+                .log("rejected a connection: too many connections from its IP address");
+        return false;
+    }
+
+    Map<String, Integer> connectionsByListener() {
+        var counts = new HashMap<String, Integer>();
+        listenerQuotas.forEach(quota -> counts.merge(quota.listener.name(), quota.connectionCount.get(), Integer::sum));
+        return counts;
+    }
+
+    int connectionsMax() {
+        return config.connectionsMax();
+    }
+
+    int connections() {
+        return total.get();
+    }
+}

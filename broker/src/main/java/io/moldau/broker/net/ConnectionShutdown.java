@@ -1,0 +1,218 @@
+package io.moldau.broker.net;
+
+import io.moldau.env.RateLimitedLogger;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.epoll.EpollSocketChannel;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/// Closes one connection in stages: the input ends ([#endInput()]), the output ends
+/// ([#endOutput()]), the channel closes, and finally all received requests have completed.
+///
+/// Confined to the connection's event loop.
+@SuppressWarnings("FutureReturnValueIgnored") // Write failures go to exceptionCaught.
+final class ConnectionShutdown {
+    private static final Logger LOGGER = LoggerFactory.getLogger(ConnectionShutdown.class);
+    private static final RateLimitedLogger REJECTIONS = new RateLimitedLogger(LOGGER, Level.WARN);
+
+    private static final long STOP_CHECK_INTERVAL_MS = 50;
+    private static final int STOP_CHECKS_MAX = 40;
+    private static final long RESET_CHECK_INTERVAL_MS = 100;
+
+    /// The Linux TCP state of a socket after a reset.
+    private static final int TCP_CLOSE = 7;
+
+    private final ChannelHandlerContext ctx;
+    private final NettyClientConnection connection;
+    private final ReadGate gate;
+    private final FrameReader frames;
+    private final BooleanSupplier allDone;
+    private final CompletableFuture<Void> finished;
+
+    private boolean allRead;
+    private boolean outputEnded;
+    private boolean inputEnded;
+    private boolean closeStarted;
+    private boolean closed;
+
+    /// True if a request that the client will not retry has started since the last check; see
+    /// [#stop()].
+    private boolean sawNonRetriedRequest;
+
+    /// @param allDone returns true if every frame that was read has been processed
+    /// @param finished completed when the channel is closed and all of its requests have completed
+    ConnectionShutdown(
+            ChannelHandlerContext ctx,
+            NettyClientConnection connection,
+            ReadGate gate,
+            FrameReader frames,
+            BooleanSupplier allDone,
+            CompletableFuture<Void> finished) {
+        this.ctx = ctx;
+        this.connection = connection;
+        this.gate = gate;
+        this.frames = frames;
+        this.allDone = allDone;
+        this.finished = finished;
+    }
+
+    /// Returns true if no more responses are sent, because the client cannot read them or would
+    /// match them to the wrong requests.
+    boolean isOutputEnded() {
+        return outputEnded;
+    }
+
+    /// Stops reading. The connection closes after the requests that were already read have been
+    /// processed and their responses sent.
+    void endInput() {
+        if (!inputEnded) {
+            inputEnded = true;
+            connection.end();
+            gate.end();
+            frames.end();
+            scheduleResetCheck();
+        }
+    }
+
+    /// Discards all further responses, and resumes reading if it was paused because of unread
+    /// responses.
+    void endOutput() {
+        if (!outputEnded) {
+            outputEnded = true;
+            frames.unpause(ReadGate.RESPONSE_BACKLOG, ctx);
+        }
+    }
+
+    /// Records that no more frames will arrive.
+    void onAllRead() {
+        allRead = true;
+        closeIfDone();
+    }
+
+    void closeIfDone() {
+        if (!allRead || !allDone.getAsBoolean()) {
+            return;
+        }
+        if (closed) {
+            finished.complete(null);
+        } else {
+            closeAfterFlush();
+        }
+    }
+
+    private void closeAfterFlush() {
+        if (!closeStarted) {
+            closeStarted = true;
+            ctx.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+        }
+    }
+
+    /// Rejects a frame that is malformed, not allowed or too large to buffer. It and all later
+    /// input are discarded.
+    void reject(String reason) {
+        REJECTIONS.event()
+                .addKeyValue("client", ctx.channel().remoteAddress())
+                .addKeyValue("listener", connection.listener())
+                .addKeyValue("reason", reason)
+                .log("closing the connection: rejected a request");
+        gate.end();
+        frames.close();
+        onAllRead();
+    }
+
+    /// Closes the connection because a response cannot be sent. The client must not mistake a later
+    /// response for it, and should detect the failure promptly.
+    void closeOnMissingResponse() {
+        closeAfterFlush();
+        endOutput();
+        endInput();
+    }
+
+    /// Closes the connection immediately after a failure that no request caused.
+    void abort() {
+        frames.close();
+        allRead = true;
+        ctx.close();
+    }
+
+    /// Closes the connection if it holds memory for a partial frame and has stopped sending.
+    ///
+    /// @param idleMsMax how long the connection may be idle
+    void closeIfStalled(IdleTracker idleTracker, long idleMsMax) {
+        if (frames.hasPartialFrame() && gate.isOpen() && idleTracker.idleMs() >= idleMsMax) {
+            REJECTIONS.event()
+                    .addKeyValue("client", ctx.channel().remoteAddress())
+                    .addKeyValue("silentMs", idleTracker.idleMs())
+                    .log("closing the connection: its incomplete request holds memory that other connections are waiting for");
+            ctx.close();
+        }
+    }
+
+    /// Records the start of a request.
+    void onRequest(boolean expectsResponse) {
+        sawNonRetriedRequest |= outputEnded || !expectsResponse;
+    }
+
+    /// Begins to close the connection when the node shuts down. A client that expects responses
+    /// detects the disconnect and retries its unprocessed requests on another node. A producer with
+    /// `acks=0` does not retry, so its requests are read as long as they keep arriving, up to a
+    /// time limit.
+    void stop() {
+        scheduleStopCheck(STOP_CHECKS_MAX);
+    }
+
+    private void scheduleStopCheck(int remainingChecks) {
+        sawNonRetriedRequest = false;
+        ctx.executor()
+                .schedule(
+                        () -> {
+                            if (remainingChecks > 1 && (sawNonRetriedRequest || !gate.isOpen())) {
+                                scheduleStopCheck(remainingChecks - 1);
+                            } else {
+                                endInput();
+                            }
+                        },
+                        STOP_CHECK_INTERVAL_MS,
+                        TimeUnit.MILLISECONDS);
+    }
+
+    /// Closes the channel once both directions have ended. Otherwise the socket would wake the
+    /// event loop repeatedly.
+    void closeIfBothEnded() {
+        if (inputEnded && outputEnded && !closed) {
+            ctx.close();
+        }
+    }
+
+    /// Polls the socket state for a reset. A client that has ended its output may still be reading
+    /// or may have disconnected; only a write or the socket state shows which.
+    private void scheduleResetCheck() {
+        if (!closed && ctx.channel() instanceof EpollSocketChannel socket) {
+            ctx.executor()
+                    .schedule(
+                            () -> {
+                                if (!closed && socket.tcpInfo().state() == TCP_CLOSE) {
+                                    ctx.close();
+                                } else {
+                                    scheduleResetCheck();
+                                }
+                            },
+                            RESET_CHECK_INTERVAL_MS,
+                            TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /// Handles the closing of the channel.
+    void onClosed() {
+        closed = true;
+        endOutput();
+        endInput();
+        closeIfDone();
+    }
+}

@@ -1,0 +1,139 @@
+package io.moldau.broker.net;
+
+import io.moldau.broker.api.RequestContext;
+import io.moldau.broker.quota.ClientQuotaUsage;
+import io.moldau.broker.quota.ClientQuotas;
+import io.moldau.broker.shard.WorkTime;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.jspecify.annotations.Nullable;
+
+/// Enforces client quotas on one connection as Kafka does (KIP-219): the response is sent
+/// immediately with the throttle time, and the connection is not read during that time.
+///
+/// Confined to the connection's event loop.
+final class ConnectionThrottle {
+    private final ChannelHandlerContext ctx;
+    private final NettyClientConnection connection;
+    private final FrameReader frames;
+    private final ClientQuotaUsage usage;
+    private final Runnable onUnthrottled;
+    private @Nullable Future<?> timer;
+    private long throttleEndNanos;
+    private boolean disabled;
+    private long inFlightBytes;
+
+    /// @param onUnthrottled runs when throttling ends
+    ConnectionThrottle(
+            ChannelHandlerContext ctx,
+            NettyClientConnection connection,
+            FrameReader frames,
+            ClientQuotas quotas,
+            Runnable onUnthrottled) {
+        this.ctx = ctx;
+        this.connection = connection;
+        this.frames = frames;
+        this.usage = new ClientQuotaUsage(quotas);
+        this.onUnthrottled = onUnthrottled;
+    }
+
+    /// Returns true while the connection is throttled and no request may start.
+    boolean isThrottled() {
+        return timer != null;
+    }
+
+    /// Starts measuring this thread's time for the client's request quota.
+    ///
+    /// @return the value to pass to [#endWork]
+    long beginWork() {
+        return WorkTime.begin(usage.time());
+    }
+
+    void endWork(long startNanos) {
+        if (startNanos != 0) {
+            WorkTime.end(usage.time(), startNanos);
+        }
+    }
+
+    /// Resolves the quotas of a request that is about to start.
+    ///
+    /// @return false if the request must wait until throttling ends; see [ClientQuotaUsage#begin]
+    boolean tryStart(RequestContext context, ApiMessage request, int requestBytes) {
+        long delayMs =
+                usage.begin(
+                        context.principal().getName(),
+                        context.clientId(),
+                        request,
+                        context.apiVersion());
+        connection.setQuotas(usage);
+        if (delayMs > 0) {
+            throttle(delayMs);
+        }
+        if (isThrottled()) {
+            return false;
+        }
+        inFlightBytes += requestBytes;
+        return true;
+    }
+
+    /// Returns true if another request may start while earlier ones are in flight. They are
+    /// recorded when they complete, so a pipeline would otherwise run past `producer_byte_rate`.
+    boolean allowsPipelining() {
+        return usage.coversProduce(inFlightBytes);
+    }
+
+    /// Records a completed request, and throttles the connection if the client has exceeded a
+    /// quota.
+    ///
+    /// @param response null if the request has no response
+    void onRequestCompleted(InFlightRequest inFlight, @Nullable ApiMessage response) {
+        inFlightBytes -= inFlight.requestBytes;
+        long throttleMs = usage.end(inFlight.request, inFlight.requestBytes);
+        if (throttleMs > 0) {
+            if (response != null) {
+                ThrottleTime.set(response, throttleMs);
+            }
+            throttle(throttleMs);
+        }
+    }
+
+    private void throttle(long ms) {
+        long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ms);
+        if (disabled || (timer != null && endNanos - throttleEndNanos <= 0)) {
+            return;
+        }
+        if (timer != null) {
+            timer.cancel(false);
+        }
+        throttleEndNanos = endNanos;
+        frames.pause(ReadGate.THROTTLED);
+        timer = ctx.executor().schedule(this::unthrottle, ms, TimeUnit.MILLISECONDS);
+    }
+
+    private void unthrottle() {
+        timer = null;
+        long startNanos = beginWork(); // The pending requests are processed here.
+        frames.unpause(ReadGate.THROTTLED, ctx);
+        onUnthrottled.run();
+        endWork(startNanos);
+    }
+
+    /// Ends the current throttling early, so that received requests are processed and release the
+    /// memory that other connections are waiting for. The recorded usage remains, so the client is
+    /// throttled again after its next response.
+    void unthrottleEarly() {
+        if (timer != null) {
+            timer.cancel(false);
+            unthrottle();
+        }
+    }
+
+    /// Disables throttling because the connection is closing. Received requests are processed
+    /// without delay.
+    void disable() {
+        disabled = true;
+        unthrottleEarly();
+    }
+}

@@ -1,0 +1,113 @@
+package io.moldau.broker.net;
+
+import io.moldau.broker.api.RequestContext;
+import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.traffic.RequestTimes;
+import io.netty.buffer.ByteBuf;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.jspecify.annotations.Nullable;
+
+/// A request that has started, and its response until that is written.
+final class InFlightRequest {
+    private enum State {
+        /// The handler is processing the request.
+        IN_PROGRESS,
+        /// The response is ready and waits for the responses to earlier requests.
+        RESPONSE_READY,
+        /// The request completed and the protocol defines no response.
+        NO_RESPONSE,
+        /// No response can be sent, so the connection must be closed.
+        FAILED
+    }
+
+    final RequestContext context;
+    final RequestHandler<ApiMessage, ApiMessage> handler;
+    final ApiMessage request;
+
+    /// The version of the response body.
+    final short responseVersion;
+
+    final int requestBytes;
+
+    private State state = State.IN_PROGRESS;
+    private @Nullable ApiMessage response;
+    private @Nullable ByteBuf frame;
+    private long arrivedNanos;
+    private long startedNanos;
+    private long completedNanos;
+
+    /// @param requestBytes the size of the request on the wire
+    /// @param frame the buffer that backs the request's records, retained until the handler
+    ///     completes; null if the request does not refer to it
+    InFlightRequest(
+            RequestContext context,
+            RequestHandler<ApiMessage, ApiMessage> handler,
+            ApiMessage request,
+            short responseVersion,
+            int requestBytes,
+            @Nullable ByteBuf frame) {
+        this.context = context;
+        this.handler = handler;
+        this.request = request;
+        this.responseVersion = responseVersion;
+        this.requestBytes = requestBytes;
+        this.frame = frame;
+    }
+
+    /// Transfers the frame to the caller, which must release it. Later calls return null.
+    @Nullable ByteBuf takeFrame() {
+        var taken = frame;
+        frame = null;
+        return taken;
+    }
+
+    void markStarted(long arrivedAtNanos, long nowNanos) {
+        arrivedNanos = arrivedAtNanos;
+        startedNanos = nowNanos;
+    }
+
+    void markCompleted(long nowNanos) {
+        completedNanos = nowNanos;
+    }
+
+    /// Records the request's latencies. Called after its response, if any, was written to the
+    /// channel.
+    void recordTimes(RequestTimes times, long nowNanos) {
+        times.add(context.apiKey(), arrivedNanos, startedNanos, completedNanos, nowNanos);
+    }
+
+    /// Returns false for a Produce request with `acks=0`, the only request that has no response.
+    boolean expectsResponse() {
+        return !(request instanceof ProduceRequestData produce && produce.acks() == 0);
+    }
+
+    void setResponse(ApiMessage message) {
+        state = State.RESPONSE_READY;
+        response = message;
+    }
+
+    void setNoResponse() {
+        state = State.NO_RESPONSE;
+    }
+
+    void setFailed() {
+        state = State.FAILED;
+    }
+
+    boolean isInProgress() {
+        return state == State.IN_PROGRESS;
+    }
+
+    boolean isFailed() {
+        return state == State.FAILED;
+    }
+
+    /// Transfers the response to the caller, which must send or discard it. Returns null if there
+    /// is none or it was already taken.
+    @Nullable ApiMessage takeResponse() {
+        var taken = response;
+        response = null;
+        return taken;
+    }
+}

@@ -1,0 +1,147 @@
+package io.moldau.broker.net;
+
+import io.moldau.broker.api.ClientConnection;
+import io.moldau.broker.quota.ClientQuotaUsage;
+import io.moldau.broker.quota.FetchQuota;
+import io.moldau.broker.quota.MutationQuota;
+import io.moldau.broker.security.SaslAuthenticator;
+import io.moldau.broker.shard.WorkTime;
+import io.netty.channel.Channel;
+import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.GenericFutureListener;
+import io.netty.util.concurrent.Promise;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.jspecify.annotations.Nullable;
+
+/// The [ClientConnection] that request handlers see for a Netty channel.
+final class NettyClientConnection implements ClientConnection {
+    private final String listener;
+    private final Channel channel;
+    private final InetSocketAddress clientAddress;
+    private final InetSocketAddress localAddress;
+    private final Optional<SaslAuthenticator> saslAuthenticator;
+    private final Runnable closeAfterResponses;
+    private final Promise<Void> ended;
+    private volatile KafkaPrincipal principal = KafkaPrincipal.ANONYMOUS;
+    private @Nullable WorkTime workTime;
+    private FetchQuota fetchQuota = FetchQuota.UNLIMITED;
+    private MutationQuota mutationQuota = MutationQuota.UNLIMITED;
+    private volatile String softwareName = "unknown";
+    private volatile String softwareVersion = "unknown";
+
+    /// @param closeAfterResponses the task that [#close()] runs on the event loop
+    NettyClientConnection(
+            String listener,
+            Channel channel,
+            InetSocketAddress clientAddress,
+            InetSocketAddress localAddress,
+            Optional<SaslAuthenticator> saslAuthenticator,
+            Runnable closeAfterResponses) {
+        this.listener = listener;
+        this.channel = channel;
+        this.clientAddress = clientAddress;
+        this.localAddress = localAddress;
+        this.saslAuthenticator = saslAuthenticator;
+        this.closeAfterResponses = closeAfterResponses;
+        this.ended = channel.eventLoop().newPromise();
+    }
+
+    @Override
+    public String listener() {
+        return listener;
+    }
+
+    @Override
+    public InetSocketAddress clientAddress() {
+        return clientAddress;
+    }
+
+    @Override
+    public InetSocketAddress localAddress() {
+        return localAddress;
+    }
+
+    @Override
+    public Optional<SaslAuthenticator> saslAuthenticator() {
+        return saslAuthenticator;
+    }
+
+    @Override
+    public KafkaPrincipal principal() {
+        return principal;
+    }
+
+    /// Sets the principal after authentication.
+    void setPrincipal(KafkaPrincipal authenticated) {
+        principal = authenticated;
+    }
+
+    @Override
+    public Executor eventLoop() {
+        return channel.eventLoop();
+    }
+
+    @Override
+    public Runnable schedule(long delayMs, Runnable task) {
+        var timer = channel.eventLoop().schedule(task, delayMs, TimeUnit.MILLISECONDS);
+        return () -> timer.cancel(false);
+    }
+
+    @Override
+    public void clientSoftware(String name, String version) {
+        softwareName = name;
+        softwareVersion = version;
+    }
+
+    @Override
+    public String clientSoftwareName() {
+        return softwareName;
+    }
+
+    @Override
+    public String clientSoftwareVersion() {
+        return softwareVersion;
+    }
+
+    /// Sets the quotas of the request that is about to be handled. Must run on the event loop.
+    void setQuotas(ClientQuotaUsage usage) {
+        workTime = usage.time();
+        fetchQuota = usage.fetchQuota();
+        mutationQuota = usage.mutationQuota();
+    }
+
+    @Override
+    public FetchQuota fetchQuota() {
+        return fetchQuota;
+    }
+
+    @Override
+    public MutationQuota mutationQuota() {
+        return mutationQuota;
+    }
+
+    @Override
+    public @Nullable WorkTime workTime() {
+        return workTime;
+    }
+
+    @Override
+    public Runnable onEnd(Runnable task) {
+        GenericFutureListener<Future<Void>> listener = _ -> task.run();
+        ended.addListener(listener);
+        return () -> ended.removeListener(listener);
+    }
+
+    void end() {
+        ended.trySuccess(null);
+    }
+
+    @Override
+    public void close() {
+        channel.eventLoop().execute(closeAfterResponses);
+    }
+}

@@ -1,0 +1,286 @@
+package io.moldau.broker.net;
+
+import io.moldau.broker.api.RequestFailure;
+import io.moldau.broker.quota.ClientQuotas;
+import io.moldau.broker.traffic.RequestTimes;
+import io.moldau.env.RateLimitedLogger;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/// Processes the requests of one connection, from frame to response. A request starts when the
+/// earlier ones allow it, and its response is written after theirs.
+///
+/// Confined to the connection's event loop.
+final class RequestPipeline {
+    private static final Logger LOGGER = LoggerFactory.getLogger(RequestPipeline.class);
+    private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.ERROR);
+
+    private final ChannelHandlerContext ctx;
+    private final NettyClientConnection connection;
+    private final RequestDecoder decoder;
+    private final MemoryBudget budget;
+    private final FrameReader frames;
+    private final ConnectionShutdown shutdown;
+    private final ResponseWriter responses;
+    private final ConnectionThrottle throttle;
+    private final ConnectionStats stats;
+    private final RequestTimes times;
+    private final InFlightRequestQueue inFlightRequests = new InFlightRequestQueue();
+    private final Deque<ByteBuf> pendingFrames = new ArrayDeque<>(1);
+    private boolean starting;
+
+    /// The arrival time of the first pending frame. The other pending frames arrived in the same
+    /// read.
+    private long arrivedNanos;
+
+    /// @param budget the budget to which the memory of processed frames is released
+    RequestPipeline(
+            ChannelHandlerContext ctx,
+            NettyClientConnection connection,
+            RequestDecoder decoder,
+            MemoryBudget budget,
+            FrameReader frames,
+            ConnectionShutdown shutdown,
+            ResponseWriter responses,
+            ClientQuotas quotas,
+            ConnectionStats stats,
+            RequestTimes times) {
+        this.ctx = ctx;
+        this.connection = connection;
+        this.decoder = decoder;
+        this.budget = budget;
+        this.frames = frames;
+        this.shutdown = shutdown;
+        this.responses = responses;
+        this.stats = stats;
+        this.throttle = new ConnectionThrottle(ctx, connection, frames, quotas, this::startPending);
+        this.times = times;
+    }
+
+    /// Returns true if the client has no request in flight and is not throttled.
+    boolean isIdle() {
+        return inFlightRequests.isEmpty() && !throttle.isThrottled();
+    }
+
+    /// Ends throttling early if this connection holds memory while other connections are waiting
+    /// for it; see [ConnectionThrottle#unthrottleEarly()].
+    void onMemoryPressure() {
+        if (!pendingFrames.isEmpty() || frames.hasPartialFrame()) {
+            throttle.unthrottleEarly();
+        }
+    }
+
+    /// Disables throttling because the connection is closing.
+    void disableThrottling() {
+        throttle.disable();
+    }
+
+    boolean isDone() {
+        return inFlightRequests.isEmpty() && pendingFrames.isEmpty();
+    }
+
+    /// Takes ownership of a frame and of its reservation in the memory budget.
+    void add(ByteBuf frame) {
+        if (pendingFrames.isEmpty()) {
+            arrivedNanos = System.nanoTime();
+        }
+        pendingFrames.addLast(frame);
+        startPending();
+    }
+
+    /// Discards the frames that have not started.
+    void discardPending() {
+        pendingFrames.forEach(this::release);
+        pendingFrames.clear();
+    }
+
+    /// Starts pending requests in order as far as possible, and pauses reading while any remain.
+    private void startPending() {
+        if (starting) {
+            return; // Reentered by a synchronous response; the outer loop continues.
+        }
+        starting = true;
+        try {
+            while (!pendingFrames.isEmpty() && mayStart(pendingFrames.peekFirst())) {
+                start(pendingFrames.pollFirst());
+            }
+        } finally {
+            starting = false;
+        }
+        if (pendingFrames.isEmpty()) {
+            frames.unpause(ReadGate.REQUEST_BACKLOG, ctx);
+        } else {
+            frames.pause(ReadGate.REQUEST_BACKLOG);
+        }
+        shutdown.closeIfDone();
+    }
+
+    private boolean mayStart(ByteBuf frame) {
+        if (throttle.isThrottled()) {
+            return false;
+        }
+        if (inFlightRequests.isEmpty()) {
+            return true;
+        }
+        var handler = decoder.peekHandler(frame);
+        return handler != null && inFlightRequests.canStart(handler) && throttle.allowsPipelining();
+    }
+
+    private void start(ByteBuf frame) {
+        switch (decoder.decode(frame, connection)) {
+            case RequestDecoder.Decoded.Request decoded -> dispatch(decoded, frame);
+            case RequestDecoder.Decoded.UnsupportedApiVersions unsupported -> {
+                release(frame);
+                rejectApiVersions(unsupported);
+            }
+            case RequestDecoder.Decoded.Rejected(var reason) -> {
+                release(frame);
+                // A rejected request closes the connection.
+                discardPending();
+                shutdown.reject(reason);
+            }
+        }
+    }
+
+    private void dispatch(RequestDecoder.Decoded.Request decoded, ByteBuf frame) {
+        boolean wasTimed = connection.workTime() != null;
+        if (!throttle.tryStart(decoded.context(), decoded.request(), frame.readableBytes())) {
+            pendingFrames.addFirst(frame);
+            return;
+        }
+        var handler = decoded.handler();
+        boolean retainFrame = handler.keepsRequestBuffer();
+        var inFlight =
+                new InFlightRequest(
+                        decoded.context(),
+                        handler,
+                        decoded.request(),
+                        decoded.context().apiVersion(),
+                        frame.readableBytes(),
+                        retainFrame ? frame : null);
+        inFlight.markStarted(arrivedNanos, System.nanoTime());
+        inFlightRequests.add(inFlight);
+        shutdown.onRequest(inFlight.expectsResponse());
+        stats.onRequest(inFlight.context.clientId(), inFlight.requestBytes);
+        // The callers measure thread time only once an earlier request has resolved the quota.
+        long startNanos = wasTimed ? 0 : throttle.beginWork();
+        var future = handle(decoded);
+        throttle.endWork(startNanos);
+        if (!retainFrame) {
+            release(frame);
+        }
+        if (future.isDone()) {
+            var _ = future.whenComplete((response, failure) -> complete(inFlight, response, failure));
+        } else {
+            var _ =
+                    future.whenComplete(
+                            (response, failure) -> completeOnEventLoop(inFlight, response, failure));
+        }
+    }
+
+    /// Calls the handler. Anything that it throws fails only this request.
+    private static CompletableFuture<ApiMessage> handle(RequestDecoder.Decoded.Request decoded) {
+        try {
+            return decoded.handler().handle(decoded.context(), decoded.request());
+        } catch (RuntimeException | Error e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private void rejectApiVersions(RequestDecoder.Decoded.UnsupportedApiVersions unsupported) {
+        var request = RequestDecoder.emptyApiVersionsRequest();
+        var inFlight =
+                new InFlightRequest(unsupported.context(), unsupported.handler(), request, (short) 0, 0, null);
+        inFlight.markStarted(arrivedNanos, System.nanoTime());
+        inFlightRequests.add(inFlight);
+        var error = Errors.UNSUPPORTED_VERSION;
+        complete(inFlight, unsupported.handler().errorResponse(request, error, error.message()), null);
+    }
+
+    private void completeOnEventLoop(InFlightRequest inFlight, ApiMessage response, Throwable failure) {
+        try {
+            ctx.executor()
+                    .execute(() -> {
+                        long startNanos = throttle.beginWork();
+                        complete(inFlight, response, failure);
+                        throttle.endWork(startNanos);
+                    });
+        } catch (RejectedExecutionException e) {
+            // The event loop has terminated and closed the connection, so no other thread accesses
+            // this request.
+            LOGGER.atDebug().setCause(e).log("discarding a response: the socket server is closed");
+            release(inFlight.takeFrame());
+            ResponseWriter.discard(response);
+        }
+    }
+
+    private void complete(InFlightRequest inFlight, ApiMessage response, @Nullable Throwable failure) {
+        release(inFlight.takeFrame());
+        throttle.onRequestCompleted(inFlight, response);
+        inFlight.markCompleted(System.nanoTime());
+        if (failure != null) {
+            fail(inFlight, failure);
+        } else if (response == null) {
+            inFlight.setNoResponse();
+        } else {
+            inFlight.setResponse(response);
+        }
+        if (inFlightRequests.drainTo(this::write)) {
+            responses.scheduleFlush();
+            startPending();
+        }
+    }
+
+    private void write(InFlightRequest inFlight) {
+        stats.onResponse(responses.write(inFlight));
+        inFlight.recordTimes(times, System.nanoTime());
+    }
+
+    /// Completes a failed request with an error response. If the client expects no response,
+    /// closing the connection is the only way to report the failure.
+    private static void fail(InFlightRequest inFlight, Throwable failure) {
+        var requestFailure = RequestFailure.of(inFlight.context.apiKey(), failure);
+        if (requestFailure.error() == Errors.UNKNOWN_SERVER_ERROR) {
+            FAILURES.event()
+                    .addKeyValue("api", inFlight.context.apiKey())
+                    .addKeyValue("version", inFlight.context.apiVersion())
+                    .setCause(requestFailure.cause())
+                    .log("request failed");
+        }
+        if (inFlight.expectsResponse()) {
+            respondWithError(inFlight, requestFailure.error(), requestFailure.message());
+        } else {
+            inFlight.setFailed();
+        }
+    }
+
+    private static void respondWithError(InFlightRequest inFlight, Errors error, String message) {
+        try {
+            inFlight.setResponse(inFlight.handler.errorResponse(inFlight.request, error, message));
+        } catch (RuntimeException | Error e) {
+            FAILURES.event()
+                    .addKeyValue("api", inFlight.context.apiKey())
+                    .setCause(e)
+                    .log("failed to build an error response");
+            inFlight.setFailed();
+        }
+    }
+
+    private void release(@Nullable ByteBuf frame) {
+        if (frame != null) {
+            int bytes = frame.capacity();
+            frame.release();
+            budget.release(bytes);
+        }
+    }
+}

@@ -1,0 +1,323 @@
+package io.moldau.broker.net;
+
+import io.moldau.broker.api.RequestRouter;
+import io.moldau.broker.quota.ClientQuotas;
+import io.moldau.broker.security.ListenerSecurity;
+import io.moldau.broker.traffic.RequestTimes;
+import io.moldau.env.SystemError;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.DefaultMessageSizeEstimator;
+import io.netty.channel.FileRegion;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.MessageSizeEstimator;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.ServerChannelRecvByteBufAllocator;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.unix.Errors.NativeIoException;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/// Runs all client listeners of a node and their connections on a few event loops.
+@SuppressWarnings("FutureReturnValueIgnored") // The results of callbacks and timers are unused.
+public final class SocketServer implements AutoCloseable {
+    /// Limits the pending response bytes of a connection. Above the high mark, the connection is
+    /// not read until they fall below the low mark.
+    private static final WriteBufferWaterMark WATER_MARKS =
+            new WriteBufferWaterMark(64 * 1024, 256 * 1024);
+
+    /// Netty estimates the size of a [FileRegion] as 0, because it holds no memory. This estimator
+    /// counts its bytes, so that back pressure also applies to a client that does not read its
+    /// fetch responses.
+    private static final MessageSizeEstimator SIZE_ESTIMATOR = () -> SocketServer::sizeBytes;
+
+    private static final MessageSizeEstimator.Handle DEFAULT_SIZE_ESTIMATOR =
+            DefaultMessageSizeEstimator.DEFAULT.newHandle();
+
+    /// How long a partial frame may make no progress while other connections are waiting for
+    /// memory.
+    private static final long STALLED_MS_MAX = 10_000;
+
+    private static final long STALL_CHECK_MS = 1_000;
+
+    /// How long [#close()] waits for in-flight requests.
+    private static final long CLOSE_MS_MAX = 3_000;
+
+    private final NetConfig config;
+    private final RequestDecoder decoder;
+    private final MemoryBudget budget;
+    private final ConnectionQuotas connectionQuotas;
+    private final ClientQuotas quotas;
+    private final RequestTimes times = new RequestTimes();
+    private final boolean epoll;
+    private final IoHandlerFactory io;
+    private final MultiThreadIoEventLoopGroup loops;
+
+    /// The event loops of the listeners that set their own `num.network.threads`.
+    private final List<MultiThreadIoEventLoopGroup> listenerLoops = new ArrayList<>();
+
+    /// A dedicated acceptor thread, so that new connections do not wait in the short listen backlog
+    /// while the event loops are busy.
+    private final MultiThreadIoEventLoopGroup acceptor;
+
+    private final PooledByteBufAllocator allocator;
+
+    /// Runs TLS handshake tasks off the event loops. A key exchange takes about a thousand times as
+    /// long as a request and would delay the loop's other connections.
+    private final ExecutorService handshakeExecutor;
+
+    private final Map<Channel, ConnectionHandler> connections = new ConcurrentHashMap<>();
+    private final List<Channel> servers = new ArrayList<>();
+    private final List<BoundListener> listeners = new ArrayList<>();
+
+    private SocketServer(NetConfig config, RequestRouter router, ClientQuotas quotas, boolean epoll) {
+        this.quotas = quotas;
+        this.config = config;
+        this.epoll = epoll;
+        this.decoder = new RequestDecoder(router, config.requestLimits());
+        this.budget = new MemoryBudget(config.queuedRequestBytesMax());
+        this.connectionQuotas = new ConnectionQuotas(config);
+        this.io = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+        this.loops =
+                new MultiThreadIoEventLoopGroup(
+                        config.networkThreads(), new DefaultThreadFactory("net", true), io);
+        this.acceptor =
+                new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("accept", true), io);
+        // One arena per event loop, because only event loops use this allocator. The heap arenas
+        // are for TLS and otherwise stay empty.
+        this.allocator =
+                new PooledByteBufAllocator(
+                        true,
+                        config.networkThreads(),
+                        config.networkThreads(),
+                        PooledByteBufAllocator.defaultPageSize(),
+                        PooledByteBufAllocator.defaultMaxOrder(),
+                        PooledByteBufAllocator.defaultSmallCacheSize(),
+                        PooledByteBufAllocator.defaultNormalCacheSize(),
+                        false);
+        this.handshakeExecutor =
+                Executors.newFixedThreadPool(
+                        config.networkThreads(), new DefaultThreadFactory("tls", true));
+    }
+
+    /// Binds all listeners and starts accepting connections.
+    ///
+    /// @throws BindFailedException if a listener cannot be bound; all others are closed again
+    public static SocketServer bind(NetConfig config, RequestRouter router, ClientQuotas quotas) {
+        return bind(config, router, quotas, Epoll.isAvailable());
+    }
+
+    /// @param epoll false to use the JDK's NIO transport
+    static SocketServer bind(
+            NetConfig config, RequestRouter router, ClientQuotas quotas, boolean epoll) {
+        var server = new SocketServer(config, router, quotas, epoll);
+        try {
+            config.listeners().forEach(server::listen);
+        } catch (BindFailedException e) {
+            server.close();
+            throw e;
+        }
+        server.scheduleStallCheck();
+        return server;
+    }
+
+    private void listen(ListenerConfig listener) {
+        var bootstrap =
+                new ServerBootstrap()
+                        .group(acceptor, loopsOf(listener))
+                        .channel(serverChannel())
+                        .option(ChannelOption.SO_BACKLOG, config.backlog())
+                        .option(ChannelOption.SO_REUSEADDR, true)
+                        .option(
+                                ChannelOption.RECVBUF_ALLOCATOR,
+                                new ServerChannelRecvByteBufAllocator())
+                        .childOption(ChannelOption.ALLOCATOR, allocator)
+                        .childOption(ChannelOption.TCP_NODELAY, true)
+                        .childOption(ChannelOption.SO_KEEPALIVE, true)
+                        .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARKS)
+                        .childOption(ChannelOption.MESSAGE_SIZE_ESTIMATOR, SIZE_ESTIMATOR)
+                        .handler(new AcceptHandler(connectionQuotas, quotas, listener))
+                        .childHandler(initializer(listener.security()));
+        if (config.receiveBufferBytes() > 0) {
+            // Set on the server socket, because the TCP window scale is negotiated before the
+            // accept.
+            bootstrap.option(ChannelOption.SO_RCVBUF, config.receiveBufferBytes());
+        }
+        if (config.sendBufferBytes() > 0) {
+            bootstrap.childOption(ChannelOption.SO_SNDBUF, config.sendBufferBytes());
+        }
+        var address =
+                listener.host().isEmpty()
+                        ? new InetSocketAddress(listener.port())
+                        : new InetSocketAddress(listener.host(), listener.port());
+        var bound = bootstrap.bind(address).awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            throw bindFailed(listener, address, bound.cause());
+        }
+        servers.add(bound.channel());
+        int port = ((InetSocketAddress) bound.channel().localAddress()).getPort();
+        listeners.add(new BoundListener(listener.name(), listener.host(), port));
+    }
+
+    private MultiThreadIoEventLoopGroup loopsOf(ListenerConfig listener) {
+        if (listener.networkThreads() == 0) {
+            return loops;
+        }
+        var threads = new DefaultThreadFactory("net-" + listener.name(), true);
+        listenerLoops.add(new MultiThreadIoEventLoopGroup(listener.networkThreads(), threads, io));
+        return listenerLoops.getLast();
+    }
+
+    private static BindFailedException bindFailed(
+            ListenerConfig listener, InetSocketAddress address, Throwable cause) {
+        String prefix =
+                "Listener %s cannot bind %s".formatted(listener.name(), listener.hostAndPort());
+        if (address.isUnresolved()) {
+            return new BindFailedException(
+                    prefix + ": unknown host name; correct it in 'listeners'.", cause);
+        }
+        if (isInUse(cause)) {
+            var owner = PortOwner.of(listener.port()).map(" by "::concat).orElse("");
+            return new BindFailedException(
+                    prefix
+                            + ": the port is in use"
+                            + owner
+                            + "; stop that process or choose another port in 'listeners'.",
+                    cause);
+        }
+        return new BindFailedException(
+                prefix + ": " + cause.getMessage() + "; correct the address in 'listeners'.", cause);
+    }
+
+    private static boolean isInUse(Throwable cause) {
+        return cause instanceof NativeIoException nativeError
+                ? -nativeError.expectedErr() == SystemError.ADDRESS_IN_USE.number()
+                : SystemError.of(cause).equals(Optional.of(SystemError.ADDRESS_IN_USE));
+    }
+
+    private Class<? extends ServerChannel> serverChannel() {
+        return epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
+    }
+
+    private ChannelInitializer<Channel> initializer(Supplier<ListenerSecurity> securitySupplier) {
+        return new ChannelInitializer<>() {
+            @Override
+            protected void initChannel(Channel channel) {
+                var security = securitySupplier.get();
+                var handler =
+                        new ConnectionHandler(security, channel, decoder, budget, config)
+                                .withQuotas(quotas)
+                                .withRequestTimes(times);
+                connections.put(channel, handler);
+                channel.attr(ConnectionQuotas.CONNECTION_FINISHED).set(handler.finished());
+                handler.finished().thenRun(() -> connections.remove(channel));
+                channel.pipeline().addLast(handler);
+                security.tls().ifPresent(tls -> TlsSetup.begin(channel, tls, handler, handshakeExecutor));
+            }
+        };
+    }
+
+    static int sizeBytes(Object message) {
+        return message instanceof FileRegion region
+                ? Math.toIntExact(region.count())
+                : DEFAULT_SIZE_ESTIMATOR.size(message);
+    }
+
+    /// Periodically closes connections that hold memory for a stalled frame while other connections
+    /// are waiting for memory.
+    private void scheduleStallCheck() {
+        loops.scheduleWithFixedDelay(
+                this::closeStalled, STALL_CHECK_MS, STALL_CHECK_MS, TimeUnit.MILLISECONDS);
+    }
+
+    private void closeStalled() {
+        if (budget.hasWaiters()) {
+            connections.forEach((channel, handler) ->
+                    channel.eventLoop().execute(() -> handler.closeIfStalled(STALLED_MS_MAX)));
+        }
+    }
+
+    /// Returns the listeners in configuration order, with their bound ports.
+    public List<BoundListener> listeners() {
+        return List.copyOf(listeners);
+    }
+
+    /// Returns a snapshot of the open connections.
+    public List<ConnectedClient> clients() {
+        var clients = new ArrayList<ConnectedClient>();
+        connections.forEach((channel, handler) ->
+                handler.client(channel.id().asShortText()).ifPresent(clients::add));
+        return clients;
+    }
+
+    /// Returns the number of connections by listener name.
+    public Map<String, Integer> connectionsByListener() {
+        return connectionQuotas.connectionsByListener();
+    }
+
+    /// Returns the request latency metrics.
+    public RequestTimes requestTimes() {
+        return times;
+    }
+
+    /// Returns the node's connection limit.
+    public int connectionsMax() {
+        return connectionQuotas.connectionsMax();
+    }
+
+    public int connectionCount() {
+        return connectionQuotas.connections();
+    }
+
+    /// Returns the bytes that in-flight requests hold.
+    public long queuedRequestBytes() {
+        return budget.usedBytes();
+    }
+
+    /// Returns the bytes of direct memory in use, excluding free pooled memory.
+    long pinnedBytes() {
+        return allocator.pinnedDirectMemory();
+    }
+
+    /// Stops accepting, waits a few seconds at most for received requests to complete and their
+    /// responses to be sent, and then closes all connections and event loops.
+    @Override
+    public void close() {
+        servers.forEach(server -> server.close().awaitUninterruptibly());
+        connections.forEach((channel, handler) -> channel.eventLoop().execute(handler::stop));
+        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CLOSE_MS_MAX);
+        var finished =
+                CompletableFuture.allOf(
+                        connections.values().stream()
+                                .map(ConnectionHandler::finished)
+                                .toArray(CompletableFuture[]::new));
+        finished.completeOnTimeout(null, deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
+                .join();
+        connections.keySet().forEach(channel -> channel.close().awaitUninterruptibly());
+        acceptor.shutdownGracefully(0, CLOSE_MS_MAX, TimeUnit.MILLISECONDS).awaitUninterruptibly();
+        loops.shutdownGracefully(0, CLOSE_MS_MAX, TimeUnit.MILLISECONDS).awaitUninterruptibly();
+        for (var group : listenerLoops) {
+            group.shutdownGracefully(0, CLOSE_MS_MAX, TimeUnit.MILLISECONDS).awaitUninterruptibly();
+        }
+        handshakeExecutor.shutdown();
+    }
+}

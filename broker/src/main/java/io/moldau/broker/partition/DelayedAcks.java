@@ -1,0 +1,90 @@
+package io.moldau.broker.partition;
+
+import io.moldau.broker.shard.Shard;
+import io.moldau.env.Clock;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Requests that wait for a partition to reach an offset, the counterpart of Kafka's purgatory. A
+/// produce waits until its records are committed or flushed, and DeleteRecords waits for the low
+/// watermark.
+///
+/// Entries are queued in offset order, so advancing the offset examines only the head of the queue.
+/// Confined to the partition's shard thread.
+///
+/// @param <R> the type of the result
+final class DelayedAcks<R> {
+    private final Shard shard;
+    private final Clock clock;
+    private final R timeoutResult;
+    private final ArrayDeque<Entry<R>> queue = new ArrayDeque<>(0);
+    private long timerDeadlineNanos = Long.MAX_VALUE;
+
+    private record Entry<R>(long endOffset, long deadlineNanos, R result, Consumer<R> callback) {}
+
+    /// @param timeoutResult the result for requests that time out
+    DelayedAcks(Shard shard, Clock clock, R timeoutResult) {
+        this.shard = shard;
+        this.clock = clock;
+        this.timeoutResult = timeoutResult;
+    }
+
+    boolean isEmpty() {
+        return queue.isEmpty();
+    }
+
+    /// The timeout value for requests that wait indefinitely.
+    static final int NO_TIMEOUT = Integer.MAX_VALUE;
+
+    /// Passes `result` to `callback` once the partition reaches `endOffset`. A retry of an earlier
+    /// batch may have a lower offset than the entries ahead of it, and still completes after them.
+    void add(long endOffset, int timeoutMs, R result, Consumer<R> callback) {
+        long deadline =
+                timeoutMs == NO_TIMEOUT
+                        ? Long.MAX_VALUE
+                        : clock.monotonicNanos() + timeoutMs * 1_000_000L;
+        queue.add(new Entry<>(endOffset, deadline, result, callback));
+        setTimer(deadline);
+    }
+
+    /// Completes the requests at the head of the queue that wait for `offset` or less.
+    void advance(long offset) {
+        var first = queue.peek();
+        while (first != null && first.endOffset <= offset) {
+            queue.poll();
+            first.callback.accept(first.result);
+            first = queue.peek();
+        }
+    }
+
+    /// Fails all waiting requests with `errorResult`.
+    void failAll(R errorResult) {
+        var failed = List.copyOf(queue);
+        queue.clear();
+        failed.forEach(entry -> entry.callback.accept(errorResult));
+    }
+
+    /// Sets the single timer that all entries share. Producers mostly use the same timeout, so the
+    /// oldest entry usually expires first.
+    private void setTimer(long deadlineNanos) {
+        if (deadlineNanos < timerDeadlineNanos) {
+            timerDeadlineNanos = deadlineNanos;
+            long delayNanos = Math.max(0, deadlineNanos - clock.monotonicNanos());
+            shard.schedule(delayNanos / 1_000_000 + 1, () -> onTimer(deadlineNanos));
+        }
+    }
+
+    private void onTimer(long firedDeadlineNanos) {
+        if (timerDeadlineNanos == firedDeadlineNanos) {
+            timerDeadlineNanos = Long.MAX_VALUE;
+        }
+        long now = clock.monotonicNanos();
+        var expired = queue.stream().filter(entry -> entry.deadlineNanos <= now).toList();
+        if (!expired.isEmpty()) {
+            queue.removeAll(expired);
+            expired.forEach(entry -> entry.callback.accept(timeoutResult));
+        }
+        queue.stream().mapToLong(entry -> entry.deadlineNanos).min().ifPresent(this::setTimer);
+    }
+}

@@ -1,0 +1,168 @@
+package io.moldau.broker.partition;
+
+import io.moldau.broker.shard.Shard;
+import io.moldau.log.PartitionLog;
+import io.moldau.metadata.CommittedOffsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/// Computes the lag of consumer groups. A group's first unread record is looked up in the log and
+/// cached until its committed offset changes, so idle groups cost nothing.
+///
+/// A first lookup may have to open a log, and after a restart that applies to all partitions. First
+/// lookups therefore have a time budget, and those that exceed it are left for the next call.
+///
+/// Thread-safe.
+public final class GroupLagCalculator {
+    /// The number of lookups per shard task. The shard serves clients between these tasks.
+    private static final int LOOKUPS_PER_TASK = 64;
+
+    private static final long FIRST_LOOKUP_BUDGET_MS = 300;
+
+    private final ReplicaManager replicaManager;
+    private final CommittedOffsets offsets;
+    private final long firstLookupBudgetNanos;
+
+    /// The previous results by group and partition. A single map with a combined key would have
+    /// many hash collisions, because both kinds of names are often numbered.
+    private volatile Map<String, Map<TopicPartition, GroupLag>> cache = Map.of();
+
+    /// @param previous the previous result, if any
+    private record GroupPosition(
+            String group, Partition partition, long committed, @Nullable GroupLag previous) {}
+
+    public GroupLagCalculator(ReplicaManager replicaManager, CommittedOffsets offsets) {
+        this(replicaManager, offsets, FIRST_LOOKUP_BUDGET_MS);
+    }
+
+    /// @param firstLookupBudgetMs the time after which a shard skips first lookups; it always performs
+    ///     [#LOOKUPS_PER_TASK] of them
+    GroupLagCalculator(ReplicaManager replicaManager, CommittedOffsets offsets, long firstLookupBudgetMs) {
+        this.replicaManager = replicaManager;
+        this.offsets = offsets;
+        this.firstLookupBudgetNanos = TimeUnit.MILLISECONDS.toNanos(firstLookupBudgetMs);
+    }
+
+    /// The lookups on one shard, performed in batches.
+    private final class ShardScan {
+        private final Shard shard;
+        private final List<GroupPosition> positions;
+        private final long nowMs = replicaManager.clock().wallMs();
+        private final long startNanos = replicaManager.clock().monotonicNanos();
+        private final List<GroupLag> lags = new ArrayList<>();
+        private int next;
+        private int firstLookups;
+
+        ShardScan(ItemsByShard.Group<GroupPosition> group) {
+            shard = group.shard();
+            positions = group.items();
+        }
+
+        CompletableFuture<List<GroupLag>> run() {
+            return CompletableFuture.runAsync(this::runBatch, shard::executeQuery)
+                    .thenCompose(_ ->
+                            next < positions.size()
+                                    ? run()
+                                    : CompletableFuture.completedFuture(lags));
+        }
+
+        private void runBatch() {
+            for (int lookups = 0; lookups < LOOKUPS_PER_TASK && next < positions.size(); next++) {
+                var position = positions.get(next);
+                if (position.previous != null || hasTimeForAnother()) {
+                    var lag = lagOf(position, nowMs);
+                    if (lag != null) {
+                        lags.add(lag);
+                    }
+                    lookups++;
+                }
+            }
+        }
+
+        private boolean hasTimeForAnother() {
+            return firstLookups++ < LOOKUPS_PER_TASK
+                    || replicaManager.clock().monotonicNanos() - startNanos < firstLookupBudgetNanos;
+        }
+    }
+
+    /// Returns the lag of all groups on all partitions that this node leads. Opens logs as needed.
+    public CompletableFuture<List<GroupLag>> read() {
+        var parts = positions().all().stream().map(group -> new ShardScan(group).run()).toList();
+        return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
+                .thenApply(_ -> {
+                    var all = new ArrayList<GroupLag>();
+                    parts.forEach(part -> all.addAll(part.join()));
+                    updateCache(all);
+                    return all;
+                });
+    }
+
+    private ItemsByShard<GroupPosition> positions() {
+        var byShard = new ItemsByShard<GroupPosition>();
+        for (var group : offsets.groups()) {
+            var cached = cache.getOrDefault(group, Map.of());
+            offsets.all(group)
+                    .forEach((name, committed) -> {
+                        var partition = replicaManager.leaderPartitionOrNull(name);
+                        if (partition != null) {
+                            var previous = cached.get(name);
+                            byShard.add(
+                                    partition.shard(),
+                                    new GroupPosition(group, partition, committed.offset(), previous));
+                        }
+                    });
+        }
+        return byShard;
+    }
+
+    private void updateCache(List<GroupLag> all) {
+        var found = new HashMap<String, Map<TopicPartition, GroupLag>>();
+        all.forEach(lag ->
+                found.computeIfAbsent(lag.group(), _ -> new HashMap<>()).put(lag.partition(), lag));
+        cache = found;
+    }
+
+    /// Returns null while the lag is unknown, for example until a new leader's high watermark has
+    /// caught up with what earlier leaders committed.
+    private static @Nullable GroupLag lagOf(GroupPosition position, long nowMs) {
+        var partition = position.partition;
+        return partition.isHighWatermarkCurrent() && !partition.awaitsRecovery()
+                ? partition.<@Nullable GroupLag>query(
+                        log -> lagOf(position, log, partition.highWatermark(), nowMs), null)
+                : null;
+    }
+
+    private static GroupLag lagOf(GroupPosition position, PartitionLog log, long highWatermark, long nowMs) {
+        if (isCacheValid(position, log, highWatermark)) {
+            return position.previous.at(highWatermark, nowMs);
+        }
+        long from = Math.max(position.committed, log.logStartOffset());
+        var found = log.nextRecord(from, highWatermark);
+        return new GroupLag(
+                position.group,
+                position.partition.name(),
+                position.committed,
+                found.isPresent() ? found.get().offset() : highWatermark,
+                highWatermark,
+                found.isPresent() ? found.get().timestampMs() : nowMs,
+                nowMs);
+    }
+
+    /// Returns true if the cached first unread record is still the first. Compaction can remove any
+    /// record, so this is false for compacted topics.
+    private static boolean isCacheValid(GroupPosition position, PartitionLog log, long highWatermark) {
+        var previous = position.previous;
+        return previous != null
+                && previous.committed() == position.committed
+                && previous.next() >= log.logStartOffset()
+                && (previous.next() < previous.end() || previous.end() == highWatermark)
+                && previous.end() <= highWatermark
+                && !log.config().compacts();
+    }
+}

@@ -1,0 +1,166 @@
+package io.moldau.broker.partition;
+
+import io.moldau.broker.disk.DiskSpaceLevel;
+import io.moldau.broker.replica.Replica;
+import io.moldau.broker.replica.ReplicaContext;
+import io.moldau.broker.replica.ReplicaLogHandle;
+import io.moldau.env.Tasks;
+import io.moldau.log.AppendMode;
+import io.moldau.log.AppendResult;
+import io.moldau.metadata.DecidedTransaction;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Appends produced records to a partition that this node leads, and delays each response until the
+/// records are committed or flushed, as required. Confined to the partition's shard thread.
+final class LeaderAppender {
+    private static final AppendResult TIMED_OUT =
+            rejected(
+                    Errors.REQUEST_TIMED_OUT,
+                    "the records were appended, but the in-sync replicas did not acknowledge them before the timeout");
+
+    private final ReplicaContext context;
+    private final Replica replica;
+    private final ReplicaLogHandle logHandle;
+    private final TransactionAppender transactions;
+    private final DelayedAcks<AppendResult> awaitingCommit;
+    private final DelayedAcks<AppendResult> awaitingFlush;
+    private long uncommittedBytes;
+
+    LeaderAppender(ReplicaContext context, Replica replica, TransactionAppender transactions) {
+        this.context = context;
+        this.replica = replica;
+        this.logHandle = replica.logHandle();
+        this.transactions = transactions;
+        this.awaitingCommit = new DelayedAcks<>(context.shard(), context.clock(), TIMED_OUT);
+        this.awaitingFlush = new DelayedAcks<>(context.shard(), context.clock(), TIMED_OUT);
+    }
+
+    /// See [Partition#append]. This node must be the leader.
+    void append(ByteBuffer records, AppendOptions options, Consumer<AppendResult> callback) {
+        if (options.acksAll() && replica.view().isUnderMinIsr()) {
+            callback.accept(notEnoughReplicas(Errors.NOT_ENOUGH_REPLICAS));
+            return;
+        }
+        if (logHandle.diskSpaceLevel() != DiskSpaceLevel.ENOUGH) {
+            callback.accept(storageFailure(logHandle.diskFullMessage()));
+            return;
+        }
+        var result =
+                catchStorageErrors(() ->
+                        TransactionAppender.isTransactional(records)
+                                ? transactions.append(records, options.transactionV2())
+                                : replica.append(records, AppendMode.CLIENT));
+        respond(result, options.acksAll(), options.timeoutMs(), callback);
+    }
+
+    /// See [Partition#writeMarker]. This node must be the leader.
+    void writeMarker(DecidedTransaction decided, Consumer<AppendResult> callback) {
+        respond(catchStorageErrors(() -> transactions.writeMarker(decided)), true, DelayedAcks.NO_TIMEOUT, callback);
+    }
+
+    private void respond(
+            AppendResult result, boolean acksAll, int timeoutMs, Consumer<AppendResult> callback) {
+        switch (result) {
+            case AppendResult.Appended appended ->
+                    respond(appended.lastOffset() + 1, acksAll, timeoutMs, result, callback);
+            case AppendResult.Duplicate duplicate ->
+                    respond(duplicate.lastOffset() + 1, acksAll, timeoutMs, result, callback);
+            case AppendResult.Rejected _ -> callback.accept(result);
+        }
+    }
+
+    @SuppressWarnings("CatchingUnchecked") // An Error also leaves the log state unknown.
+    private AppendResult catchStorageErrors(Supplier<AppendResult> append) {
+        try {
+            return append.get();
+        } catch (KafkaStorageException e) {
+            return storageFailure(e.getMessage());
+        } catch (RuntimeException | Error e) {
+            return storageFailure(
+                    logHandle.handleAppendFailure(Tasks.asException(e))
+                            ? "the write to disk failed (%s); retry the request".formatted(e.getMessage())
+                            : e.getMessage());
+        }
+    }
+
+    private void respond(
+            long endOffset,
+            boolean acksAll,
+            int timeoutMs,
+            AppendResult result,
+            Consumer<AppendResult> callback) {
+        if (endOffset <= (acksAll ? replica.highWatermark() : logHandle.ackableEndOffset())) {
+            callback.accept(result);
+        } else if (acksAll) {
+            awaitingCommit.add(endOffset, timeoutMs, result, callback);
+        } else {
+            awaitingFlush.add(endOffset, DelayedAcks.NO_TIMEOUT, result, callback);
+        }
+    }
+
+    /// Counts bytes that were appended by a client or replicated from the leader.
+    void onBytesAppended(int bytes) {
+        uncommittedBytes += bytes;
+    }
+
+    /// Estimates how many of the uncommitted bytes are below `offset`, in proportion to the number
+    /// of records, and subtracts them from the uncommitted bytes.
+    ///
+    /// @param highWatermark the previous high watermark
+    long commitBytes(long highWatermark, long offset) {
+        long uncommittedRecords = logHandle.log().logEndOffset() - highWatermark;
+        long committedRecords = offset - highWatermark;
+        long bytes = committedRecords >= uncommittedRecords ? uncommittedBytes : uncommittedBytes * committedRecords / uncommittedRecords;
+        uncommittedBytes -= bytes;
+        return bytes;
+    }
+
+    /// Completes the appends that waited for the high watermark to reach `offset`.
+    void onCommitted(long offset) {
+        awaitingCommit.advance(offset);
+    }
+
+    /// Completes the appends that waited for a flush up to [ReplicaLogHandle#ackableEndOffset()].
+    void onFlushed() {
+        awaitingFlush.advance(logHandle.ackableEndOffset());
+    }
+
+    /// Resets the uncommitted bytes, because a failed log has nothing left to commit.
+    void onLogFailed() {
+        uncommittedBytes = 0;
+    }
+
+    /// Fails the appends that wait for a commit, because the partition is under min ISR.
+    void failUncommitted() {
+        if (!awaitingCommit.isEmpty()) {
+            awaitingCommit.failAll(notEnoughReplicas(Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND));
+        }
+    }
+
+    void failAll(AppendResult errorResult) {
+        awaitingCommit.failAll(errorResult);
+        awaitingFlush.failAll(errorResult);
+    }
+
+    private AppendResult notEnoughReplicas(Errors error) {
+        var view = replica.view();
+        return rejected(
+                error,
+                "%s has %s in-sync replicas, but the effective min.insync.replicas is %s"
+                        .formatted(
+                                context.name(), view.image().isr().size(), view.effectiveMinIsr()));
+    }
+
+    static AppendResult storageFailure(String message) {
+        return rejected(Errors.KAFKA_STORAGE_ERROR, message);
+    }
+
+    static AppendResult rejected(Errors error, String message) {
+        return new AppendResult.Rejected(error, message, List.of());
+    }
+}

@@ -1,0 +1,380 @@
+package io.moldau.broker.partition;
+
+import io.moldau.broker.disk.DataDir;
+import io.moldau.broker.replica.PartitionView;
+import io.moldau.broker.replica.ReplicaContext;
+import io.moldau.broker.replica.ReplicationPeers;
+import io.moldau.broker.replica.ReplicationQuotas;
+import io.moldau.broker.replication.NodeEpochs;
+import io.moldau.broker.replication.stream.LeaderPartition;
+import io.moldau.broker.shard.Shard;
+import io.moldau.broker.shard.Shards;
+import io.moldau.broker.storage.LogManager;
+import io.moldau.broker.storage.LogRecoveryManager;
+import io.moldau.broker.traffic.NodeTraffic;
+import io.moldau.env.Clock;
+import io.moldau.log.LogConfig;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.TopicImage;
+import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.ToIntBiFunction;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// Manages the partitions that have a replica on this node. It tracks the metadata image, and
+/// creates each assigned partition before it makes the image visible to requests.
+public final class ReplicaManager {
+    /// The leader epoch of a request that does not specify one.
+    private static final int NO_EPOCH = -1;
+
+    private static final long PURGE_INTERVAL_MS = 5_000;
+
+    private final int nodeId;
+    private final Shards shards;
+    private final LogManager logManager;
+    private final Function<String, LogConfig> configOf;
+    private final ToIntBiFunction<String, ClusterImage> minInsyncReplicasIn;
+    private final Clock clock;
+    private final Map<TopicPartition, Partition> partitions = new ConcurrentHashMap<>();
+    private final FetchesAwaitingEpoch awaitingEpoch = new FetchesAwaitingEpoch();
+    private final NodeTraffic traffic = new NodeTraffic();
+    private volatile ReplicationPeers peers = ReplicationPeers.NONE;
+    private volatile ReplicationQuotas quotas = ReplicationQuotas.NONE;
+    private volatile ClusterImage image;
+    private int recoveryThreads;
+
+    /// @param configOf returns the log config for a topic name
+    /// @param minInsyncReplicasIn returns a topic's `min.insync.replicas` from the same image that
+    ///     names the leader, because a stale leader must not use a newer value
+    public ReplicaManager(
+            int nodeId,
+            Shards shards,
+            LogManager logManager,
+            Clock clock,
+            Function<String, LogConfig> configOf,
+            ToIntBiFunction<String, ClusterImage> minInsyncReplicasIn) {
+        this.nodeId = nodeId;
+        this.shards = shards;
+        this.logManager = logManager;
+        this.configOf = configOf;
+        this.minInsyncReplicasIn = minInsyncReplicasIn;
+        this.clock = clock;
+    }
+
+    /// Initializes the partitions from the image that the node starts with; see
+    /// [LogManager#reconcile].
+    public void start(ClusterImage initialImage) {
+        logManager.reconcile(nodeId, initialImage);
+        var recovery =
+                recoveryThreads == 0
+                        ? LogRecoveryManager.NONE
+                        : LogRecoveryManager.of(logManager, clock, recoveryThreads, configOf);
+        logManager.setRecovery(recovery);
+        initialImage.topics().forEach(topic -> applyTopic(topic, initialImage));
+        image = initialImage;
+        recovery.start(partitions);
+        for (var shard : shards.all()) {
+            shard.repeat(() -> PURGE_INTERVAL_MS, () -> purgeCompletedFetches(shard));
+        }
+    }
+
+    private void purgeCompletedFetches(Shard shard) {
+        partitions.values().stream()
+                .filter(partition -> partition.shard().equals(shard))
+                .forEach(Partition::purgeCompletedFetches);
+    }
+
+    /// Sets the number of threads per data directory that recover logs after an unclean shutdown.
+    /// Must be called before [#start]. By default, each log is recovered on first use.
+    public void setRecoveryThreads(int threads) {
+        recoveryThreads = threads;
+    }
+
+    Clock clock() {
+        return clock;
+    }
+
+    /// Notifies the partitions in a data directory that its health or free space level has changed.
+    /// May be called from any thread.
+    public void onDiskStateChanged(DataDir directory) {
+        for (var partition : partitions.values()) {
+            if (directory.equals(logManager.directoryOf(partition.name()))) {
+                partition.shard().offer(() -> partition.onDiskStateChanged(directory));
+            }
+        }
+    }
+
+    private boolean isLocalReplica(PartitionImage partition) {
+        return partition.replicas().contains(nodeId);
+    }
+
+    /// Sets the quotas for out-of-sync replicas. Must be called before [ReplicationService] starts.
+    public void setQuotas(ReplicationQuotas newQuotas) {
+        quotas = newQuotas;
+    }
+
+    ReplicationQuotas quotas() {
+        return quotas;
+    }
+
+    /// Connects the partitions to the other nodes, so that they can become leaders and followers.
+    void setPeers(ReplicationPeers newPeers) {
+        peers = newPeers;
+        partitions
+                .values()
+                .forEach(partition -> partition.shard().execute(partition.replica()::onPeersAvailable));
+    }
+
+    /// Applies a metadata change. Runs on the thread that applies metadata, and does not block.
+    public void onPublished(ClusterImage before, ClusterImage after) {
+        logManager.onMetadata(after);
+        after.topicChangesSince(before)
+                .forEach(change -> {
+                    if (change.before() != null
+                            && (change.after() == null
+                                    || !change.before().id().equals(change.after().id()))) {
+                        removeTopic(change.before());
+                    }
+                    if (change.after() != null) {
+                        applyTopic(change.after(), after);
+                    }
+                });
+        boolean nodesDiffer = nodesDiffer(before, after);
+        if (nodesDiffer || !after.configChangesSince(before).isEmpty()) {
+            updateLeaders(after, nodesDiffer);
+        }
+        // Publish the image last, so that a request that sees it finds each partition in its new
+        // role.
+        image = after;
+        awaitingEpoch.onImage(after);
+        if (nodesDiffer) {
+            peers.onNodesChanged(before, after);
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Images share their unchanged parts.
+    private static boolean nodesDiffer(ClusterImage before, ClusterImage after) {
+        return before.nodes() != after.nodes();
+    }
+
+    private void applyTopic(TopicImage topic, ClusterImage source) {
+        for (int i = 0; i < topic.partitions().size(); i++) {
+            var assigned = topic.partitions().get(i);
+            var name = new TopicPartition(topic.name(), i);
+            var existing = partitions.get(name);
+            if (!isLocalReplica(assigned)) {
+                removePartition(name);
+            } else if (existing == null) {
+                addPartition(name, topic.id(), viewOf(name, assigned, source));
+            } else if (!assigned.equals(existing.leadership())) {
+                existing.applyMetadata(viewOf(name, assigned, source));
+            }
+        }
+    }
+
+    private PartitionView viewOf(TopicPartition name, PartitionImage assigned, ClusterImage source) {
+        return new PartitionView(
+                assigned, epochsIn(source), minInsyncReplicasIn.applyAsInt(name.topic(), source));
+    }
+
+    /// Returns the node epochs for ISR changes. This node keeps its epoch during controlled
+    /// shutdown, so that it can still add its successor to the ISR.
+    private NodeEpochs epochsIn(ClusterImage source) {
+        return id -> {
+            var node = source.node(id);
+            return node != null && (node.eligible() || id == nodeId)
+                    ? node.nodeEpoch()
+                    : NodeEpochs.NOT_ELIGIBLE;
+        };
+    }
+
+    private void addPartition(TopicPartition name, Uuid topicId, PartitionView view) {
+        var shard = shards.of(name.hashCode());
+        var context = new ReplicaContext(nodeId, name, topicId, shard, clock, () -> peers);
+        var partition =
+                new Partition(
+                        context,
+                        logManager,
+                        traffic.of(name.topic()),
+                        () -> configOf.apply(name.topic()),
+                        this::image,
+                        view);
+        partitions.put(name, partition);
+        if (logManager.directoryOf(name) == null) {
+            shard.execute(partition::create);
+        }
+        if (view.image().replicas().size() > 1) {
+            partition.applyMetadata(view);
+        }
+    }
+
+    /// Updates the partitions that this node leads when ISR eligibility or `min.insync.replicas`
+    /// may have changed.
+    private void updateLeaders(ClusterImage after, boolean nodesDiffer) {
+        for (var partition : partitions.values()) {
+            var state = partition.leadership();
+            if (state.leader() == nodeId && state.replicas().size() > 1) {
+                var view = viewOf(partition.name(), state, after);
+                if (nodesDiffer || view.minIsr() != partition.replica().view().minIsr()) {
+                    partition.applyMetadata(view);
+                }
+            }
+        }
+    }
+
+    private void removeTopic(TopicImage topic) {
+        for (int i = 0; i < topic.partitions().size(); i++) {
+            removePartition(new TopicPartition(topic.name(), i));
+        }
+        traffic.remove(topic.name());
+    }
+
+    private void removePartition(TopicPartition name) {
+        var partition = partitions.remove(name);
+        if (partition != null) {
+            logManager.recovery().remove(name);
+            partition.shard().execute(partition::delete);
+        }
+    }
+
+    /// Looks up a partition for a follower's stream. Returns null if it has no replica on this
+    /// node.
+    @Nullable LeaderPartition findForReplication(Uuid topicId, int index) {
+        var topic = image.topic(topicId);
+        var partition =
+                topic == null ? null : partitions.get(new TopicPartition(topic.name(), index));
+        return partition != null && partition.topicId().equals(topicId)
+                ? partition.replica().followerRequests()
+                : null;
+    }
+
+    /// Returns the partition if this node is its leader, otherwise null.
+    @Nullable Partition leaderPartitionOrNull(TopicPartition name) {
+        var partition = partitions.get(name);
+        return partition != null && partition.leadership().leader() == nodeId ? partition : null;
+    }
+
+    Shards shards() {
+        return shards;
+    }
+
+    /// Looks up a partition for a client request that requires the leader.
+    ///
+    /// @param currentLeaderEpoch the epoch in the request, or -1 if absent
+    public PartitionLookup findLeader(TopicPartition name, int currentLeaderEpoch) {
+        return find(name, currentLeaderEpoch, false);
+    }
+
+    /// Looks up a partition for a fetch that any replica may serve.
+    public PartitionLookup findReplica(TopicPartition name, int currentLeaderEpoch) {
+        return find(name, currentLeaderEpoch, true);
+    }
+
+    private PartitionLookup find(TopicPartition name, int currentLeaderEpoch, boolean anyReplica) {
+        var topic = image.topic(name.topic());
+        if (topic == null
+                || name.partition() < 0
+                || name.partition() >= topic.partitions().size()) {
+            return PartitionLookup.Unavailable.withError(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        }
+        var state = topic.partitions().get(name.partition());
+        var partition = partitions.get(name);
+        if ((state.leader() != nodeId && !anyReplica) || partition == null) {
+            return new PartitionLookup.Unavailable(
+                    Errors.NOT_LEADER_OR_FOLLOWER, state.leader(), state.leaderEpoch());
+        }
+        if (currentLeaderEpoch != NO_EPOCH && currentLeaderEpoch < state.leaderEpoch()) {
+            return new PartitionLookup.Unavailable(
+                    Errors.FENCED_LEADER_EPOCH, state.leader(), state.leaderEpoch());
+        }
+        if (currentLeaderEpoch > state.leaderEpoch()) {
+            return PartitionLookup.Unavailable.withError(Errors.UNKNOWN_LEADER_EPOCH);
+        }
+        return new PartitionLookup.Found(partition);
+    }
+
+    /// Waits briefly for a leader epoch that this node has not applied yet. The client may have
+    /// learned it from a node that is ahead of this one.
+    public CompletableFuture<Boolean> awaitEpoch(TopicPartition name, int leaderEpoch) {
+        var epochApplied =
+                awaitingEpoch.await(
+                        name,
+                        leaderEpoch,
+                        peers.settings().leadershipWaitMs(),
+                        shards.of(name.hashCode()));
+        awaitingEpoch.onImage(image); // The epoch may have just arrived.
+        return epochApplied;
+    }
+
+    /// Looks up a partition by topic id for a request that requires the leader. An unknown id
+    /// results in `UNKNOWN_TOPIC_ID`.
+    public PartitionLookup findLeader(Uuid topicId, int partition, int currentLeaderEpoch) {
+        var topic = image.topic(topicId);
+        return topic == null
+                ? PartitionLookup.Unavailable.withError(Errors.UNKNOWN_TOPIC_ID)
+                : findLeader(new TopicPartition(topic.name(), partition), currentLeaderEpoch);
+    }
+
+    /// Looks up a partition by topic id for a fetch that any replica may serve.
+    public PartitionLookup findReplica(Uuid topicId, int partition, int currentLeaderEpoch) {
+        var topic = image.topic(topicId);
+        return topic == null
+                ? PartitionLookup.Unavailable.withError(Errors.UNKNOWN_TOPIC_ID)
+                : findReplica(new TopicPartition(topic.name(), partition), currentLeaderEpoch);
+    }
+
+    /// Applies the topic's changed configs to its open logs.
+    public void reconfigure(String topic) {
+        for (var partition : partitions.values()) {
+            if (partition.name().topic().equals(topic)) {
+                reconfigure(partition);
+            }
+        }
+    }
+
+    private void reconfigure(Partition partition) {
+        partition.shard().execute(partition::reconfigure);
+    }
+
+    /// Applies changed broker configs to all open logs.
+    public void reconfigureAll() {
+        partitions.values().forEach(this::reconfigure);
+    }
+
+    public Collection<Partition> all() {
+        return partitions.values();
+    }
+
+    /// Returns this node's produce and fetch counters.
+    public NodeTraffic traffic() {
+        return traffic;
+    }
+
+    public LogManager logManager() {
+        return logManager;
+    }
+
+    public int nodeId() {
+        return nodeId;
+    }
+
+    public ClusterImage image() {
+        return image;
+    }
+
+    /// Returns the index of the last metadata log entry that is visible to this node's clients.
+    /// Entries that changed nothing become visible together with the entries before them.
+    ///
+    /// @param newest the latest image that this node has applied
+    public long visibleIndex(ClusterImage newest) {
+        var published = image;
+        return newest.differsFrom(published) ? published.appliedIndex() : newest.appliedIndex();
+    }
+}

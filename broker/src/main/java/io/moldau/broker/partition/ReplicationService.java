@@ -1,0 +1,199 @@
+package io.moldau.broker.partition;
+
+import io.grpc.Channel;
+import io.moldau.broker.replica.ReplicationPeers;
+import io.moldau.broker.replica.ReplicationQuotas;
+import io.moldau.broker.replica.ReplicationThrottle;
+import io.moldau.broker.replication.ReplicaStateMachineFactory;
+import io.moldau.broker.replication.ReplicationSettings;
+import io.moldau.broker.replication.stream.FollowerPartition;
+import io.moldau.broker.replication.stream.ReplicationReceiver;
+import io.moldau.broker.replication.stream.ReplicationSender;
+import io.moldau.broker.shard.Shard;
+import io.moldau.env.Tasks;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.MetadataCommand.AlterPartition;
+import io.moldau.metadata.MetadataCommand.LeaveIsr;
+import io.moldau.metadata.MetadataStore;
+import io.moldau.metadata.Outcome;
+import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.decision.MetadataMachine;
+import io.moldau.peer.PeerAddress;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs replication between this node's partitions and the other nodes until it is closed.
+public final class ReplicationService implements AutoCloseable {
+    private static final Logger LOGGER = LoggerFactory.getLogger(ReplicationService.class);
+
+    private final ReplicaManager replicaManager;
+    private final MetadataStore metadata;
+    private final ClusterAccess cluster;
+    private final ReplicationSettings settings;
+    private final ReplicationQuotas quotas;
+    private final ReplicationThrottle leaderThrottle;
+    private final ReplicationThrottle followerThrottle;
+    private final ReplicationSender sender;
+    private final ReplicationReceiver receiver;
+    private volatile boolean closed;
+
+    private ReplicationService(
+            ReplicaManager replicaManager,
+            MetadataStore metadata,
+            ClusterAccess cluster,
+            ReplicationSettings settings) {
+        this.replicaManager = replicaManager;
+        this.metadata = metadata;
+        this.cluster = cluster;
+        this.settings = settings;
+        this.quotas = replicaManager.quotas();
+        this.leaderThrottle = new ReplicationThrottle(quotas.leaderRate(), replicaManager.clock().monotonicNanos());
+        this.followerThrottle = new ReplicationThrottle(quotas.followerRate(), replicaManager.clock().monotonicNanos());
+        int nodeId = replicaManager.nodeId();
+        var clusterId = replicaManager.image().clusterId();
+        this.sender =
+                new ReplicationSender(nodeId, clusterId, replicaManager::findForReplication, ReplicationSender.WINDOW_BYTES);
+        this.receiver =
+                new ReplicationReceiver(
+                        nodeId,
+                        clusterId,
+                        cluster::nodeEpoch,
+                        this::channelTo,
+                        replicaManager.shards());
+    }
+
+    /// @param replicaManager must have been started with an image that has the cluster id
+    public static ReplicationService start(
+            ReplicaManager replicaManager,
+            MetadataStore metadata,
+            ClusterAccess cluster,
+            ReplicationSettings settings) {
+        var started = new ReplicationService(replicaManager, metadata, cluster, settings);
+        cluster.serve(started.sender.service());
+        replicaManager.setPeers(started.new ClusterPeers());
+        for (var shard : replicaManager.shards().all()) {
+            shard.repeat(() -> started.closed ? -1 : settings.tickMs(), () -> started.tick(shard));
+        }
+        return started;
+    }
+
+    private @Nullable Channel channelTo(int nodeId) {
+        var node = replicaManager.image().node(nodeId);
+        if (node == null || node.clusterAddress() == null) {
+            return null;
+        }
+        var address = node.clusterAddress();
+        return cluster.channelTo(new PeerAddress(address.host(), address.port()));
+    }
+
+    private void tick(Shard shard) {
+        if (closed) {
+            return;
+        }
+        receiver.closeStaleStreams();
+        for (var partition : replicaManager.all()) {
+            if (partition.shard().equals(shard)) {
+                Tasks.runSafely(partition.replica()::tick, LOGGER, "replica tick failed");
+            }
+        }
+    }
+
+    private final class ClusterPeers implements ReplicationPeers {
+        @Override
+        public void follow(int leaderId, FollowerPartition partition) {
+            receiver.follow(leaderId, partition);
+        }
+
+        @Override
+        public void unfollow(int leaderId, FollowerPartition partition) {
+            receiver.unfollow(leaderId, partition);
+        }
+
+        @Override
+        public CompletableFuture<Outcome> alterPartition(AlterPartition command) {
+            return metadata.submit(command);
+        }
+
+        @Override
+        public void leaveIsr(Uuid topicId, int index, boolean mayHaveLostRecords, boolean needsNewEpoch) {
+            var image = replicaManager.image();
+            var current = partitionIn(image, topicId, index);
+            if (current == null) {
+                return;
+            }
+            int self = replicaManager.nodeId();
+            var command =
+                    new LeaveIsr(
+                            self, cluster.nodeEpoch(), topicId, index, current.leaderEpoch(), mayHaveLostRecords);
+            var predicted = partitionIn(MetadataMachine.decide(command, image).image(), topicId, index);
+            boolean isEffective = !current.equals(predicted) && (needsNewEpoch || predicted.leader() != self);
+            if (!isEffective) {
+                return;
+            }
+            LOGGER.atInfo()
+                    .addKeyValue("topicId", topicId)
+                    .addKeyValue("partition", index)
+                    .addKeyValue("leaderEpoch", current.leaderEpoch())
+                    .log("requesting removal of the local replica from the ISR");
+            var _ =
+                    metadata.submit(command)
+                            .exceptionally(failure -> {
+                                LOGGER.atInfo().setCause(failure).log("request to leave the ISR failed; will retry");
+                                return null;
+                            });
+        }
+
+        private @Nullable PartitionImage partitionIn(ClusterImage image, Uuid topicId, int index) {
+            var topic = image.topic(topicId);
+            return topic == null ? null : topic.partitions().get(index);
+        }
+
+        @Override
+        public ReplicationSettings settings() {
+            return settings;
+        }
+
+        @Override
+        public ReplicaStateMachineFactory stateMachineFactory() {
+            return cluster.stateMachineFactory();
+        }
+
+        @Override
+        public ReplicationQuotas quotas() {
+            return quotas;
+        }
+
+        @Override
+        public ReplicationThrottle leaderThrottle() {
+            return leaderThrottle;
+        }
+
+        @Override
+        public ReplicationThrottle followerThrottle() {
+            return followerThrottle;
+        }
+
+        @Override
+        public void onNodesChanged(ClusterImage before, ClusterImage after) {
+            receiver.closeStaleStreams();
+            after.nodes()
+                    .forEach((id, node) -> {
+                        if (!node.equals(before.node(id))) {
+                            receiver.reconnectNow(id);
+                        }
+                    });
+        }
+    }
+
+    /// Closes all replication streams. The partitions keep their roles but receive no more
+    /// replication traffic.
+    @Override
+    public void close() {
+        closed = true;
+        receiver.close();
+        sender.close();
+    }
+}

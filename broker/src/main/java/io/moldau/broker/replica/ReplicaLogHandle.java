@@ -1,0 +1,494 @@
+package io.moldau.broker.replica;
+
+import io.moldau.broker.disk.DataDir;
+import io.moldau.broker.disk.DiskSpaceLevel;
+import io.moldau.broker.shard.Shard;
+import io.moldau.env.Clock;
+import io.moldau.env.DiskErrorType;
+import io.moldau.env.Tasks;
+import io.moldau.log.FlushTicket;
+import io.moldau.log.LogConfig;
+import io.moldau.log.PartitionLog;
+import io.moldau.log.segment.CorruptLogException;
+import io.moldau.log.segment.LogCorruption;
+import java.io.UncheckedIOException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.KafkaStorageException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Owns the log of one replica. It opens the log on first use, schedules flushes, and closes the
+/// log when the disk fails. Confined to the partition's shard thread.
+public final class ReplicaLogHandle {
+    private static final Logger LOGGER = LoggerFactory.getLogger(ReplicaLogHandle.class);
+    private static final long REOPEN_BACKOFF_MS_MIN = 1_000;
+    private static final long REOPEN_BACKOFF_MS_MAX = 60_000;
+    private static final long RETRY_BACKOFF_MS = 500;
+    private static final long FLUSH_TIMER_MS_MAX = 86_400_000;
+
+    /// Receives the events of the log.
+    interface Listener {
+        /// Called when the [asynchronous open][ReplicaLogHandle#isOpeningAsync()] has finished. The log is now
+        /// usable unless the disk has failed.
+        void onAsyncOpenFinished();
+
+        /// Called after the log was opened and recovered.
+        void onOpened(PartitionLog log);
+
+        /// Called when the records below [ReplicaLogHandle#ackableEndOffset()] have become durable.
+        void onFlushed();
+
+        /// Called when the durable log start offset has advanced.
+        void onLogStartStored();
+
+        /// Called after a disk error has closed the log. A later access recovers it.
+        ///
+        /// @param mayHaveLostRecords whether acknowledged records may have been lost
+        void onFailed(RuntimeException cause, boolean mayHaveLostRecords);
+
+        /// Called when corruption is detected in the log.
+        ///
+        /// @param truncated true if the corrupt records were already truncated, false if they are still
+        ///     in the log
+        void onCorrupted(LogCorruption corruption, boolean truncated);
+    }
+
+    private final TopicPartition name;
+    private final Uuid topicId;
+    private final Shard shard;
+    private final LogProvider logProvider;
+    private final Clock clock;
+    private final Supplier<LogConfig> config;
+    private final Listener listener;
+    private final AsyncLogOpener asyncOpener;
+
+    private @Nullable PartitionLog log;
+    private DataDir directory;
+    private long ackableEndOffset;
+    private boolean flushing;
+    private boolean flushTimerSet;
+    private boolean flushOverdue;
+    private boolean deleted;
+    private boolean storingLogStart;
+    private long openedAtMs;
+    private long reopenAtMs;
+    private long reopenBackoffMs = REOPEN_BACKOFF_MS_MIN;
+    private volatile @Nullable Throwable failure;
+    private volatile @Nullable LogCorruption corruption;
+
+    ReplicaLogHandle(ReplicaContext context, LogProvider logProvider, Supplier<LogConfig> config, Listener listener) {
+        this.name = context.name();
+        this.topicId = context.topicId();
+        this.shard = context.shard();
+        this.clock = context.clock();
+        this.logProvider = logProvider;
+        this.config = config;
+        this.listener = listener;
+        this.asyncOpener = new AsyncLogOpener(context, logProvider, config, listener::onAsyncOpenFinished);
+    }
+
+    /// Returns true while the log is being opened on another thread. The first call starts the
+    /// open. A caller that cannot wait may still call [#log()].
+    boolean isOpeningAsync() {
+        boolean mayOpen = failure == null || nowMs() >= reopenAtMs;
+        return log == null && !deleted && mayOpen && asyncOpener.isOpening();
+    }
+
+    /// Returns the log, opening it if necessary.
+    ///
+    /// @throws KafkaStorageException if the log cannot be opened or has failed recently
+    public PartitionLog log() {
+        if (log == null) {
+            open();
+        }
+        return log;
+    }
+
+    private void open() {
+        if (deleted) {
+            throw new KafkaStorageException(name + " was deleted");
+        }
+        if (failure != null && nowMs() < reopenAtMs) {
+            throw new KafkaStorageException(
+                    "the log of %s is unavailable: %s".formatted(name, failure.getMessage()),
+                    failure);
+        }
+        try {
+            var currentConfig = config.get();
+            log = logProvider.open(name, topicId, currentConfig);
+            if (!log.config().equals(currentConfig)) { // The config changed after the asynchronous open.
+                log.reconfigure(currentConfig);
+            }
+            directory = logProvider.directoryOf(name);
+            failure = null;
+            openedAtMs = nowMs();
+        } catch (UncheckedIOException e) {
+            var errorType = logProvider.onDiskError(name, e);
+            if (errorType != DiskErrorType.TOO_MANY_FILES) {
+                // A disk that is merely full has lost no records.
+                markFailed(e, errorType == DiskErrorType.FAILED);
+            }
+            throw new KafkaStorageException(
+                    "failed to open the log of %s: %s".formatted(name, e.getMessage()), e);
+        }
+        initAckableEndOffset();
+        listener.onOpened(log);
+        if (log.corruptionAtLoad() != null) {
+            onCorruption(log.corruptionAtLoad(), true);
+        }
+        if (log.unreadableAtLoad() != null) {
+            onCorruption(log.unreadableAtLoad(), false);
+        }
+    }
+
+    /// Initializes the ackable end offset. Records that an earlier process wrote but did not flush
+    /// are not durable just because recovery found them.
+    private void initAckableEndOffset() {
+        ackableEndOffset = log.logEndOffset();
+        if (log.unflushedRecords() >= log.config().flushMessages()) {
+            ackableEndOffset = log.recoveryPoint();
+            startFlush();
+        }
+    }
+
+    private long nowMs() {
+        return TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos());
+    }
+
+    public boolean isOpen() {
+        return log != null;
+    }
+
+    /// Returns the log start offset, or -1 while the log is not open.
+    public long logStartOffset() {
+        return log == null ? -1 : log.logStartOffset();
+    }
+
+    /// Returns the checkpointed log start offset, or -1 while the log is not open. Records below it
+    /// do not reappear after a crash.
+    long durableStartOffset() {
+        return log == null ? -1 : log.durableStartOffset();
+    }
+
+    /// Checkpoints the log start offset if it is not durable yet.
+    void storeLogStart() {
+        if (!storingLogStart && durableStartOffset() < logStartOffset()) {
+            storingLogStart = true;
+            long requestedOffset = logStartOffset();
+            logProvider.storeLogStart(name, () -> shard.execute(() -> onLogStartStored(requestedOffset)));
+        }
+    }
+
+    private void onLogStartStored(long requestedOffset) {
+        storingLogStart = false;
+        if (durableStartOffset() < Math.min(requestedOffset, logStartOffset())) {
+            shard.schedule(RETRY_BACKOFF_MS, this::storeLogStart); // The write failed.
+            return;
+        }
+        storeLogStart(); // The offset may have advanced again.
+        listener.onLogStartStored();
+    }
+
+    /// Runs a step that may fail with a storage error, and handles that error.
+    public void runGuarded(Runnable step) {
+        try {
+            step.run();
+        } catch (KafkaStorageException e) {
+            LOGGER.atDebug().addKeyValue("partition", name).setCause(e).log("log is unavailable");
+        } catch (UncheckedIOException e) {
+            fail(e);
+        }
+    }
+
+    /// Returns true if the log has failed and was not reopened since. May be called from any
+    /// thread.
+    public boolean hasFailed() {
+        return failure != null;
+    }
+
+    /// Cancels the reopen backoff, because the disk is online again.
+    void onDiskOnline() {
+        reopenAtMs = nowMs();
+    }
+
+    /// Returns the known corruption in the log, or null if there is none. May be called from any
+    /// thread.
+    public @Nullable LogCorruption corruption() {
+        return corruption;
+    }
+
+    /// Handles detected corruption.
+    ///
+    /// @param truncated whether recovery has already truncated the log at the corruption
+    public void onCorruption(LogCorruption detected, boolean truncated) {
+        var known = corruption;
+        if (known != null && !truncated && known.fromOffset() <= detected.fromOffset()) {
+            return;
+        }
+        if (known != null && truncated && known.fromOffset() >= detected.fromOffset()) {
+            corruption = null;
+            return; // Recovery has truncated the known corruption.
+        }
+        LOGGER.atError()
+                .addKeyValue("partition", name)
+                .addKeyValue("file", detected.file())
+                .addKeyValue("position", detected.position())
+                .addKeyValue("offset", detected.fromOffset())
+                .addKeyValue("reason", detected.reason())
+                .addKeyValue("cut", truncated)
+                .log("log corruption detected");
+        logProvider.onCorruption();
+        if (!truncated) {
+            corruption = detected;
+        }
+        listener.onCorrupted(detected, truncated);
+    }
+
+    /// Tells the log that the cluster no longer relies on the records that were corrupt.
+    void onCorruptionReported() {
+        if (log != null) {
+            log.onDataLossReported();
+        }
+    }
+
+    /// Repairs the leader epoch cache. No leader has had an epoch later than `latestEpoch`, so a later
+    /// epoch in the log is corruption.
+    void repairEpochCache(int latestEpoch) {
+        var detected = log().repairEpochCache(latestEpoch);
+        if (detected != null) {
+            onCorruption(detected, false);
+        }
+    }
+
+    /// Truncates the corrupt records so that they are replicated again; see [CorruptLogRepair].
+    void repair() {
+        CorruptLogRepair.repair(this, corruption);
+        corruption = null;
+        logProvider.onRepaired();
+    }
+
+    /// Returns the free space level of the log's disk.
+    public DiskSpaceLevel diskSpaceLevel() {
+        return directory == null ? logProvider.diskSpaceLevel(name) : directory.diskSpaceLevel();
+    }
+
+    /// Returns the error message for produce requests that are rejected for lack of disk space.
+    public String diskFullMessage() {
+        return logProvider.directoryOf(name).problem();
+    }
+
+    /// Returns the offset below which records are as durable as `flush.messages` requires. This
+    /// replica may acknowledge records up to this offset.
+    public long ackableEndOffset() {
+        return ackableEndOffset;
+    }
+
+    /// Handles an append. The new records become ackable either immediately or after a flush.
+    public void onAppended(int bytes) {
+        directory.onWritten(bytes);
+        if (log.unflushedRecords() >= log.config().flushMessages()) {
+            startFlush();
+            return;
+        }
+        ackableEndOffset = log.logEndOffset();
+        if (!flushing && log.flushDue(clock.wallMs())) {
+            startFlush(); // A segment was rolled. Flushing it bounds the work of recovery.
+        } else {
+            setFlushTimer();
+        }
+    }
+
+    /// Ensures that records are flushed within `flush.ms`, even if no further append follows.
+    private void setFlushTimer() {
+        long delayMs = log.config().flushMs();
+        if (delayMs <= FLUSH_TIMER_MS_MAX && !flushTimerSet) {
+            flushTimerSet = true;
+            shard.schedule(delayMs, this::onFlushTimer);
+        }
+    }
+
+    private void onFlushTimer() {
+        flushTimerSet = false;
+        if (log != null && log.unflushedRecords() > 0) {
+            flushOverdue = flushing; // The flush in progress may not cover the latest records.
+            startFlush();
+        }
+    }
+
+    void truncateTo(long offset) {
+        log().truncateTo(offset);
+        ackableEndOffset = Math.min(ackableEndOffset, log.logEndOffset());
+    }
+
+    void truncateFullyAndStartAt(long offset) {
+        log().truncateFullyAndStartAt(offset);
+        ackableEndOffset = offset;
+    }
+
+    /// Continues with an empty log that starts at `offset`, and keeps the files of this one.
+    void setAsideAndStartAt(long offset, String reason) {
+        logProvider.setAside(name, log(), reason);
+        log = null;
+        truncateFullyAndStartAt(offset);
+    }
+
+    /// Starts a flush unless one is in progress. When a flush completes, it starts the next one if
+    /// more records need it.
+    @SuppressWarnings("CatchingUnchecked") // Every failure must reach the delayed requests.
+    public void startFlush() {
+        if (flushing || log == null) {
+            return;
+        }
+        FlushTicket ticket;
+        try {
+            ticket = log.beginFlush();
+        } catch (UncheckedIOException error) { // Starting a flush writes to disk.
+            logProvider.onDiskError(name, error);
+            shard.schedule(RETRY_BACKOFF_MS, this::startFlush);
+            return;
+        }
+        flushing = true;
+        var flushedLog = log;
+        logProvider.flusher(name)
+                .execute(() -> {
+                    RuntimeException error = null;
+                    try {
+                        ticket.sync();
+                    } catch (RuntimeException | Error e) {
+                        error = Tasks.asException(e);
+                    }
+                    var outcome = error;
+                    shard.execute(() -> onFlushed(flushedLog, ticket, outcome));
+                });
+    }
+
+    private void onFlushed(PartitionLog flushedLog, FlushTicket ticket, RuntimeException error) {
+        flushing = false;
+        if (!flushedLog.equals(log)) {
+            return; // The log failed or was deleted during the flush.
+        }
+        if (error != null) {
+            onFlushFailed(ticket, error);
+            return;
+        }
+        long durableEnd = log.completeFlush(ticket);
+        logProvider.onFlushed(name);
+        ackableEndOffset = Math.min(Math.max(ackableEndOffset, durableEnd), log.logEndOffset());
+        if (ackableEndOffset < log.logEndOffset() || flushOverdue) {
+            flushOverdue = false;
+            startFlush();
+        }
+        listener.onFlushed();
+    }
+
+    private void onFlushFailed(FlushTicket ticket, RuntimeException error) {
+        if (DiskErrorType.of(error) == DiskErrorType.TOO_MANY_FILES) {
+            log.cancelFlush(ticket);
+            shard.schedule(RETRY_BACKOFF_MS, this::startFlush);
+        } else {
+            logProvider.onDiskError(name, error);
+            markFailed(error, true);
+        }
+    }
+
+    public void reconfigure() {
+        if (log != null) {
+            log.reconfigure(config.get());
+            if (log.unflushedRecords() > 0) {
+                flushTimerSet = false;
+                setFlushTimer();
+            }
+        }
+    }
+
+    /// Deletes the log's files.
+    void delete() {
+        asyncOpener.cancel();
+        reopenAtMs = nowMs(); // A recently failed log may have been opened asynchronously since.
+        try {
+            logProvider.delete(name, log());
+        } finally {
+            logProvider.unregister(name);
+            log = null;
+            deleted = true;
+        }
+    }
+
+    /// Handles a failed append or read, which leaves the log unchanged. The log stays in use if
+    /// only disk space or file descriptors are lacking, and is failed on any other error. A corrupt
+    /// log stays open, and is repaired once this replica has left the ISR and ELR.
+    ///
+    /// @return true if the error is transient and the log stays in use
+    public boolean handleAppendFailure(RuntimeException error) {
+        if (error instanceof CorruptLogException corrupt) {
+            onCorruption(corrupt.corruption(), false);
+            return false;
+        }
+        if (error instanceof UncheckedIOException
+                && logProvider.onDiskError(name, error) != DiskErrorType.FAILED) {
+            return true;
+        }
+        fail(error);
+        return false;
+    }
+
+    /// Handles a failed query, or a failed step that may have been partly performed.
+    ///
+    /// @return true if the log stays open
+    public boolean handleQueryFailure(RuntimeException error) {
+        if (error instanceof CorruptLogException corrupt) {
+            onCorruption(corrupt.corruption(), false);
+            return true;
+        }
+        if (error instanceof UncheckedIOException
+                && DiskErrorType.of(error) == DiskErrorType.TOO_MANY_FILES) {
+            logProvider.onDiskError(name, error);
+            return true;
+        }
+        fail(error);
+        return false;
+    }
+
+    /// Fails the log after an error in the middle of an operation, when the in-memory state may
+    /// differ from the disk.
+    public void fail(RuntimeException cause) {
+        if (cause instanceof CorruptLogException corrupt) {
+            onCorruption(corrupt.corruption(), false);
+            markFailed(cause, true);
+            return;
+        }
+        markFailed(cause, logProvider.onDiskError(name, cause) == DiskErrorType.FAILED);
+    }
+
+    private void logFailure(RuntimeException cause) {
+        var directory = logProvider.directoryOf(name);
+        if (directory != null && !directory.isOnline()) {
+            LOGGER.atDebug().addKeyValue("partition", name).log("log failed: data directory is offline");
+        } else {
+            LOGGER.atError().addKeyValue("partition", name).setCause(cause).log("log failed");
+        }
+    }
+
+    private void markFailed(RuntimeException cause, boolean mayHaveLostRecords) {
+        if (failure == null) {
+            logFailure(cause);
+        }
+        long nowMs = nowMs();
+        // Reopen soon after the first failure, then back off exponentially.
+        boolean wasStable = log != null && nowMs - openedAtMs > REOPEN_BACKOFF_MS_MAX;
+        long backoffMs = wasStable ? REOPEN_BACKOFF_MS_MIN : reopenBackoffMs;
+        reopenAtMs = nowMs + backoffMs;
+        reopenBackoffMs = Math.min(2 * backoffMs, REOPEN_BACKOFF_MS_MAX);
+        failure = cause;
+        asyncOpener.onLogFailed();
+        if (log != null) {
+            logProvider.abandon(name, log);
+            log = null;
+        }
+        listener.onFailed(cause, mayHaveLostRecords);
+    }
+}

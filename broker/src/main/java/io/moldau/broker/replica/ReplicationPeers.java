@@ -1,0 +1,115 @@
+package io.moldau.broker.replica;
+
+import io.moldau.broker.replication.ReplicaStateMachineFactory;
+import io.moldau.broker.replication.ReplicationSettings;
+import io.moldau.broker.replication.stream.FollowerPartition;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.MetadataCommand.AlterPartition;
+import io.moldau.metadata.Outcome;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
+
+/// The operations that replicas need from the rest of the cluster.
+public interface ReplicationPeers {
+    /// Returns true once this process is registered with the cluster. Until then the metadata may
+    /// describe the node's previous incarnation. If the node resumed that leadership, it would
+    /// reassign offsets that its disk has lost, in an epoch in which other replicas already have
+    /// records at those offsets.
+    default boolean isNodeRegistered() {
+        return true;
+    }
+
+    /// Subscribes the partition to the stream to the leader's node. Must run on the partition's
+    /// shard thread.
+    void follow(int leaderId, FollowerPartition partition);
+
+    void unfollow(int leaderId, FollowerPartition partition);
+
+    /// Submits an ISR change to the metadata quorum.
+    CompletableFuture<Outcome> alterPartition(AlterPartition command);
+
+    /// Asks the quorum to remove this node's unusable replica from the ISR and to elect another
+    /// leader if one is eligible. Sends nothing if the command would have no effect.
+    ///
+    /// @param mayHaveLostRecords whether acknowledged records may have been lost
+    /// @param needsNewEpoch whether this node needs a new leader epoch if no other replica can lead
+    void leaveIsr(Uuid topicId, int partition, boolean mayHaveLostRecords, boolean needsNewEpoch);
+
+    ReplicationSettings settings();
+
+    /// Returns the factory of the leader and follower state machines.
+    default ReplicaStateMachineFactory stateMachineFactory() {
+        return ReplicaStateMachineFactory.PRODUCTION;
+    }
+
+    /// Returns the quotas for out-of-sync replicas.
+    ReplicationQuotas quotas();
+
+    /// Returns the throttle for records that this node sends to out-of-sync followers of the
+    /// partitions that [#quotas()] lists.
+    ReplicationThrottle leaderThrottle();
+
+    /// Returns the throttle for records that this node receives as an out-of-sync follower.
+    ReplicationThrottle followerThrottle();
+
+    /// Called when nodes have registered, been fenced, changed address or been removed. Runs on the
+    /// thread that applies metadata.
+    void onNodesChanged(ClusterImage before, ClusterImage after);
+
+    ReplicationThrottle UNTHROTTLED = new ReplicationThrottle(() -> Long.MAX_VALUE, 0);
+
+    /// The peers of a node that is not connected to the cluster.
+    ReplicationPeers NONE =
+            new ReplicationPeers() {
+                @Override
+                public boolean isNodeRegistered() {
+                    return false;
+                }
+
+                @Override
+                public void follow(int leaderId, FollowerPartition partition) {
+                    // All replicas are notified when peers become available.
+                }
+
+                @Override
+                public void unfollow(int leaderId, FollowerPartition partition) {
+                    // There are no subscriptions.
+                }
+
+                @Override
+                public CompletableFuture<Outcome> alterPartition(AlterPartition command) {
+                    return CompletableFuture.failedFuture(
+                            new IllegalStateException("this node has no peers"));
+                }
+
+                @Override
+                public void leaveIsr(Uuid topicId, int partition, boolean mayHaveLostRecords, boolean needsNewEpoch) {
+                    // No other node could lead. The request is repeated once peers are available.
+                }
+
+                @Override
+                public ReplicationSettings settings() {
+                    return ReplicationSettings.DEFAULT;
+                }
+
+                @Override
+                public ReplicationQuotas quotas() {
+                    return ReplicationQuotas.NONE;
+                }
+
+                @Override
+                public ReplicationThrottle leaderThrottle() {
+                    return UNTHROTTLED;
+                }
+
+                @Override
+                public ReplicationThrottle followerThrottle() {
+                    return UNTHROTTLED;
+                }
+
+                @Override
+                public void onNodesChanged(ClusterImage before, ClusterImage after) {
+                    // There are no connections to update.
+                }
+            };
+}

@@ -1,0 +1,275 @@
+package io.moldau.broker.replica;
+
+import static io.moldau.env.Invariant.check;
+
+import io.moldau.broker.disk.DiskSpaceLevel;
+import io.moldau.metadata.PartitionImage;
+import org.apache.kafka.common.errors.KafkaStorageException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Holds the role of one replica and performs the transitions between roles. Confined to the
+/// partition's shard thread.
+final class RoleManager implements RoleOwner {
+    private static final Logger LOGGER = LoggerFactory.getLogger(RoleManager.class);
+    private static final int NO_EPOCH = -1;
+    private static final long TICK_DELAY_MS_MIN = 60;
+
+    private final ReplicaContext context;
+    private final ReplicaLogHandle logHandle;
+    private final HighWatermarkTracker highWatermark;
+    private final ReplicaListener listener;
+    private final FollowerRequestDispatcher followerRequests;
+    private final ReplicaFailureHandler failureHandler;
+    private volatile PartitionView view;
+    private ReplicaRole role;
+    private @Nullable PartitionView transitionView;
+    private boolean stopped;
+
+    RoleManager(
+            ReplicaContext context,
+            ReplicaLogHandle logHandle,
+            HighWatermarkTracker highWatermark,
+            ReplicaListener listener,
+            PartitionView view) {
+        this.context = context;
+        this.logHandle = logHandle;
+        this.highWatermark = highWatermark;
+        this.listener = listener;
+        this.view = view;
+        this.followerRequests = new FollowerRequestDispatcher(context, logHandle, this::role);
+        this.failureHandler = new ReplicaFailureHandler(context, logHandle, this::view);
+        this.role = isSoleReplica(view.image()) ? soleReplica(view.image()) : new ReplicaRole.Offline(NO_EPOCH);
+    }
+
+    private ReplicaRole soleReplica(PartitionImage image) {
+        return new ReplicaRole.SoleReplica(image.leaderEpoch(), logHandle, highWatermark);
+    }
+
+    /// May be called from any thread.
+    @Override
+    public PartitionView view() {
+        return view;
+    }
+
+    /// Stores new metadata, which [#applyMetadata()] applies later. May be called from any thread.
+    void updateView(PartitionView next) {
+        view = next;
+    }
+
+    ReplicaRole role() {
+        return role;
+    }
+
+    FollowerRequestDispatcher followerRequests() {
+        return followerRequests;
+    }
+
+    /// Returns true if the replica was removed from this node.
+    boolean isStopped() {
+        return stopped;
+    }
+
+    /// Returns the latest leader epoch in which any leader can have written to the log that is
+    /// being opened.
+    int latestEpoch() {
+        if (transitionView != null) {
+            return transitionView.image().leaderEpoch();
+        }
+        return role.isLeader() ? role.leaderEpoch() : view.image().leaderEpoch();
+    }
+
+    /// Transitions to the role that the latest metadata assigns, or updates the current role if it
+    /// continues.
+    void applyMetadata() {
+        if (stopped) {
+            return;
+        }
+        var next = view;
+        var previous = role;
+        check(
+                next.image().leaderEpoch() >= previous.leaderEpoch(),
+                "leader epoch %s is lower than the previous epoch %s",
+                next.image().leaderEpoch(),
+                previous.leaderEpoch());
+        if (continuesIn(previous, next.image())) {
+            previous.onMetadata(next);
+        } else {
+            previous.stop();
+            transitionView = next;
+            try {
+                role = createRole(next.image());
+            } finally {
+                transitionView = null;
+            }
+            if (!(role instanceof ReplicaRole.Offline)) {
+                failureHandler.onUsable();
+            }
+            notifyRoleChanged(previous);
+            role.start(next);
+            listener.onRoleStarted();
+        }
+        followerRequests.onRoleChanged();
+        failureHandler.tick(role);
+    }
+
+    private void notifyRoleChanged(ReplicaRole previous) {
+        if (logHandle.isOpen()) {
+            logHandle.log().setOnlyCopy(isLastCopy());
+        }
+        listener.onRoleChanged(previous.isLeader());
+    }
+
+    /// Returns true if no other replica can lead: this is the only replica, or it leads despite
+    /// corruption.
+    boolean isLastCopy() {
+        return role instanceof ReplicaRole.SoleReplica || (role.isLeader() && logHandle.corruption() != null);
+    }
+
+    private boolean continuesIn(ReplicaRole previous, PartitionImage image) {
+        return switch (previous) {
+            case ReplicaRole.Offline _ -> false;
+            case ReplicaRole.SoleReplica(var epoch, _, _) -> isSoleReplica(image) && image.leaderEpoch() == epoch;
+            case LeaderRole leader ->
+                    image.leader() == context.nodeId()
+                            && image.leaderEpoch() == leader.leaderEpoch()
+                            && !isSoleReplica(image);
+            case FollowerRole follower -> image.leader() == follower.leaderId();
+        };
+    }
+
+    private ReplicaRole createRole(PartitionImage image) {
+        if (isSoleReplica(image)) {
+            return soleReplica(image);
+        }
+        if (image.leader() == PartitionImage.NO_LEADER
+                || !context.peers().isNodeRegistered()
+                || failureHandler.mustStayOffline(image)) {
+            return new ReplicaRole.Offline(image.leaderEpoch());
+        }
+        if (image.leader() != context.nodeId() && logHandle.isOpeningAsync()) {
+            return new ReplicaRole.Offline(
+                    image.leaderEpoch()); // No request needs the follower yet.
+        }
+        try {
+            logHandle.log(); // Corruption is known only once the log is open.
+            if (failureHandler.mustStayOffline(image) || failureHandler.mayHaveStaleAcks(image)) {
+                return new ReplicaRole.Offline(image.leaderEpoch());
+            }
+            if (image.leader() == context.nodeId()) {
+                return new LeaderRole(context, logHandle, highWatermark, this, listener, image);
+            }
+            if (logHandle.corruption() != null) {
+                logHandle.repair(); // It is outside the ISR and ELR, and another node leads.
+                highWatermark.onTruncated();
+            }
+            return new FollowerRole(context, logHandle, highWatermark, this, listener, image);
+        } catch (KafkaStorageException e) {
+            LOGGER.atWarn().addKeyValue("partition", context).setCause(e).log("replica is offline: log is unavailable");
+            return new ReplicaRole.Offline(image.leaderEpoch());
+        }
+    }
+
+    private boolean isSoleReplica(PartitionImage image) {
+        return image.leader() == context.nodeId()
+                && image.replicas().size() == 1
+                && image.replicas().getFirst() == context.nodeId();
+    }
+
+    /// Called when the asynchronous open has finished. A role transition may have been waiting for
+    /// it.
+    void onAsyncOpenFinished() {
+        logHandle.runGuarded(role instanceof ReplicaRole.Offline ? this::applyMetadata : logHandle::log);
+    }
+
+    /// Called when the other nodes have become available, so that this replica can lead or follow.
+    void onPeersAvailable() {
+        if (role instanceof ReplicaRole.Offline) {
+            logHandle.runGuarded(this::applyMetadata);
+        }
+    }
+
+    /// Runs the periodic checks. A replica that is offline after a disk failure retries its
+    /// transition.
+    void tick() {
+        logHandle.runGuarded(() -> {
+            if (!(role instanceof ReplicaRole.Offline)) {
+                role.tick();
+            } else if (view.image().leader() != PartitionImage.NO_LEADER) {
+                applyMetadata();
+            }
+            failureHandler.tick(role);
+        });
+    }
+
+    @Override
+    public void tickSoon() {
+        tickIn(TICK_DELAY_MS_MIN);
+    }
+
+    @Override
+    public void tickIn(long delayMs) {
+        context.shard().schedule(Math.max(TICK_DELAY_MS_MIN, delayMs), this::tick);
+    }
+
+    /// Takes the replica offline after a log failure. A sole replica keeps its role, because it can
+    /// resume without any other node once the disk is back.
+    ///
+    /// @param mayHaveLostRecords whether acknowledged records may have been lost
+    void onLogFailed(boolean mayHaveLostRecords) {
+        if (!(role instanceof ReplicaRole.SoleReplica) && !stopped) {
+            failureHandler.onFailed(role, mayHaveLostRecords);
+            goOffline();
+        }
+    }
+
+    /// Takes the replica offline after corruption was detected. A sole replica keeps serving the
+    /// intact records.
+    void onLogCorrupted() {
+        if (role instanceof ReplicaRole.SoleReplica) {
+            logHandle.onCorruptionReported(); // There is no other replica to inform.
+        } else if (!stopped) {
+            failureHandler.onCorrupted();
+            goOffline();
+        }
+    }
+
+    @Override
+    public void onDiskFull() {
+        onDiskSpaceLevel(DiskSpaceLevel.CRITICAL);
+    }
+
+    /// Handles a change of the free space level. On a full disk, a follower stops replicating and a
+    /// leader resigns.
+    void onDiskSpaceLevel(DiskSpaceLevel level) {
+        if (stopped) {
+            return;
+        }
+        if (level == DiskSpaceLevel.CRITICAL && role instanceof FollowerRole) {
+            goOffline();
+        } else if (level != DiskSpaceLevel.CRITICAL && role instanceof ReplicaRole.Offline) {
+            logHandle.runGuarded(this::applyMetadata);
+        } else {
+            failureHandler.tick(role);
+        }
+    }
+
+    private void goOffline() {
+        if (transitionView != null) {
+            return; // The transition in progress takes the failure into account.
+        }
+        var previous = role;
+        previous.stop();
+        role = new ReplicaRole.Offline(previous.leaderEpoch());
+        notifyRoleChanged(previous);
+        failureHandler.tick(role);
+    }
+
+    /// Ends the current role permanently, because the replica was removed from this node.
+    void stop() {
+        role.stop();
+        role = new ReplicaRole.Offline(role.leaderEpoch());
+        stopped = true;
+    }
+}

@@ -1,0 +1,37 @@
+package io.moldau.broker.security;
+
+import java.io.IOException;
+import java.util.concurrent.CompletionException;
+
+/// Finds the reason for a failure in a chain of exceptions.
+final class FailureCauses {
+    private static final int DEPTH_MAX = 32;
+
+    private FailureCauses() {}
+
+    static Throwable rootCause(Throwable failure) {
+        var cause = failure;
+        for (int depth = 0; cause.getCause() != null && depth < DEPTH_MAX; depth++) {
+            cause = cause.getCause();
+        }
+        return cause;
+    }
+
+    /// The failure without the wrapper that a future adds.
+    static Throwable unwrap(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null
+                ? failure.getCause()
+                : failure;
+    }
+
+    /// The outermost message, which names the operation, and the innermost, which names the cause.
+    static String describe(Throwable failure) {
+        var outer = unwrap(failure);
+        var root = rootCause(outer);
+        boolean needsType =
+                root instanceof IOException || root instanceof Error || root.getMessage() == null;
+        var cause = needsType ? root.toString() : root.getMessage();
+        var text = root.equals(outer) ? cause : outer.getMessage() + " (" + cause + ")";
+        return text.endsWith(".") ? text.substring(0, text.length() - 1) : text;
+    }
+}

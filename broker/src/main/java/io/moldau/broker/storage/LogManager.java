@@ -1,0 +1,441 @@
+package io.moldau.broker.storage;
+
+import static io.moldau.env.Invariant.check;
+
+import io.moldau.broker.disk.DataDir;
+import io.moldau.broker.disk.DiskSpaceLevel;
+import io.moldau.broker.replica.LogProvider;
+import io.moldau.env.DiskErrorType;
+import io.moldau.log.LogConfig;
+import io.moldau.log.LogDirectory;
+import io.moldau.log.LogName;
+import io.moldau.log.PartitionLog;
+import io.moldau.metadata.ClusterImage;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Manages this node's data directories and the assignment of partitions to them.
+///
+/// A new partition goes to the online directory with the best free space level and, among those,
+/// the fewest partitions. The failure of a directory affects only its own partitions.
+public final class LogManager implements LogProvider, AutoCloseable {
+    private static final Logger LOGGER = LoggerFactory.getLogger(LogManager.class);
+
+    /// Leaves the directory's other threads available for flushes.
+    private static final int CONCURRENT_OPENS_MAX = 4;
+
+    private final List<ManagedDirectory> managedDirectories;
+    private final AssignedReplicas assigned;
+    private final Map<TopicPartition, ManagedDirectory> directoryByPartition = new ConcurrentHashMap<>();
+    private final AtomicLong corruptions = new AtomicLong();
+    private final AtomicLong repairs = new AtomicLong();
+    private final AtomicLong scrubbedBytes = new AtomicLong();
+    private final CleanerStats cleanerStats = new CleanerStats();
+    private volatile LogRecoveryManager recovery = LogRecoveryManager.NONE;
+
+    private final class ManagedDirectory {
+        final DataDir dir;
+        final DiskExecutor flusher;
+        final Executor openExecutor;
+        final CoalescedWrite logStartCheckpoint;
+        int partitions;
+
+        ManagedDirectory(DataDir dir, DiskExecutor flusher) {
+            this.dir = dir;
+            this.flusher = flusher;
+            this.openExecutor = new ConcurrencyLimitedExecutor(flusher, CONCURRENT_OPENS_MAX);
+            this.logStartCheckpoint =
+                    new CoalescedWrite(flusher, () -> runIfOnline(dir, LogDirectory::checkpointLogStarts));
+            var logs = dir.logs();
+            if (logs != null) {
+                logs.setBackgroundExecutor(flusher);
+            }
+        }
+
+        /// @throws UncheckedIOException if the directory is offline
+        LogDirectory logs() {
+            return logsOf(dir);
+        }
+    }
+
+    private static LogDirectory logsOf(DataDir directory) {
+        var logs = directory.logs();
+        if (logs == null || !directory.isOnline()) {
+            throw new UncheckedIOException(
+                    new IOException(
+                            "the data directory %s is offline: %s"
+                                    .formatted(directory.root(), directory.failure())));
+        }
+        return logs;
+    }
+
+    /// @param directories at least one must be online
+    public LogManager(List<DataDir> directories) {
+        this(directories, AssignedReplicas.inMemory());
+    }
+
+    /// @param assigned the list that the node's previous process wrote
+    public LogManager(List<DataDir> directories, AssignedReplicas assigned) {
+        this(
+                directories,
+                assigned,
+                directory -> new FlushExecutor("flush-" + directory.root().getFileName()));
+    }
+
+    /// @param executorFactory creates the executor for a directory's blocking operations
+    public LogManager(List<DataDir> directories, Function<DataDir, DiskExecutor> executorFactory) {
+        this(directories, AssignedReplicas.inMemory(), executorFactory);
+    }
+
+    public LogManager(
+            List<DataDir> directories,
+            AssignedReplicas assigned,
+            Function<DataDir, DiskExecutor> executorFactory) {
+        this.assigned = assigned;
+        managedDirectories = directories.stream().map(dir -> new ManagedDirectory(dir, executorFactory.apply(dir))).toList();
+    }
+
+    /// Compares the directories on disk with the metadata that the node starts with; see
+    /// [DirectoryDisposition]. Must be called before any log is opened.
+    public void reconcile(int nodeId, ClusterImage image) {
+        assigned.onMetadata(image.appliedIndex());
+        var found = new ArrayList<FoundLog>();
+        for (var managed : managedDirectories) {
+            var logs = managed.dir.logs();
+            if (logs != null) {
+                logs.partitions().forEach(name -> found.add(new FoundLog(managed, logs, name)));
+            }
+        }
+        found.sort(FoundLog.PREFERRED_FIRST);
+        for (var log : found) {
+            int latestEpoch =
+                    log.managed().dir.isOutdated()
+                            ? log.logs().latestEpoch(log.name().partition())
+                            : -1;
+            applyDisposition(log, DirectoryDisposition.of(log.name(), latestEpoch, nodeId, image, assigned));
+        }
+        registerAssigned(nodeId, image);
+    }
+
+    /// A partition directory on disk.
+    private record FoundLog(ManagedDirectory managed, LogDirectory logs, LogName name) {
+        /// If a partition has two directories, the first in this order is used.
+        static final Comparator<FoundLog> PREFERRED_FIRST =
+                Comparator.<FoundLog, Boolean>comparing(
+                                log -> log.name.topicId().equals(Uuid.ZERO_UUID))
+                        .thenComparing(log -> log.managed.dir.isOutdated());
+    }
+
+    private void applyDisposition(FoundLog log, DirectoryDisposition disposition) {
+        var partition = log.name().partition();
+        switch (disposition) {
+            case DirectoryDisposition.Keep() -> {
+                var first = directoryByPartition.putIfAbsent(partition, log.managed());
+                if (first == null) {
+                    log.managed().partitions++;
+                } else {
+                    log.logs().markAsStray(partition, "the partition is also in " + first.dir);
+                }
+            }
+            case DirectoryDisposition.MarkAsStray(var reason) -> log.logs().markAsStray(partition, reason);
+            case DirectoryDisposition.Delete(var reason) -> {
+                LOGGER.atInfo()
+                        .addKeyValue("partition", partition)
+                        .addKeyValue("topicId", log.name().topicId())
+                        .addKeyValue("reason", reason)
+                        .log("deleting partition directory");
+                log.logs().deleteClosedLog(partition);
+            }
+        }
+    }
+
+    /// While a directory is offline, a partition that is not in the others is assumed to be there.
+    /// If it were recreated elsewhere, it would be empty and could make its followers truncate.
+    private void registerAssigned(int nodeId, ClusterImage image) {
+        var offline = managedDirectories.stream().filter(managed -> managed.dir.logs() == null).findFirst();
+        var current = new HashSet<AssignedReplicas.Id>();
+        for (var topic : image.topics()) {
+            for (int i = 0; i < topic.partitions().size(); i++) {
+                if (topic.partitions().get(i).replicas().contains(nodeId)) {
+                    current.add(new AssignedReplicas.Id(topic.id(), i));
+                    var name = new TopicPartition(topic.name(), i);
+                    if (offline.isPresent() && directoryByPartition.putIfAbsent(name, offline.get()) == null) {
+                        offline.get().partitions++;
+                    }
+                }
+            }
+        }
+        current.forEach(assigned::add);
+        if (offline.isEmpty()) { // Otherwise some deletions are still pending.
+            assigned.retain(current);
+        }
+    }
+
+    /// Must be called for each later image, before a log is opened or deleted because of it.
+    public void onMetadata(ClusterImage image) {
+        assigned.onMetadata(image.appliedIndex());
+    }
+
+    /// Returns the number of stray partition directories. Thread-safe.
+    public int strayCount() {
+        return managedDirectories.stream()
+                .map(managed -> managed.dir.logs())
+                .mapToInt(logs -> logs == null ? 0 : logs.strayCount())
+                .sum();
+    }
+
+    public List<DataDir> directories() {
+        return managedDirectories.stream().map(managed -> managed.dir).toList();
+    }
+
+    @Override
+    public @Nullable DataDir directoryOf(TopicPartition partition) {
+        var managed = directoryByPartition.get(partition);
+        return managed == null ? null : managed.dir;
+    }
+
+    List<TopicPartition> partitionsIn(DataDir directory) {
+        return directoryByPartition.entrySet().stream()
+                .filter(entry -> entry.getValue().dir.equals(directory))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    public void setRecovery(LogRecoveryManager newRecovery) {
+        recovery = newRecovery;
+    }
+
+    /// Returns the state of the recovery after an unclean shutdown. Thread-safe.
+    public LogRecoveryManager recovery() {
+        return recovery;
+    }
+
+    @Override
+    public PartitionLog open(TopicPartition name, Uuid topicId, LogConfig config) {
+        assigned.add(new AssignedReplicas.Id(topicId, name.partition()));
+        return directoryByPartition.computeIfAbsent(name, _ -> selectDirectory()).logs().openLog(name, topicId, config);
+    }
+
+    @Override
+    public void openAsync(
+            TopicPartition name,
+            Uuid topicId,
+            LogConfig config,
+            BooleanSupplier isAssigned,
+            Runnable done) {
+        assigned.add(new AssignedReplicas.Id(topicId, name.partition()));
+        ManagedDirectory managed;
+        try {
+            managed = directoryByPartition.computeIfAbsent(name, _ -> selectDirectory());
+        } catch (UncheckedIOException error) {
+            LOGGER.atDebug().addKeyValue("partition", name).setCause(error).log("failed to select a data directory for the log");
+            done.run();
+            return;
+        }
+        managed.openExecutor.execute(() -> {
+            preload(managed, name, topicId, config, isAssigned);
+            done.run();
+        });
+    }
+
+    @SuppressWarnings("CatchingUnchecked") // The next caller of open gets the same error.
+    private static void preload(
+            ManagedDirectory managed,
+            TopicPartition name,
+            Uuid topicId,
+            LogConfig config,
+            BooleanSupplier isAssigned) {
+        try {
+            managed.logs().preloadLog(name, topicId, config, isAssigned);
+        } catch (RuntimeException | Error e) {
+            LOGGER.atDebug().addKeyValue("partition", name).setCause(e).log("failed to preload log");
+        }
+    }
+
+    private synchronized ManagedDirectory selectDirectory() {
+        var managed =
+                managedDirectories.stream()
+                        .filter(candidate -> candidate.dir.isOnline())
+                        .min(
+                                Comparator.<ManagedDirectory, DiskSpaceLevel>comparing(p -> p.dir.diskSpaceLevel())
+                                        .thenComparingInt(p -> p.partitions))
+                        .orElseThrow(() ->
+                                new UncheckedIOException(
+                                        new IOException("no data directory is online")));
+        managed.partitions++;
+        return managed;
+    }
+
+    @Override
+    public DiskSpaceLevel diskSpaceLevel(TopicPartition name) {
+        var managed = directoryByPartition.get(name);
+        return managed == null ? DiskSpaceLevel.ENOUGH : managed.dir.diskSpaceLevel();
+    }
+
+    @Override
+    public DiskErrorType onDiskError(TopicPartition name, Throwable error) {
+        var managed = directoryByPartition.get(name);
+        if (managed == null) {
+            return DiskErrorType.of(error);
+        }
+        var errorType = managed.dir.classify(error);
+        switch (errorType) {
+            case FULL -> managed.dir.onFull();
+            case FAILED -> managed.dir.requestProbe();
+            case TOO_MANY_FILES -> LOGGER.atWarn().setCause(error).log("too many open files");
+        }
+        return errorType;
+    }
+
+    @Override
+    public void onCorruption() {
+        corruptions.incrementAndGet();
+    }
+
+    @Override
+    public void onRepaired() {
+        repairs.incrementAndGet();
+    }
+
+    /// Returns the number of times that corruption was detected in a log. Thread-safe.
+    public long corruptionsDetected() {
+        return corruptions.get();
+    }
+
+    /// Returns the number of times that a corrupt log was truncated in order to be replicated
+    /// again. Thread-safe.
+    public long repairsStarted() {
+        return repairs.get();
+    }
+
+    void onScrubbed(long bytes) {
+        scrubbedBytes.addAndGet(bytes);
+    }
+
+    /// Returns the number of segment bytes that the scrubber has verified. Thread-safe.
+    public long scrubbedBytes() {
+        return scrubbedBytes.get();
+    }
+
+    /// Returns the compaction statistics. Thread-safe.
+    public CleanerStats cleanerStats() {
+        return cleanerStats;
+    }
+
+    @Override
+    public Executor flusher(TopicPartition name) {
+        return directoryByPartition.get(name).flusher;
+    }
+
+    @Override
+    public void setAside(TopicPartition name, PartitionLog log, String reason) {
+        directoryByPartition.get(name).logs().markAsStray(log, reason);
+    }
+
+    @Override
+    public void delete(TopicPartition name, PartitionLog log) {
+        var managed = directoryByPartition.get(name);
+        managed.logs().deleteLog(log);
+        assigned.remove(new AssignedReplicas.Id(log.topicId(), name.partition()));
+        unregister(name);
+    }
+
+    /// If a partition is deleted while its directory is offline, its files are deleted at the first
+    /// start at which the directory is online again.
+    @Override
+    public void unregister(TopicPartition name) {
+        var managed = directoryByPartition.remove(name);
+        if (managed != null) {
+            synchronized (this) {
+                managed.partitions--;
+                check(
+                        managed.partitions >= 0,
+                        "partition count of a data directory is negative: %s",
+                        managed.partitions);
+            }
+        }
+    }
+
+    @Override
+    public void abandon(TopicPartition name, PartitionLog log) {
+        var logs = directoryByPartition.get(name).dir.logs();
+        if (logs != null) {
+            logs.abandonLog(log);
+        }
+    }
+
+    /// Writes a checkpoint in the background if one is due after this flush.
+    @Override
+    public void onFlushed(TopicPartition name) {
+        var managed = directoryByPartition.get(name);
+        var logs = managed == null ? null : managed.dir.logs();
+        if (logs != null && logs.checkpointDue()) {
+            managed.flusher.execute(() -> runIfOnline(managed.dir, LogManager::checkpointIfDue));
+        }
+    }
+
+    @Override
+    public void storeLogStart(TopicPartition name, Runnable done) {
+        directoryByPartition.get(name).logStartCheckpoint.request(done);
+    }
+
+    private static void checkpointIfDue(LogDirectory logs) {
+        if (logs.checkpointDue()) { // Another flush may have triggered the checkpoint already.
+            logs.checkpoint();
+        }
+    }
+
+    /// Runs a maintenance step if the directory is online, and reports disk errors to the
+    /// directory. May block on the disk.
+    void runIfOnline(DataDir directory, Consumer<LogDirectory> step) {
+        if (!directory.isOnline()) {
+            return;
+        }
+        try {
+            step.accept(logsOf(directory));
+        } catch (UncheckedIOException error) {
+            LOGGER.atWarn()
+                    .addKeyValue("directory", directory)
+                    .setCause(error)
+                    .log("data directory maintenance failed");
+            switch (directory.classify(error)) {
+                case FULL -> directory.onFull();
+                case FAILED -> directory.requestProbe();
+                case TOO_MANY_FILES -> {
+                    // The next run retries.
+                }
+            }
+        }
+    }
+
+    /// Waits for the flushes and recoveries in progress. The caller closes the directories.
+    @Override
+    public void close() {
+        recovery.close();
+        for (var managed : managedDirectories) {
+            var logs = managed.dir.logs();
+            if (logs != null) {
+                logs.setBackgroundExecutor(
+                        Runnable::run); // Closing the directory blocks anyway.
+            }
+            managed.flusher.close();
+        }
+        assigned.close();
+    }
+}

@@ -1,0 +1,25 @@
+package io.moldau.broker.traffic;
+
+/// Traffic totals since the node started. As in Kafka, a request counts once for each of its
+/// partitions.
+public record TrafficStats(
+        long recordsIn,
+        long bytesIn,
+        long bytesOut,
+        long appends,
+        long failedAppends,
+        long reads,
+        long failedReads) {
+    public static final TrafficStats NONE = new TrafficStats(0, 0, 0, 0, 0, 0, 0);
+
+    public TrafficStats plus(TrafficStats other) {
+        return new TrafficStats(
+                recordsIn + other.recordsIn,
+                bytesIn + other.bytesIn,
+                bytesOut + other.bytesOut,
+                appends + other.appends,
+                failedAppends + other.failedAppends,
+                reads + other.reads,
+                failedReads + other.failedReads);
+    }
+}

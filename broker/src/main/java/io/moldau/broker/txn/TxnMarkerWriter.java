@@ -1,0 +1,169 @@
+package io.moldau.broker.txn;
+
+import io.moldau.broker.coordinator.SerialExecutor;
+import io.moldau.broker.partition.Partition;
+import io.moldau.broker.partition.PartitionLookup;
+import io.moldau.broker.partition.ReplicaManager;
+import io.moldau.log.AppendResult;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.DecidedTransaction;
+import io.moldau.metadata.MetadataCommand.ConfirmTxnMarkers;
+import io.moldau.metadata.MetadataCommand.TxnMarker;
+import io.moldau.metadata.MetadataStore;
+import io.moldau.metadata.ProducerEpoch;
+import io.moldau.metadata.TransactionImage.OperationType;
+import io.moldau.metadata.TransactionsImage;
+import java.util.ArrayList;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Writes the markers of committed and aborted transactions to the partitions that this node leads,
+/// and reports the written markers to the metadata quorum. The metadata lists the missing markers,
+/// so a new leader continues where the previous one stopped. Thread-safe.
+final class TxnMarkerWriter {
+    private static final Logger LOGGER = LoggerFactory.getLogger(TxnMarkerWriter.class);
+    private static final int REPORT_MARKERS_MAX = 1_000;
+
+    /// The delay before reporting markers that no producer waits for, so that one command covers
+    /// many transactions.
+    private static final long REPORT_LINGER_MS = 50;
+
+    /// While markers keep being written, the command is postponed up to this many times: each entry
+    /// of the quorum's log delays the commands that producers wait for.
+    private static final int POSTPONEMENTS_MAX = 4;
+
+    /// The command is not postponed for this many markers. A producer must wait once 100 of its
+    /// transactions have unreported markers.
+    private static final int POSTPONED_MARKERS_MAX = 32;
+
+    private final ReplicaManager partitions;
+    private final MetadataStore metadata;
+    private final SerialExecutor executor;
+
+    /// The markers that are being written, or are written and not yet reported.
+    private final Set<TxnMarker> inFlight = ConcurrentHashMap.newKeySet();
+
+    private final Queue<TxnMarker> written = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean reportInFlight = new AtomicBoolean();
+    private final AtomicBoolean reportScheduled = new AtomicBoolean();
+
+    /// @param executor runs the timers
+    TxnMarkerWriter(ReplicaManager partitions, MetadataStore metadata, SerialExecutor executor) {
+        this.partitions = partitions;
+        this.metadata = metadata;
+        this.executor = executor;
+    }
+
+    /// Starts to write the missing markers of this node's partitions that are not in flight yet.
+    void writeMissing(ClusterImage image) {
+        for (var ended : image.transactions().decided()) {
+            for (var partition : ended.pendingMarkers()) {
+                if (partitions.findLeader(partition.topicId(), partition.partition(), -1)
+                        instanceof PartitionLookup.Found(var ledPartition)) {
+                    write(ended, ledPartition, new TxnMarker(ended.producer(), partition));
+                }
+            }
+        }
+        reportIfAwaited(image.transactions());
+    }
+
+    private void write(DecidedTransaction ended, Partition partition, TxnMarker marker) {
+        if (inFlight.add(marker)) {
+            partition
+                    .shard()
+                    .execute(() -> partition.writeMarker(ended, result -> onWriteCompleted(marker, result)));
+        }
+    }
+
+    private void onWriteCompleted(TxnMarker marker, AppendResult result) {
+        if (result instanceof AppendResult.Rejected(var error, var message, _)) {
+            LOGGER.atDebug()
+                    .addKeyValue("marker", marker)
+                    .addKeyValue("error", error)
+                    .addKeyValue("reason", message)
+                    .log("writing transaction marker failed; will retry");
+            inFlight.remove(marker);
+        } else {
+            written.add(marker);
+            if (isAwaited(marker.producer(), metadata.image().transactions())) {
+                report();
+            } else {
+                scheduleReport();
+            }
+        }
+    }
+
+    /// Reports immediately if a producer has started to wait for a marker that is already written.
+    private void reportIfAwaited(TransactionsImage transactions) {
+        for (var marker : written) {
+            if (isAwaited(marker.producer(), transactions)) {
+                report();
+                return;
+            }
+        }
+    }
+
+    private void scheduleReport() {
+        if (reportScheduled.compareAndSet(false, true)) {
+            reportAfterLinger(0);
+        }
+    }
+
+    private void reportAfterLinger(int postponements) {
+        int before = written.size();
+        executor.schedule(
+                REPORT_LINGER_MS,
+                () -> {
+                    int count = written.size();
+                    if (count > before
+                            && count < POSTPONED_MARKERS_MAX
+                            && postponements < POSTPONEMENTS_MAX) {
+                        reportAfterLinger(postponements + 1);
+                    } else {
+                        reportScheduled.set(false);
+                        report();
+                    }
+                });
+    }
+
+    /// Returns true if a producer waits for these markers. A producer that got a new epoch when it
+    /// ended the transaction does not wait. One that keeps its epoch does, and so does a new
+    /// producer with the same transactional id.
+    private static boolean isAwaited(ProducerEpoch producer, TransactionsImage transactions) {
+        var current = transactions.byProducerId(producer.producerId());
+        return current == null
+                || current.producer().equals(producer)
+                || current.past() == null
+                || current.past().type() == OperationType.REPLACED;
+    }
+
+    private void report() {
+        if (written.isEmpty() || !reportInFlight.compareAndSet(false, true)) {
+            return;
+        }
+        var batch = new ArrayList<TxnMarker>();
+        for (var next = written.poll(); next != null; next = written.poll()) {
+            batch.add(next);
+            if (batch.size() == REPORT_MARKERS_MAX) {
+                break;
+            }
+        }
+        var _ =
+                metadata.submit(new ConfirmTxnMarkers(batch))
+                        .whenComplete((_, _) -> {
+                            // If the command failed, the markers are still missing in the metadata
+                            // and are written again.
+                            batch.forEach(inFlight::remove);
+                            reportInFlight.set(false);
+                            reportIfAwaited(metadata.image().transactions());
+                            if (!written.isEmpty()) {
+                                scheduleReport();
+                            }
+                        });
+    }
+}

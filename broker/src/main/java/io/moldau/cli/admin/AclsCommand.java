@@ -1,0 +1,303 @@
+package io.moldau.cli.admin;
+
+import io.moldau.broker.access.AclValidation;
+import io.moldau.broker.access.AuthorizationRequest;
+import io.moldau.broker.access.AuthorizationResult;
+import io.moldau.broker.access.BuiltInAuthorizer;
+import io.moldau.broker.access.HostPattern;
+import io.moldau.broker.config.Authorizers;
+import io.moldau.cli.common.AdminCommand;
+import io.moldau.cli.common.AdminEndpointClient;
+import io.moldau.cli.common.CliException;
+import io.moldau.cli.common.CommandGroup;
+import io.moldau.cli.text.Table;
+import io.moldau.metadata.Acls;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AccessControlEntryFilter;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePatternFilter;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "acls",
+        description = {
+            "Manage ACLs, explain authorization results and list recent denials.",
+            "ACLs are enforced only by nodes that set authorizer.class.name."
+        },
+        subcommands = {
+            AclsCommand.ListAcls.class,
+            AclsCommand.Allow.class,
+            AclsCommand.Deny.class,
+            AclsCommand.Remove.class,
+            AclsCommand.Explain.class,
+            DenialsCommand.class
+        })
+public final class AclsCommand extends CommandGroup {
+
+    @Command(name = "list", description = "List all ACLs, or those that match the options.")
+    static final class ListAcls extends AdminCommand {
+        @Mixin private AclOptions.ResourceOptions resources;
+
+        @Option(names = "--principal", description = "only the ACLs of this principal, as User:NAME")
+        private String principal;
+
+        @Override
+        protected void run(Admin admin) throws Exception {
+            var filter =
+                    new AclBindingFilter(
+                            resources.isSpecified() ? resources.patternFilter() : ResourcePatternFilter.ANY,
+                            new AccessControlEntryFilter(
+                                    principal == null ? null : AclOptions.principal(principal),
+                                    null,
+                                    AclOperation.ANY,
+                                    AclPermissionType.ANY));
+            var table =
+                    new Table(
+                            "resource",
+                            "name",
+                            "pattern",
+                            "principal",
+                            "permission",
+                            "operation",
+                            "host");
+            var acls = sorted(admin.describeAcls(filter).values().get());
+            for (var acl : acls) {
+                table.row(
+                        AclOptions.displayName(acl.pattern().resourceType()),
+                        acl.pattern().name(),
+                        AclOptions.displayName(acl.pattern().patternType()),
+                        acl.entry().principal(),
+                        AclOptions.displayName(acl.entry().permissionType()),
+                        AclOptions.displayName(acl.entry().operation()),
+                        acl.entry().host());
+            }
+            print(table, "There are no matching ACLs.");
+            warnOfIneffective(admin, acls);
+        }
+
+        /// Older versions accepted ACLs that the built-in authorizer can never match.
+        private void warnOfIneffective(Admin admin, List<AclBinding> acls) throws Exception {
+            var problems =
+                    acls.stream()
+                            .flatMap(acl -> AclValidation.problem(acl).stream())
+                            .distinct()
+                            .toList();
+            if (!problems.isEmpty() && !mayUsePlugin(admin)) {
+                problems.forEach(problem ->
+                        session().err().println("moldau: An ACL has no effect. " + problem));
+            }
+        }
+
+        private static boolean mayUsePlugin(Admin admin) throws Exception {
+            var nodes = admin.describeCluster().nodes().get();
+            return NodeSecurityStatus.read(admin, nodes).authorizers().values().stream()
+                    .anyMatch(Authorizers::isPlugin);
+        }
+    }
+
+    private static List<AclBinding> sorted(Collection<AclBinding> acls) {
+        var all = new ArrayList<>(acls);
+        all.sort(
+                Comparator.comparing((AclBinding acl) -> acl.pattern().resourceType())
+                        .thenComparing(acl -> acl.pattern().name())
+                        .thenComparing(acl -> acl.entry().principal())
+                        .thenComparing(acl -> acl.entry().operation()));
+        return all;
+    }
+
+    @Command(
+            name = "allow",
+            description =
+                    "Add an allow ACL: moldau acls allow --principal edu --operation Read --topic t")
+    static final class Allow extends AdminCommand {
+        @Mixin private AclOptions.BindingOptions options;
+
+        @Override
+        protected void run(Admin admin) throws Exception {
+            add(admin, options.bindings(AclPermissionType.ALLOW));
+            printStatus("Allowed %s.".formatted(options.summary()));
+        }
+    }
+
+    @Command(name = "deny", description = "Add a deny ACL, which takes precedence over allow ACLs.")
+    static final class Deny extends AdminCommand {
+        @Mixin private AclOptions.BindingOptions options;
+
+        @Override
+        protected void run(Admin admin) throws Exception {
+            add(admin, options.bindings(AclPermissionType.DENY));
+            printStatus("Denied %s.".formatted(options.summary()));
+        }
+    }
+
+    private static void add(Admin admin, List<AclBinding> acls) throws Exception {
+        admin.createAcls(acls).all().get();
+    }
+
+    @Command(name = "remove", description = "Remove the matching allow and deny ACLs.")
+    static final class Remove extends AdminCommand {
+        @Mixin private AclOptions.BindingOptions options;
+
+        @Override
+        protected void run(Admin admin) throws Exception {
+            var removed = admin.deleteAcls(options.filters()).all().get();
+            if (removed.isEmpty()) {
+                throw CliException.failure("There is no ACL for %s.".formatted(options.summary()));
+            }
+            printStatus(
+                    "Removed %s %s for %s."
+                            .formatted(
+                                    removed.size(),
+                                    removed.size() == 1 ? "ACL" : "ACLs",
+                                    options.summary()));
+        }
+    }
+
+    @Command(
+            name = "explain",
+            description = "Show whether a principal is authorized for an operation, and which ACL decides.")
+    static final class Explain extends AdminCommand {
+        @Mixin private AclOptions.BindingOptions options;
+
+        @Override
+        protected void run(Admin admin) throws Exception {
+            if (!HostPattern.isValid(options.host())) {
+                throw CliException.usage(
+                        "--host must be an IP address or a CIDR range, not '%s'."
+                                .formatted(options.host()));
+            }
+            var authorizer = authorizer(admin);
+            var objects = new ArrayList<>();
+            for (var operation : options.operations()) {
+                var request =
+                        new AuthorizationRequest(options.principal(), options.host(), operation, options.resource());
+                var result = authorizer.authorize(request);
+                if (asJson()) {
+                    objects.add(asObject(request, result));
+                } else {
+                    printExplanation(request, result);
+                }
+            }
+            if (asJson()) {
+                printJson(objects);
+            }
+        }
+
+        private void printExplanation(AuthorizationRequest request, AuthorizationResult result) {
+            var explanation = new AclExplanation(request, result);
+            printStatus(explanation.summary());
+            if (!explanation.remedy().isEmpty()) {
+                printStatus("  " + explanation.remedy());
+            }
+        }
+
+        private static Object asObject(AuthorizationRequest request, AuthorizationResult result) {
+            var explanation = new AclExplanation(request, result);
+            var object = new LinkedHashMap<String, Object>();
+            object.put("principal", request.principal());
+            object.put("operation", AclOptions.displayName(request.operation()));
+            object.put("resource", AclOptions.displayName(request.resource().type()));
+            object.put("name", request.resource().name());
+            object.put("allowed", result.isAllowed());
+            object.put("why", explanation.reason());
+            object.put("remedy", explanation.remedy().isEmpty() ? null : explanation.remedy());
+            return object;
+        }
+
+        /// Builds a local instance of the nodes' authorizer from the cluster's ACLs and settings.
+        private BuiltInAuthorizer authorizer(Admin admin) throws Exception {
+            var node = admin.describeCluster().nodes().get().iterator().next();
+            var settings = settings(admin, node);
+            var className = value(settings, Authorizers.SETTING);
+            if (Authorizers.isPlugin(className)) {
+                throw CliException.failure(
+                        "Node %s uses the authorizer plug-in %s, whose decisions cannot be predicted from ACLs. 'moldau acls denials' lists what it denied."
+                                .formatted(node.id(), className));
+            }
+            var acls = Acls.EMPTY;
+            for (var acl : admin.describeAcls(AclBindingFilter.ANY).values().get()) {
+                acls = acls.plus(acl);
+            }
+            var all = acls;
+            warnOfOtherHosts(all);
+            var superUsers = new HashSet<>(BuiltInAuthorizer.superUsers(value(settings, "super.users")));
+            superUsers.addAll(adminUsers(admin, node));
+            return new BuiltInAuthorizer(
+                    () -> all,
+                    superUsers::contains,
+                    Boolean.parseBoolean(value(settings, "allow.everyone.if.no.acl.found")));
+        }
+
+        /// An ACL for some of the requested hosts can change the result for those hosts.
+        private void warnOfOtherHosts(Acls acls) {
+            var resource = options.resource();
+            var applicable =
+                    new ResourcePatternFilter(resource.type(), resource.name(), PatternType.MATCH);
+            var hosts =
+                    acls.sorted().stream()
+                            .filter(acl -> applicable.matches(acl.pattern()))
+                            .map(AclBinding::entry)
+                            .filter(entry ->
+                                    entry.principal().equals(options.principal())
+                                            || entry.principal().equals("User:*"))
+                            .map(AccessControlEntry::host)
+                            .filter(host ->
+                                    HostPattern.isValid(host)
+                                            && !HostPattern.matches(host, options.host()))
+                            .filter(host -> HostPattern.matches(options.host(), host))
+                            .distinct()
+                            .toList();
+            if (!hosts.isEmpty()) {
+                session()
+                        .err()
+                        .println(
+                                "moldau: Further ACLs apply to clients from %s; give the client's address with --host."
+                                        .formatted(String.join(", ", hosts)));
+            }
+        }
+
+        /// Returns the admin users, which bypass ACLs. The Kafka protocol does not expose them, so
+        /// they are read from the admin endpoint.
+        private List<String> adminUsers(Admin admin, Node node) throws Exception {
+            try {
+                return AdminEndpointClient.getLines(admin, node, "/admins").stream()
+                        .map(AclOptions::principal)
+                        .toList();
+            } catch (CliException unreachable) {
+                session()
+                        .err()
+                        .println(
+                                "moldau: Cannot list the admin users, which bypass ACLs, so the result ignores them. "
+                                        + unreachable.getMessage());
+                return List.of();
+            }
+        }
+
+        private static Config settings(Admin admin, Node node) throws Exception {
+            var resource = new ConfigResource(ConfigResource.Type.BROKER, node.idString());
+            return admin.describeConfigs(Set.of(resource)).all().get().get(resource);
+        }
+
+        private static String value(Config settings, String name) {
+            var entry = settings.get(name);
+            return entry == null || entry.value() == null ? "" : entry.value();
+        }
+    }
+}

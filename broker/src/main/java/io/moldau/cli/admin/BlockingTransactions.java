@@ -1,0 +1,89 @@
+package io.moldau.cli.admin;
+
+import io.moldau.cli.common.OffsetLookups;
+import io.moldau.log.explain.UnitFormat;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ProducerState;
+import org.apache.kafka.clients.admin.TransactionListing;
+import org.apache.kafka.common.TopicPartition;
+
+/// Reports the transactions that block `read_committed` consumers of a topic: for each partition,
+/// the oldest open transaction, its producer, its age and how it can be ended.
+final class BlockingTransactions {
+    private BlockingTransactions() {}
+
+    /// Returns one line for each blocked partition.
+    ///
+    /// @param onlyPartitions the partitions to check; empty for all
+    static List<String> describe(Admin admin, String topic, List<Integer> onlyPartitions) throws Exception {
+        var partitions = new ArrayList<TopicPartition>();
+        for (var partition : OffsetLookups.selectPartitions(admin, List.of(topic))) {
+            if (onlyPartitions.isEmpty() || onlyPartitions.contains(partition.partition())) {
+                partitions.add(partition);
+            }
+        }
+        var idsByProducer = new HashMap<Long, String>();
+        var lines = new ArrayList<String>();
+        var result = admin.describeProducers(partitions);
+        for (var partition : partitions) {
+            ProducerState oldest = null;
+            for (var producer : result.partitionResult(partition).get().activeProducers()) {
+                if (producer.currentTransactionStartOffset().isPresent()
+                        && (oldest == null || startOffset(producer) < startOffset(oldest))) {
+                    oldest = producer;
+                }
+            }
+            if (oldest != null) {
+                if (idsByProducer.isEmpty()) {
+                    idsByProducer.putAll(transactionalIds(admin));
+                }
+                lines.add(describePartition(admin, partition, oldest, idsByProducer.get(oldest.producerId())));
+            }
+        }
+        return lines;
+    }
+
+    private static long startOffset(ProducerState producer) {
+        return producer.currentTransactionStartOffset().getAsLong();
+    }
+
+    private static Map<Long, String> transactionalIds(Admin admin) throws Exception {
+        var idsByProducer = new HashMap<Long, String>();
+        for (TransactionListing listing : admin.listTransactions().all().get()) {
+            idsByProducer.put(listing.producerId(), listing.transactionalId());
+        }
+        return idsByProducer;
+    }
+
+    private static String describePartition(
+            Admin admin, TopicPartition partition, ProducerState producer, String id)
+            throws Exception {
+        var prefix =
+                "partition %s: read_committed consumers wait at offset %s for "
+                        .formatted(partition.partition(), startOffset(producer));
+        if (id == null) {
+            return prefix
+                    + "producer %s, which has no known transactional id; abort it with kafka-transactions abort."
+                            .formatted(producer.producerId());
+        }
+        try {
+            var transaction = admin.describeTransactions(List.of(id)).description(id).get();
+            long nowMs = System.currentTimeMillis();
+            long sinceMs = transaction.transactionStartTimeMs().orElse(nowMs);
+            return prefix
+                    + "%s, open for %s; it is aborted after %s, or by moldau transactions abort %s."
+                            .formatted(
+                                    id,
+                                    UnitFormat.duration(Math.max(0, nowMs - sinceMs)),
+                                    UnitFormat.duration(transaction.transactionTimeoutMs()),
+                                    id);
+        } catch (ExecutionException _) {
+            return prefix + id + ".";
+        }
+    }
+}

@@ -1,0 +1,117 @@
+package io.moldau.cli.admin;
+
+import io.moldau.cli.common.CliException;
+import io.moldau.metadata.NodeEndpoint;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.QuorumInfo;
+import org.apache.kafka.clients.admin.RaftVoterEndpoint;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.Node;
+
+/// A point-in-time description of the cluster's nodes, quorum and topics.
+///
+/// @param nodes the brokers, including fenced ones
+public record ClusterState(List<Node> nodes, QuorumInfo quorum, Collection<TopicDescription> topics) {
+    private static final long CONTACT_TIMEOUT_MS = 3_000;
+
+    public static ClusterState describe(Admin admin) throws Exception {
+        var cluster =
+                admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true));
+        var quorum = admin.describeMetadataQuorum().quorumInfo();
+        var names = admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
+        return new ClusterState(
+                cluster.nodes().get().stream().sorted(Comparator.comparingInt(Node::id)).toList(),
+                quorum.get(),
+                admin.describeTopics(names).allTopicNames().get().values());
+    }
+
+    /// Returns the brokers and the controller-only nodes, ordered by id.
+    public List<Node> allNodes() {
+        var controllers =
+                quorum.nodes().values().stream()
+                        .filter(member ->
+                                nodes.stream().noneMatch(node -> node.id() == member.nodeId()))
+                        .filter(member ->
+                                member.endpoints().stream().anyMatch(ClusterState::isController))
+                        .map(this::controller);
+        return Stream.concat(nodes.stream(), controllers)
+                .sorted(Comparator.comparingInt(Node::id))
+                .toList();
+    }
+
+    private static boolean isController(RaftVoterEndpoint endpoint) {
+        return endpoint.listener().equalsIgnoreCase(NodeEndpoint.CONTROLLER_ONLY);
+    }
+
+    /// The protocol has no fenced flag for controllers; one counts as fenced if it has not
+    /// responded to the quorum's leader recently.
+    private Node controller(QuorumInfo.Node member) {
+        var endpoint = member.endpoints().getFirst();
+        boolean timedOut =
+                lastContactMs(quorum.leaderId()) - lastContactMs(member.nodeId()) > CONTACT_TIMEOUT_MS;
+        return new Node(member.nodeId(), endpoint.host(), endpoint.port(), null, timedOut);
+    }
+
+    private long lastContactMs(int id) {
+        return voter(id)
+                .or(() -> observer(id))
+                .map(state -> state.lastFetchTimestamp().orElse(0))
+                .orElse(0L);
+    }
+
+    boolean isBroker(int id) {
+        return nodes.stream().anyMatch(node -> node.id() == id);
+    }
+
+    Node node(int id) {
+        return allNodes().stream()
+                .filter(node -> node.id() == id)
+                .findFirst()
+                .orElseThrow(() ->
+                        CliException.failure(
+                                "There is no node %s; the nodes are %s."
+                                        .formatted(id, allNodes().stream().map(Node::id).toList())));
+    }
+
+    Optional<QuorumInfo.ReplicaState> voter(int id) {
+        return quorum.voters().stream().filter(voter -> voter.replicaId() == id).findFirst();
+    }
+
+    Optional<QuorumInfo.ReplicaState> observer(int id) {
+        return quorum.observers().stream().filter(other -> other.replicaId() == id).findFirst();
+    }
+
+    String role(int id) {
+        if (id == quorum.leaderId()) {
+            return "leader";
+        }
+        return voter(id).isPresent() ? "voter" : observer(id).isPresent() ? "listener" : "none";
+    }
+
+    long replicaCount(int id) {
+        return topics.stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .filter(partition ->
+                        partition.replicas().stream().anyMatch(replica -> replica.id() == id))
+                .count();
+    }
+
+    long leaderCount(int id) {
+        return topics.stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .filter(partition -> partition.leader() != null && partition.leader().id() == id)
+                .count();
+    }
+
+    /// Returns the unfenced brokers other than `id`, which can receive its replicas.
+    List<Node> liveBrokersExcept(int id) {
+        return nodes.stream().filter(node -> node.id() != id && !node.isFenced()).toList();
+    }
+}

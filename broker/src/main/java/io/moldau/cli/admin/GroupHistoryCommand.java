@@ -1,0 +1,79 @@
+package io.moldau.cli.admin;
+
+import io.moldau.cli.common.AdminCommand;
+import io.moldau.cli.text.Table;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.TopicPartition;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "history",
+        description = {
+            "Show a group's offset history: an entry per minute for the last hour, an entry every few hours for the last week, and the offsets when the last member left.",
+            "reset-offsets --to restores an entry. The history of a deleted group is retained."
+        })
+final class GroupHistoryCommand extends AdminCommand {
+    @Parameters(paramLabel = "GROUP", description = "group id")
+    private String group;
+
+    @Option(names = "--partitions", description = "print a row for each partition")
+    private boolean perPartition;
+
+    @Override
+    protected void run(Admin admin) throws Exception {
+        var history = GroupOffsetHistory.of(admin, group);
+        var emptyMessage = "There is no offset history for group %s.".formatted(group);
+        print(perPartition ? partitions(history) : topics(history, currentOffsets(admin)), emptyMessage);
+    }
+
+    private static Table partitions(GroupOffsetHistory history) {
+        var table = new Table("place", "topic", "partition", "offset");
+        history.entries()
+                .forEach((atMs, offsets) ->
+                        offsets.forEach((partition, offset) ->
+                                table.row(
+                                        GroupOffsetHistory.resetTarget(atMs),
+                                        partition.topic(),
+                                        partition.partition(),
+                                        offset)));
+        return table;
+    }
+
+    private Map<TopicPartition, Long> currentOffsets(Admin admin) throws Exception {
+        var current = new HashMap<TopicPartition, Long>();
+        admin.listConsumerGroupOffsets(group)
+                .partitionsToOffsetAndMetadata()
+                .get()
+                .forEach((partition, committed) -> {
+                    if (committed != null) {
+                        current.put(partition, committed.offset());
+                    }
+                });
+        return current;
+    }
+
+    /// Shows how far the group has advanced since each entry, which helps to choose one.
+    private static Table topics(GroupOffsetHistory history, Map<TopicPartition, Long> current) {
+        var table = new Table("place", "topic", "partitions", "readSince");
+        history.entries()
+                .forEach((atMs, offsets) -> {
+                    var counts = new TreeMap<String, Integer>();
+                    var consumedSince = new HashMap<String, Long>();
+                    offsets.forEach((partition, offset) -> {
+                        counts.merge(partition.topic(), 1, Integer::sum);
+                        if (current.containsKey(partition)) {
+                            consumedSince.merge(
+                                    partition.topic(), current.get(partition) - offset, Long::sum);
+                        }
+                    });
+                    counts.forEach((topic, count) ->
+                            table.row(GroupOffsetHistory.resetTarget(atMs), topic, count, consumedSince.get(topic)));
+                });
+        return table;
+    }
+}

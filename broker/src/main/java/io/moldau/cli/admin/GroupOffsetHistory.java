@@ -1,0 +1,80 @@
+package io.moldau.cli.admin;
+
+import io.moldau.cli.common.AdminEndpointClient;
+import io.moldau.cli.common.CliException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/// The offset history of a group. The Kafka protocol does not expose it, so it is read from the
+/// first reachable admin endpoint. Every node has the same history.
+///
+/// @param entries the committed offsets of each partition, by commit time
+record GroupOffsetHistory(SortedMap<Long, SortedMap<TopicPartition, Long>> entries) {
+    /// The prefix that selects a history entry on the command line: `was@TIME`.
+    static final String TARGET_PREFIX = "was@";
+
+    private static final Comparator<TopicPartition> BY_NAME =
+            Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
+
+    private static final List<String> NUMERIC_FIELDS = List.of("node", "atMs", "partition", "offset");
+
+    static GroupOffsetHistory of(Admin admin, String group) throws Exception {
+        var path = "/past?group=" + URLEncoder.encode(group, StandardCharsets.UTF_8);
+        @Nullable CliException lastError = null;
+        for (var node : admin.describeCluster().nodes().get()) {
+            try {
+                return of(TabSeparatedParser.rows(AdminEndpointClient.getLines(admin, node, path), NUMERIC_FIELDS));
+            } catch (CliException unreachable) {
+                lastError = unreachable;
+            }
+        }
+        throw lastError == null ? CliException.failure("No node of the cluster is alive.") : lastError;
+    }
+
+    private static GroupOffsetHistory of(List<Map<String, Object>> rows) {
+        var entries = new TreeMap<Long, SortedMap<TopicPartition, Long>>();
+        for (var row : rows) {
+            entries.computeIfAbsent((Long) row.get("atMs"), _ -> new TreeMap<>(BY_NAME))
+                    .put(
+                            new TopicPartition(
+                                    (String) row.get("topic"),
+                                    Math.toIntExact((Long) row.get("partition"))),
+                            (Long) row.get("offset"));
+        }
+        return new GroupOffsetHistory(entries);
+    }
+
+    /// Returns the value of `reset-offsets --to` that selects this entry.
+    static String resetTarget(long atMs) {
+        return TARGET_PREFIX + Instant.ofEpochMilli(atMs);
+    }
+
+    /// Returns the latest entry at or before the timestamp.
+    ///
+    /// @param selected empty for all partitions
+    Map<TopicPartition, Long> at(long timestampMs, Collection<TopicPartition> selected) {
+        var before = entries.headMap(timestampMs + 1);
+        if (before.isEmpty()) {
+            throw CliException.failure(
+                    entries.isEmpty()
+                            ? "There is no offset history for this group."
+                            : "The group's offset history does not reach back to that time; the oldest entry is %s."
+                                    .formatted(resetTarget(entries.firstKey())));
+        }
+        var entry = new TreeMap<>(before.get(before.lastKey()));
+        if (!selected.isEmpty()) {
+            entry.keySet().retainAll(selected);
+        }
+        return entry;
+    }
+}

@@ -1,0 +1,334 @@
+package io.moldau.cli.admin;
+
+import io.moldau.cli.common.AdminCommand;
+import io.moldau.cli.common.CliErrors;
+import io.moldau.cli.common.CliException;
+import io.moldau.cli.common.CommandGroup;
+import io.moldau.cli.common.OffsetLookups;
+import io.moldau.cli.common.OffsetTarget;
+import io.moldau.cli.text.Table;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConsumerGroupDescription;
+import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.clients.admin.MemberDescription;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.GroupNotEmptyException;
+import org.apache.kafka.common.errors.UnknownMemberIdException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "groups",
+        description = "List, describe, explain and delete consumer groups, and reset their offsets.",
+        subcommands = {
+            GroupsCommand.ListGroups.class,
+            GroupsCommand.DescribeGroups.class,
+            ExplainGroupCommand.class,
+            GroupHistoryCommand.class,
+            GroupsCommand.ResetOffsets.class,
+            GroupsCommand.DeleteGroups.class
+        })
+public final class GroupsCommand extends CommandGroup {
+    private static final Comparator<TopicPartition> BY_NAME =
+            Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
+
+    static Exception mapFailure(String group, Exception failure) {
+        return switch (CliErrors.unwrap(failure)) {
+            case GroupIdNotFoundException _ ->
+                    CliException.failure("There is no group %s.".formatted(group));
+            case GroupNotEmptyException _ ->
+                    CliException.failure("Group %s has active members; stop them first.".formatted(group));
+            default -> failure;
+        };
+    }
+
+    @Command(name = "list", description = "List all groups with their type and state.")
+    static final class ListGroups extends AdminCommand {
+        @Override
+        protected void run(Admin admin) throws Exception {
+            var table = new Table("group", "type", "protocol", "state");
+            admin.listGroups().all().get().stream()
+                    .sorted(Comparator.comparing(GroupListing::groupId))
+                    .forEach(group ->
+                            table.row(
+                                    group.groupId(),
+                                    group.type().map(Object::toString).orElse(null),
+                                    group.protocol(),
+                                    group.groupState().map(Object::toString).orElse(null)));
+            print(table, "There are no groups.");
+        }
+    }
+
+    @Command(name = "describe", description = "Show the members, committed offsets and lag of groups.")
+    static final class DescribeGroups extends AdminCommand {
+        @Parameters(paramLabel = "GROUP", arity = "1..*", description = "group ids")
+        private List<String> names;
+
+        @Override
+        protected void run(Admin admin) throws Exception {
+            var json = new ArrayList<Object>();
+            for (var name : names) {
+                var group = describe(admin, name);
+                var offsets = offsets(admin, group);
+                // The offsets of assigned partitions do not expire.
+                var expiry =
+                        offsets.asObjects().stream().allMatch(row -> row.get("member") != null)
+                                ? Optional.<OffsetExpiryNotice>empty()
+                                : OffsetExpiryNotice.of(admin, group);
+                if (asJson()) {
+                    json.add(asObject(group, offsets, expiry));
+                } else {
+                    printText(group, offsets, expiry);
+                }
+            }
+            if (asJson()) {
+                printJson(json);
+            }
+        }
+
+        private static ConsumerGroupDescription describe(Admin admin, String name)
+                throws Exception {
+            try {
+                return admin.describeConsumerGroups(List.of(name))
+                        .describedGroups()
+                        .get(name)
+                        .get();
+            } catch (ExecutionException failure) {
+                throw mapFailure(name, failure);
+            }
+        }
+
+        private Table offsets(Admin admin, ConsumerGroupDescription group) throws Exception {
+            var committed =
+                    admin.listConsumerGroupOffsets(group.groupId())
+                            .partitionsToOffsetAndMetadata()
+                            .get();
+            var owners = new HashMap<TopicPartition, MemberDescription>();
+            for (var member : group.members()) {
+                member.assignment().topicPartitions().forEach(owned -> owners.put(owned, member));
+            }
+            var partitions = new TreeSet<>(BY_NAME);
+            committed.forEach((partition, offset) -> {
+                if (offset != null) {
+                    partitions.add(partition);
+                }
+            });
+            partitions.addAll(owners.keySet());
+
+            var starts = OffsetLookups.startOffsets(admin, partitions);
+            var ends = OffsetLookups.endOffsets(admin, partitions);
+            var table =
+                    new Table(
+                            "topic",
+                            "partition",
+                            "currentOffset",
+                            "logEndOffset",
+                            "lag",
+                            "member",
+                            "host",
+                            "client",
+                            "lagSeconds");
+            var unread = firstUnreadRecords(committed, starts, ends);
+            long nowMs = System.currentTimeMillis();
+            for (var partition : partitions) {
+                var offset = committed.get(partition);
+                var end = ends.get(partition);
+                var owner = owners.get(partition);
+                var first = unread.get(partition);
+                table.row(
+                        partition.topic(),
+                        partition.partition(),
+                        offset == null ? null : offset.offset(),
+                        end,
+                        first == null
+                                ? OffsetLookups.lag(offset, starts.get(partition), end)
+                                : Long.valueOf(first.lag(end)),
+                        owner == null ? null : owner.consumerId(),
+                        owner == null ? null : owner.host(),
+                        owner == null ? null : owner.clientId(),
+                        first == null ? null : first.ageSeconds(nowMs));
+            }
+            return table;
+        }
+
+        private Map<TopicPartition, FirstUnreadRecords.FirstRecord> firstUnreadRecords(
+                Map<TopicPartition, OffsetAndMetadata> committed,
+                Map<TopicPartition, Long> starts,
+                Map<TopicPartition, Long> ends) {
+            var from = new HashMap<TopicPartition, Long>();
+            committed.forEach((partition, offset) -> {
+                if (offset != null
+                        && starts.containsKey(partition)
+                        && ends.containsKey(partition)) {
+                    from.put(partition, Math.max(offset.offset(), starts.get(partition)));
+                }
+            });
+            return FirstUnreadRecords.fetch(client().properties(FirstUnreadRecords.SETTINGS), from, ends);
+        }
+
+        private static Map<String, Object> asObject(
+                ConsumerGroupDescription group, Table offsets, Optional<OffsetExpiryNotice> expiry) {
+            var object = new LinkedHashMap<String, Object>();
+            object.put("group", group.groupId());
+            object.put("state", group.groupState().toString());
+            object.put("type", group.type().toString());
+            object.put("assignor", group.partitionAssignor());
+            object.put("coordinator", group.coordinator().id());
+            object.put("members", group.members().size());
+            object.put("classicMembers", classicMemberCount(group));
+            object.put("partitions", offsets.asObjects());
+            object.put("offsetsExpireInMs", expiry.map(OffsetExpiryNotice::expiresInMs).orElse(null));
+            return object;
+        }
+
+        /// Counts the members that use the classic protocol in a consumer group (KIP-848).
+        private static long classicMemberCount(ConsumerGroupDescription group) {
+            return group.members().stream()
+                    .filter(member -> !member.upgraded().orElse(true))
+                    .count();
+        }
+
+        private void printText(
+                ConsumerGroupDescription group, Table offsets, Optional<OffsetExpiryNotice> expiry) {
+            var summary =
+                    "  %s, %s, %s member%s%s"
+                            .formatted(
+                                    group.type(),
+                                    group.groupState(),
+                                    group.members().size(),
+                                    group.members().size() == 1 ? "" : "s",
+                                    classicMemberCount(group) == 0
+                                            ? ""
+                                            : ", %s of them classic".formatted(classicMemberCount(group)));
+            session().out().println(session().bold(group.groupId()) + session().dim(summary));
+            expiry.ifPresent(notice -> session().out().println(notice.message()));
+            print(offsets, "Group %s has committed no offsets.".formatted(group.groupId()));
+            session().out().println();
+        }
+    }
+
+    @Command(
+            name = "reset-offsets",
+            description = {
+                "Preview a reset of a group's offsets, or apply it with --execute.",
+                "The group must have no active members."
+            })
+    static final class ResetOffsets extends AdminCommand {
+        @Parameters(paramLabel = "GROUP", description = "group id")
+        private String group;
+
+        @Option(
+                names = {"-t", "--topic"},
+                paramLabel = "TOPIC[:P,P…]",
+                description = "only this topic, or these partitions of it; repeatable")
+        private final List<String> topics = new ArrayList<>();
+
+        @Option(
+                names = {"-o", "--to"},
+                required = true,
+                paramLabel = "WHERE",
+                description = {
+                    "earliest, latest, an offset,",
+                    "+N or -N relative to the committed offset,",
+                    "@TIME, such as @2026-01-31T12:00:00Z or @1767225600000,",
+                    "was@TIME for the group's offsets at that time; see groups history"
+                })
+        private String resetTarget;
+
+        @Option(names = "--execute", description = "commit the new offsets")
+        private boolean execute;
+
+        @Override
+        protected void run(Admin admin) throws Exception {
+            var committed = new TreeMap<TopicPartition, OffsetAndMetadata>(BY_NAME);
+            admin.listConsumerGroupOffsets(group)
+                    .partitionsToOffsetAndMetadata()
+                    .get()
+                    .forEach((partition, offset) -> {
+                        if (offset != null) {
+                            committed.put(partition, offset);
+                        }
+                    });
+            var targets = targets(admin, committed);
+            var table = new Table("group", "topic", "partition", "currentOffset", "newOffset");
+            targets.forEach((partition, offset) ->
+                    table.row(
+                            group,
+                            partition.topic(),
+                            partition.partition(),
+                            committed.containsKey(partition)
+                                    ? committed.get(partition).offset()
+                                    : null,
+                            offset));
+            if (execute) {
+                commit(admin, targets);
+            }
+            print(table, "");
+            if (!execute) {
+                session().err().println("No offsets were changed; add --execute to apply the reset.");
+            }
+        }
+
+        private Map<TopicPartition, Long> targets(
+                Admin admin, Map<TopicPartition, OffsetAndMetadata> committed) throws Exception {
+            var selected =
+                    topics.isEmpty()
+                            ? Set.<TopicPartition>of()
+                            : OffsetLookups.selectPartitions(admin, topics);
+            if (resetTarget.startsWith(GroupOffsetHistory.TARGET_PREFIX)) {
+                long atMs = OffsetTarget.timestamp(resetTarget.substring(GroupOffsetHistory.TARGET_PREFIX.length()));
+                var entry = GroupOffsetHistory.of(admin, group).at(atMs, selected);
+                return OffsetLookups.clampToLog(admin, entry);
+            }
+            var target = OffsetTarget.parse(resetTarget);
+            var partitions = topics.isEmpty() ? committed.keySet() : selected;
+            if (partitions.isEmpty()) {
+                throw CliException.failure(
+                        "Group %s has no committed offsets; specify a topic with --topic."
+                                .formatted(group));
+            }
+            return OffsetLookups.resolve(admin, partitions, target, committed);
+        }
+
+        private void commit(Admin admin, Map<TopicPartition, Long> targets) throws Exception {
+            var offsets = new HashMap<TopicPartition, OffsetAndMetadata>();
+            targets.forEach(
+                    (partition, offset) -> offsets.put(partition, new OffsetAndMetadata(offset)));
+            try {
+                admin.alterConsumerGroupOffsets(group, offsets).all().get();
+            } catch (ExecutionException failure) {
+                throw CliErrors.unwrap(failure) instanceof UnknownMemberIdException
+                        ? CliException.failure(
+                                "Group %s has active members; stop them first.".formatted(group))
+                        : mapFailure(group, failure);
+            }
+        }
+    }
+
+    @Command(
+            name = "delete",
+            description = "Delete empty groups and their offsets.")
+    static final class DeleteGroups extends AdminCommand {
+        @Parameters(paramLabel = "GROUP", arity = "1..*", description = "group ids")
+        private List<String> names;
+
+        @Override
+        protected void run(Admin admin) throws Exception {
+            awaitDeletions(names, admin.deleteConsumerGroups(names).deletedGroups(), GroupsCommand::mapFailure);
+        }
+    }
+}

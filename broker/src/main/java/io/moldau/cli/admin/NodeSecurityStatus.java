@@ -1,0 +1,148 @@
+package io.moldau.cli.admin;
+
+import io.moldau.broker.config.Authorizers;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.DescribeConfigsOptions;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.config.ConfigResource;
+
+/// The authorizers and certificates of the nodes whose settings the principal may describe.
+///
+/// @param authorizers `authorizer.class.name` by node id; empty for a node without an authorizer
+/// @param certificates ordered by expiry, earliest first
+record NodeSecurityStatus(Map<Integer, String> authorizers, List<Certificate> certificates) {
+    private static final String DAYS_LEFT = ".certificate.days.left";
+    private static final String LISTENER = "listener.name.";
+    private static final int TIMEOUT_MS = 5_000;
+
+    record Certificate(int node, String port, long daysLeft) {}
+
+    static NodeSecurityStatus read(Admin admin, Collection<Node> nodes) throws InterruptedException {
+        var responses =
+                admin.describeConfigs(
+                                nodes.stream().map(NodeSecurityStatus::resource).toList(),
+                                new DescribeConfigsOptions().timeoutMs(TIMEOUT_MS))
+                        .values();
+        var authorizers = new TreeMap<Integer, String>();
+        var certificates = new ArrayList<Certificate>();
+        for (var node : nodes) {
+            try {
+                var config = responses.get(resource(node)).get();
+                authorizers.put(node.id(), authorizer(config));
+                certificates.addAll(certificates(node.id(), config));
+            } catch (ExecutionException _) {
+                // The node is unavailable or the principal is not authorized. Report the other
+                // nodes.
+            }
+        }
+        certificates.sort(Comparator.comparingLong(Certificate::daysLeft));
+        return new NodeSecurityStatus(authorizers, certificates);
+    }
+
+    private static ConfigResource resource(Node node) {
+        return new ConfigResource(ConfigResource.Type.BROKER, node.idString());
+    }
+
+    private static String authorizer(Config config) {
+        var authorizer = config.get("authorizer.class.name");
+        return authorizer == null || authorizer.value() == null ? "" : authorizer.value();
+    }
+
+    private static List<Certificate> certificates(int node, Config config) {
+        return config.entries().stream()
+                .filter(entry -> entry.name().endsWith(DAYS_LEFT))
+                .map(entry ->
+                        new Certificate(
+                                node,
+                                port(entry.name().replace(DAYS_LEFT, "")),
+                                Long.parseLong(entry.value())))
+                .toList();
+    }
+
+    /// @param prefix the prefix of the certificate's settings
+    private static String port(String prefix) {
+        return prefix.startsWith(LISTENER)
+                ? "listener "
+                        + prefix.substring(LISTENER.length(), prefix.lastIndexOf('.'))
+                                .toUpperCase(Locale.ROOT)
+                : "the cluster port";
+    }
+
+    /// Returns the days until the first certificate expires, or empty if there is no certificate.
+    Optional<Long> daysLeft() {
+        return certificates.stream().findFirst().map(Certificate::daysLeft);
+    }
+
+    /// Returns the nodes without an authorizer, if at least one other node has one.
+    List<Integer> unprotectedNodes() {
+        return nodesWhere(true).isEmpty() ? List.of() : nodesWhere(false);
+    }
+
+    private List<Integer> nodesWhere(boolean hasAuthorizer) {
+        return authorizers.entrySet().stream()
+                .filter(node -> node.getValue().isEmpty() != hasAuthorizer)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /// Returns the notices that `moldau cluster info` prints.
+    List<String> notices() {
+        var notices = new ArrayList<String>();
+        if (!certificates.isEmpty()) {
+            notices.add(expiryNotice(certificates.getFirst()));
+        }
+        if (!unprotectedNodes().isEmpty()) {
+            notices.add(
+                    "ACLs are not enforced on node %s: set authorizer.class.name as on node %s."
+                            .formatted(join(unprotectedNodes()), join(nodesWhere(true))));
+        }
+        var kinds = nodesByAuthorizer();
+        if (kinds.size() > 1) {
+            notices.add(
+                    "The nodes use different authorizers, so access depends on the node: %s. Set the same authorizer.class.name on all."
+                            .formatted(
+                                    kinds.entrySet().stream()
+                                            .map(kind ->
+                                                    kind.getKey()
+                                                            + " on node "
+                                                            + join(kind.getValue()))
+                                            .collect(Collectors.joining("; "))));
+        }
+        return notices;
+    }
+
+    private Map<String, List<Integer>> nodesByAuthorizer() {
+        return nodesWhere(true).stream()
+                .collect(
+                        Collectors.groupingBy(
+                                node ->
+                                        Authorizers.isPlugin(authorizers.get(node))
+                                                ? authorizers.get(node)
+                                                : "built-in",
+                                TreeMap::new,
+                                Collectors.toList()));
+    }
+
+    private static String expiryNotice(Certificate first) {
+        return first.daysLeft() < 0
+                ? "The certificate of node %s for %s has expired."
+                        .formatted(first.node(), first.port())
+                : "Days until the first certificate expires: %s (node %s, %s)."
+                        .formatted(first.daysLeft(), first.node(), first.port());
+    }
+
+    private static String join(List<Integer> nodes) {
+        return nodes.stream().map(String::valueOf).collect(Collectors.joining(", "));
+    }
+}

@@ -1,0 +1,172 @@
+package io.moldau.cli.admin;
+
+import io.moldau.cli.common.AdminCommand;
+import io.moldau.cli.common.CliErrors;
+import io.moldau.cli.common.CliException;
+import io.moldau.cli.common.CommandGroup;
+import io.moldau.cli.common.PasswordSource;
+import io.moldau.cli.text.Table;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialAlteration;
+import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.common.errors.ResourceNotFoundException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "users",
+        description = "List, add and remove SCRAM users, and change their passwords.",
+        subcommands = {
+            UsersCommand.ListUsers.class,
+            UsersCommand.AddUser.class,
+            UsersCommand.ChangePassword.class,
+            UsersCommand.RemoveUsers.class
+        })
+public final class UsersCommand extends CommandGroup {
+    private static final int ITERATIONS = 8192;
+
+    /// A new user gets both mechanisms, so that any SCRAM client can authenticate.
+    private static final List<ScramMechanism> ALL_MECHANISMS =
+            List.of(ScramMechanism.SCRAM_SHA_256, ScramMechanism.SCRAM_SHA_512);
+
+    /// Returns an empty list if the user does not exist.
+    private static List<ScramMechanism> mechanisms(String name, Admin admin) throws Exception {
+        try {
+            return admin
+                    .describeUserScramCredentials(List.of(name))
+                    .description(name)
+                    .get()
+                    .credentialInfos()
+                    .stream()
+                    .map(ScramCredentialInfo::mechanism)
+                    .toList();
+        } catch (ExecutionException failure) {
+            if (CliErrors.unwrap(failure) instanceof ResourceNotFoundException) {
+                return List.of();
+            }
+            throw failure;
+        }
+    }
+
+    private static void upsertCredentials(
+            String name, String password, List<ScramMechanism> mechanisms, Admin admin)
+            throws Exception {
+        var alterations = new ArrayList<UserScramCredentialAlteration>();
+        for (var mechanism : mechanisms) {
+            var info = new ScramCredentialInfo(mechanism, ITERATIONS);
+            alterations.add(new UserScramCredentialUpsertion(name, info, password));
+        }
+        admin.alterUserScramCredentials(alterations).all().get();
+    }
+
+    private static CliException unknownUser(String name) {
+        return CliException.failure("There is no user %s.".formatted(name));
+    }
+
+    /// The password option of the commands that set a password.
+    static final class NewPassword {
+        private static final String OPTION = "--password-file";
+
+        @Option(
+                names = OPTION,
+                paramLabel = "FILE",
+                description =
+                        "file whose first line is the password (default: MOLDAU_PASSWORD, or a prompt)")
+        private Path file;
+
+        String read(String user) {
+            return new PasswordSource(file, "MOLDAU_PASSWORD", OPTION).readNew(user, System.getenv());
+        }
+    }
+
+    @Command(name = "list", description = "List all users and their SCRAM mechanisms.")
+    static final class ListUsers extends AdminCommand {
+        @Override
+        protected void run(Admin admin) throws Exception {
+            var users = new ArrayList<>(admin.describeUserScramCredentials().all().get().values());
+            users.sort(Comparator.comparing(user -> user.name()));
+            var table = new Table("user", "mechanism", "iterations");
+            for (var user : users) {
+                for (var info : user.credentialInfos()) {
+                    table.row(user.name(), info.mechanism().mechanismName(), info.iterations());
+                }
+            }
+            print(table, "There are no users. Add one with: moldau users add NAME");
+        }
+    }
+
+    @Command(
+            name = "add",
+            description = {
+                "Add a user, which can then authenticate on every node.",
+                "Credentials are created for SCRAM-SHA-256 and SCRAM-SHA-512."
+            })
+    static final class AddUser extends AdminCommand {
+        @Parameters(paramLabel = "NAME")
+        private String name;
+
+        @Mixin private NewPassword password;
+
+        @Override
+        protected void run(Admin admin) throws Exception {
+            if (!mechanisms(name, admin).isEmpty()) {
+                throw CliException.failure(
+                        "User %s already exists; change the password with: moldau users password %s"
+                                .formatted(name, name));
+            }
+            upsertCredentials(name, password.read(name), ALL_MECHANISMS, admin);
+            printStatus("Added %s.".formatted(name));
+        }
+    }
+
+    @Command(
+            name = "password",
+            description = "Change a user's password. The old password stops working immediately.")
+    static final class ChangePassword extends AdminCommand {
+        @Parameters(paramLabel = "NAME")
+        private String name;
+
+        @Mixin private NewPassword password;
+
+        @Override
+        protected void run(Admin admin) throws Exception {
+            var mechanisms = mechanisms(name, admin);
+            if (mechanisms.isEmpty()) {
+                throw unknownUser(name);
+            }
+            upsertCredentials(name, password.read(name), mechanisms, admin);
+            printStatus("Changed the password of %s.".formatted(name));
+        }
+    }
+
+    @Command(name = "remove", description = "Remove users and their credentials.")
+    static final class RemoveUsers extends AdminCommand {
+        @Parameters(paramLabel = "NAME", arity = "1..*")
+        private List<String> names;
+
+        @Override
+        protected void run(Admin admin) throws Exception {
+            for (var name : names) {
+                var alterations = new ArrayList<UserScramCredentialAlteration>();
+                for (var mechanism : mechanisms(name, admin)) {
+                    alterations.add(new UserScramCredentialDeletion(name, mechanism));
+                }
+                if (alterations.isEmpty()) {
+                    throw unknownUser(name);
+                }
+                admin.alterUserScramCredentials(alterations).all().get();
+                printStatus("Removed %s.".formatted(name));
+            }
+        }
+    }
+}

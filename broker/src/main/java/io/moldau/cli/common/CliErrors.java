@@ -1,0 +1,89 @@
+package io.moldau.cli.common;
+
+import java.io.UncheckedIOException;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.IllegalSaslStateException;
+import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.errors.SslAuthenticationException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+
+/// Maps exceptions to a one-line message and an exit status.
+public final class CliErrors {
+    private CliErrors() {}
+
+    public static CliException toCliException(Throwable failure) {
+        return switch (unwrap(failure)) {
+            case CliException cliException -> cliException;
+            case InterruptException _, InterruptedException _ ->
+                    CliException.failure("Interrupted.");
+            case TimeoutException timeout ->
+                    CliException.failure(
+                            "The request to the broker timed out (%s)."
+                                    .formatted(withoutPeriod(timeout.getMessage())));
+            case UnknownTopicOrPartitionException _ ->
+                    CliException.failure("There is no such topic or partition.");
+            case UnsupportedVersionException unsupported ->
+                    CliException.failure(
+                            "The broker does not support a request that this command needs (%s)."
+                                    .formatted(withoutPeriod(unsupported.getMessage())));
+            case IllegalSaslStateException unexpected ->
+                    CliException.failure(
+                            "The listener does not use SASL: remove --user, or set security.protocol to PLAINTEXT or SSL (%s)."
+                                    .formatted(withoutPeriod(unexpected.getMessage())));
+            case SslAuthenticationException failed ->
+                    CliException.failure(
+                            "The TLS handshake failed: " + messageOf(rootCause(failed)));
+            case AuthenticationException rejected ->
+                    CliException.failure(
+                            "Authentication failed (%s)."
+                                    .formatted(withoutPeriod(rejected.getMessage())));
+            case KafkaException rejected -> CliException.failure(messageOf(rejected));
+            case UncheckedIOException io -> CliException.failure(messageOf(io.getCause()));
+            case IllegalArgumentException invalid -> CliException.usage(messageOf(invalid));
+            case Throwable other ->
+                    CliException.failure(other.getClass().getSimpleName() + ": " + messageOf(other));
+        };
+    }
+
+    /// Replaces an unknown-topic error with one that names the topic, and returns other failures
+    /// unchanged.
+    public static Exception forTopic(String topic, Exception failure) {
+        return unwrap(failure) instanceof UnknownTopicOrPartitionException
+                ? CliException.failure("There is no topic %s.".formatted(topic))
+                : failure;
+    }
+
+    /// Removes the wrapper exceptions, which add no information.
+    public static Throwable unwrap(Throwable failure) {
+        Throwable inner = failure;
+        while (inner.getCause() != null
+                && (inner instanceof ExecutionException
+                        || inner instanceof CompletionException
+                        || inner.getClass() == KafkaException.class)) {
+            inner = inner.getCause();
+        }
+        return inner;
+    }
+
+    static Throwable rootCause(Throwable failure) {
+        return failure.getCause() == null ? failure : rootCause(failure.getCause());
+    }
+
+    private static String messageOf(Throwable failure) {
+        var message = failure.getMessage();
+        return message == null || message.isBlank()
+                ? failure.getClass().getSimpleName() + "."
+                : withoutPeriod(message) + ".";
+    }
+
+    private static String withoutPeriod(String message) {
+        return message == null
+                ? "no reason given"
+                : message.strip().replaceAll("\\s*\\n\\s*", " ").replaceAll("\\.$", "");
+    }
+}

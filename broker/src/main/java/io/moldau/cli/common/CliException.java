@@ -1,0 +1,25 @@
+package io.moldau.cli.common;
+
+/// A command failure that the user can act on. The message is printed as one line.
+public final class CliException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    private final int exitStatus;
+
+    public CliException(int exitStatus, String message) {
+        super(message);
+        this.exitStatus = exitStatus;
+    }
+
+    public static CliException failure(String message) {
+        return new CliException(ExitStatus.FAILURE, message);
+    }
+
+    public static CliException usage(String message) {
+        return new CliException(ExitStatus.USAGE, message);
+    }
+
+    public int exitStatus() {
+        return exitStatus;
+    }
+}

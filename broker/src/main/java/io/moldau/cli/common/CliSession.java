@@ -1,0 +1,103 @@
+package io.moldau.cli.common;
+
+import io.moldau.cli.text.TextOutput;
+import io.moldau.cli.text.TextOutput.Style;
+import java.io.BufferedOutputStream;
+import java.io.FileDescriptor;
+import java.io.FileInputStream;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.IntSupplier;
+
+/// The standard streams of one command, and whether its output is a terminal.
+///
+/// Text is UTF-8 regardless of the locale, and is printed to [#out()] and [#err()], which replace
+/// control characters.
+///
+/// @param rawOut standard output for records, which pass unchanged, and for Moldau's own escape
+///     sequences
+/// @param terminal whether standard output is a terminal
+/// @param unread the number of unread bytes in the standard output pipe; 0 if it is not a pipe
+public record CliSession(
+        InputStream in, PrintStream rawOut, PrintStream err, boolean terminal, IntSupplier unread) {
+    private static final int BUFFER_BYTES = 1 << 16;
+    private static final int FILE_TYPE = 0170000;
+    private static final int PIPE = 0010000;
+
+    public CliSession {
+        err = new TextOutput(err);
+    }
+
+    public CliSession(InputStream in, PrintStream out, PrintStream err, boolean terminal) {
+        this(in, out, err, terminal, () -> 0);
+    }
+
+    public TextOutput out() {
+        return new TextOutput(rawOut);
+    }
+
+    /// Returns a session with the standard streams of this process.
+    public static CliSession ofProcess() {
+        boolean terminal = Boolean.getBoolean("moldau.terminal"); // Set by the launcher script.
+        return new CliSession(
+                new FileInputStream(FileDescriptor.in),
+                stream(FileDescriptor.out, terminal),
+                stream(FileDescriptor.err, true),
+                terminal,
+                isPipe() ? CliSession::unreadInPipe : () -> 0);
+    }
+
+    private static boolean isPipe() {
+        try {
+            int mode = (int) Files.getAttribute(Path.of("/dev/fd/1"), "unix:mode");
+            return (mode & FILE_TYPE) == PIPE;
+        } catch (IOException | UnsupportedOperationException unknown) {
+            return false;
+        }
+    }
+
+    /// The kernel reports the number of unread bytes at both ends of a pipe.
+    private static int unreadInPipe() {
+        try {
+            return new FileInputStream(FileDescriptor.out).available();
+        } catch (IOException unknown) {
+            return 0;
+        }
+    }
+
+    private static PrintStream stream(FileDescriptor descriptor, boolean autoFlush) {
+        return new PrintStream(
+                new BufferedOutputStream(new FileOutputStream(descriptor), BUFFER_BYTES),
+                autoFlush,
+                StandardCharsets.UTF_8);
+    }
+
+    public String bold(String text) {
+        return styled(Style.BOLD, text);
+    }
+
+    public String dim(String text) {
+        return styled(Style.DIM, text);
+    }
+
+    public String red(String text) {
+        return styled(Style.RED, text);
+    }
+
+    public String green(String text) {
+        return styled(Style.GREEN, text);
+    }
+
+    public String yellow(String text) {
+        return styled(Style.YELLOW, text);
+    }
+
+    private String styled(Style style, String text) {
+        return terminal && System.getenv("NO_COLOR") == null ? style.apply(text) : text;
+    }
+}

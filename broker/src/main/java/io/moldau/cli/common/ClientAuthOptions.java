@@ -1,0 +1,68 @@
+package io.moldau.cli.common;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import picocli.CommandLine.Option;
+
+/// The options `--user` and `--trust`, which are shorthand for six security settings of a Kafka
+/// client.
+final class ClientAuthOptions {
+    private static final String PASSWORD_FILE = "--user-password-file";
+
+    @Option(
+            names = "--user",
+            paramLabel = "NAME",
+            defaultValue = "${env:MOLDAU_USER}",
+            description =
+                    "authenticate as this user (SCRAM-SHA-512); the password is prompted for or read from "
+                            + PASSWORD_FILE
+                            + " or MOLDAU_USER_PASSWORD")
+    private String user;
+
+    @Option(
+            names = PASSWORD_FILE,
+            paramLabel = "FILE",
+            defaultValue = "${env:MOLDAU_USER_PASSWORD_FILE}",
+            description = "file whose first line is the password of --user")
+    private Path passwordFile;
+
+    @Option(
+            names = "--trust",
+            paramLabel = "FILE",
+            defaultValue = "${env:MOLDAU_TRUST}",
+            description =
+                    "use TLS and trust the certificates in this PEM file")
+    private Path trustFile;
+
+    /// Returns the client settings, which are empty if none of the options is set.
+    Map<String, String> settings(Map<String, String> environment) {
+        var settings = new HashMap<String, String>();
+        if (trustFile != null) {
+            if (!Files.isReadable(trustFile)) {
+                throw CliException.usage("Cannot read %s.".formatted(trustFile));
+            }
+            settings.put("security.protocol", "SSL");
+            settings.put("ssl.truststore.type", "PEM");
+            settings.put("ssl.truststore.location", trustFile.toString());
+        }
+        if (user != null) {
+            var password =
+                    new PasswordSource(passwordFile, "MOLDAU_USER_PASSWORD", PASSWORD_FILE)
+                            .readExisting(user, environment);
+            settings.put("security.protocol", trustFile == null ? "SASL_PLAINTEXT" : "SASL_SSL");
+            settings.put("sasl.mechanism", "SCRAM-SHA-512");
+            settings.put(
+                    "sasl.jaas.config",
+                    "org.apache.kafka.common.security.scram.ScramLoginModule required"
+                            + " username=\"%s\" password=\"%s\";"
+                                    .formatted(escape(user), escape(password)));
+        }
+        return settings;
+    }
+
+    private static String escape(String text) {
+        return text.replace("\\", "\\\\").replace("\"", "\\\"");
+    }
+}

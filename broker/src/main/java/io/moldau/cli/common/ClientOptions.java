@@ -1,0 +1,124 @@
+package io.moldau.cli.common;
+
+import io.moldau.broker.config.ConfigProviders;
+import io.moldau.broker.config.InvalidSettingException;
+import io.moldau.env.TextFile;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import org.apache.kafka.clients.admin.Admin;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// The connection options shared by all commands that act as a Kafka client.
+public final class ClientOptions {
+
+    private static final int REQUEST_TIMEOUT_MS = 10_000;
+    private static final int CALL_TIMEOUT_MS = 15_000;
+
+    @Option(
+            names = {"-b", "--bootstrap-server"},
+            paramLabel = "HOST:PORT,…",
+            defaultValue = "${env:MOLDAU_BOOTSTRAP:-localhost:9092}",
+            description = "bootstrap servers (default: ${DEFAULT-VALUE})")
+    private String bootstrap;
+
+    @Option(
+            names = "--command-config",
+            paramLabel = "FILE",
+            description = "properties file with client settings")
+    private Path configFile;
+
+    @Option(
+            names = "-X",
+            paramLabel = "KEY=VALUE",
+            description = "client setting; overrides the file")
+    private final Map<String, String> settings = new LinkedHashMap<>();
+
+    @Mixin private ClientAuthOptions authentication;
+
+    String bootstrap() {
+        return bootstrap;
+    }
+
+    /// Checks the connection and creates an admin client.
+    public Admin admin() {
+        var properties = properties(Map.of());
+        checkConnection(properties);
+        return Admin.create(properties);
+    }
+
+    /// Returns the settings for an admin client, producer or consumer.
+    ///
+    /// @param defaults the command's defaults, which the file and the options override
+    public Properties properties(Map<String, ?> defaults) {
+        var properties = new Properties();
+        properties.put("client.id", "moldau-cli");
+        properties.put("request.timeout.ms", Integer.toString(REQUEST_TIMEOUT_MS));
+        properties.put("default.api.timeout.ms", Integer.toString(CALL_TIMEOUT_MS));
+        properties.put("enable.metrics.push", "false");
+        defaults.forEach((name, value) -> properties.put(name, value.toString()));
+        properties.putAll(authentication.settings(System.getenv()));
+        if (configFile != null) {
+            try {
+                properties.putAll(TextFile.properties(configFile));
+            } catch (NoSuchFileException missing) {
+                throw CliException.usage("There is no file " + missing.getFile() + ".");
+            } catch (IOException unreadable) {
+                throw CliException.usage("Cannot read %s.".formatted(unreadable.getMessage()));
+            }
+        }
+        properties.putAll(settings);
+        resolvePlaceholders(properties);
+        properties.put("bootstrap.servers", bootstrap);
+        return properties;
+    }
+
+    /// Kafka's clients also resolve config provider placeholders, but they use an unresolved
+    /// placeholder as a literal value. This method rejects it.
+    private static void resolvePlaceholders(Properties properties) {
+        Map<String, String> raw = new LinkedHashMap<>();
+        properties.forEach((name, value) -> raw.put(name.toString(), value.toString()));
+        try {
+            properties.putAll(new ConfigProviders(raw, System.getenv()).resolve(raw));
+        } catch (InvalidSettingException unresolved) {
+            throw new CliException(ExitStatus.BAD_SETTING, unresolved.getMessage());
+        }
+        properties.keySet().removeIf(name -> ConfigProviders.configures(name.toString()));
+    }
+
+    /// Fails immediately, with the cause, if a client cannot connect. Kafka's clients would retry
+    /// until their timeout.
+    ///
+    /// @param properties the result of [#properties]
+    /// @throws CliException a client with these settings cannot connect
+    public void checkConnection(Properties properties) {
+        new ConnectionCheck(bootstrap, properties).run(addresses());
+    }
+
+    private List<InetSocketAddress> addresses() {
+        var addresses = new ArrayList<InetSocketAddress>();
+        for (var entry : bootstrap.split(",", -1)) {
+            int colon = entry.lastIndexOf(':');
+            try {
+                int port = Integer.parseInt(entry.substring(colon + 1).strip());
+                var host = entry.substring(0, Math.max(0, colon)).strip().replaceAll("^\\[|]$", "");
+                if (host.isEmpty() || host.contains("/")) {
+                    throw new IllegalArgumentException("no host");
+                }
+                addresses.add(InetSocketAddress.createUnresolved(host, port));
+            } catch (IllegalArgumentException invalid) {
+                throw CliException.usage(
+                        "%s is not a valid broker address; use HOST:PORT, such as localhost:9092."
+                                .formatted(entry.isBlank() ? "An empty string" : entry));
+            }
+        }
+        return addresses;
+    }
+}

@@ -1,0 +1,17 @@
+package io.moldau.cli.common;
+
+/// The exit statuses of the process. README.md lists the same values.
+///
+/// A node that fails to start or to keep running exits with the code of its
+/// [reason][io.moldau.broker.app.ExitReason].
+public final class ExitStatus {
+    public static final int OK = 0;
+    public static final int FAILURE = 1;
+    public static final int USAGE = 2;
+    public static final int BAD_SETTING = 3;
+
+    /// An [invariant][io.moldau.env.Invariant] was violated.
+    public static final int INVARIANT_VIOLATION = 8;
+
+    private ExitStatus() {}
+}

@@ -1,0 +1,28 @@
+package io.moldau.cli.common;
+
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/// The base class of all commands. It provides the standard help options and the session.
+@Command(mixinStandardHelpOptions = true, versionProvider = MoldauVersion.class)
+public abstract class MoldauCommand implements Callable<Integer> {
+    @Spec private CommandSpec spec;
+
+    protected final CliSession session() {
+        return ((CliSessionProvider) spec.root().userObject()).session();
+    }
+
+    protected final CommandSpec spec() {
+        return spec;
+    }
+
+    @Override
+    public final Integer call() throws Exception {
+        return run();
+    }
+
+    /// @return the exit status
+    protected abstract int run() throws Exception;
+}

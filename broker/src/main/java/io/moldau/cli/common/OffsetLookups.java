@@ -1,0 +1,151 @@
+package io.moldau.cli.common;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.jspecify.annotations.Nullable;
+
+/// Looks up partitions and their offsets with the admin client, for lag and for offset resets.
+public final class OffsetLookups {
+    public static final Comparator<TopicPartition> BY_NAME =
+            Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
+
+    private OffsetLookups() {}
+
+    /// Returns the partitions selected by arguments of the form `TOPIC` or `TOPIC:0,2`.
+    public static Set<TopicPartition> selectPartitions(Admin admin, Collection<String> selections)
+            throws Exception {
+        var partitions = new TreeSet<>(BY_NAME);
+        for (var selection : selections) {
+            int colon = selection.indexOf(':');
+            if (colon < 0) {
+                for (var info :
+                        admin.describeTopics(Set.of(selection))
+                                .allTopicNames()
+                                .get()
+                                .get(selection)
+                                .partitions()) {
+                    partitions.add(new TopicPartition(selection, info.partition()));
+                }
+            } else {
+                for (var number : selection.substring(colon + 1).split(",", -1)) {
+                    partitions.add(
+                            new TopicPartition(selection.substring(0, colon), parsePartition(number)));
+                }
+            }
+        }
+        return partitions;
+    }
+
+    private static int parsePartition(String number) {
+        if (!number.matches("\\d{1,9}")) {
+            throw CliException.usage(
+                    "%s is not a valid partition number; use TOPIC:0,1,2.".formatted(number));
+        }
+        return Integer.parseInt(number);
+    }
+
+    /// Returns the log start offset of each partition. Deleted partitions are omitted.
+    public static Map<TopicPartition, Long> startOffsets(Admin admin, Collection<TopicPartition> partitions)
+            throws Exception {
+        return listOffsets(admin, partitions, OffsetSpec.earliest());
+    }
+
+    /// Returns the lag without records that were already deleted, or null if an offset is unknown.
+    public static @Nullable Long lag(
+            @Nullable OffsetAndMetadata committed, @Nullable Long start, @Nullable Long end) {
+        return committed == null || start == null || end == null
+                ? null
+                : Math.max(0, end - Math.max(committed.offset(), start));
+    }
+
+    /// Returns the log end offset of each partition. Deleted partitions are omitted.
+    public static Map<TopicPartition, Long> endOffsets(Admin admin, Collection<TopicPartition> partitions)
+            throws Exception {
+        return listOffsets(admin, partitions, OffsetSpec.latest());
+    }
+
+    /// Resolves the target for each partition, clamped to the log start and end offsets.
+    public static SortedMap<TopicPartition, Long> resolve(
+            Admin admin,
+            Collection<TopicPartition> partitions,
+            OffsetTarget target,
+            Map<TopicPartition, OffsetAndMetadata> committed)
+            throws Exception {
+        var starts = startOffsets(admin, partitions);
+        var ends = endOffsets(admin, partitions);
+        var offsetsForTime =
+                target instanceof OffsetTarget.Since(var timestampMs)
+                        ? listOffsets(admin, partitions, OffsetSpec.forTimestamp(timestampMs))
+                        : Map.<TopicPartition, Long>of();
+        var resolved = new TreeMap<TopicPartition, Long>(BY_NAME);
+        for (var partition : partitions) {
+            if (!ends.containsKey(partition)) {
+                throw CliException.failure("There is no partition %s.".formatted(partition));
+            }
+            long start = starts.get(partition);
+            long end = ends.get(partition);
+            long requested =
+                    switch (target) {
+                        case OffsetTarget.Earliest _ -> start;
+                        case OffsetTarget.Latest _ -> end;
+                        case OffsetTarget.At(var offset) -> offset;
+                        case OffsetTarget.Shift(var delta) -> committedOrEnd(committed.get(partition), end) + delta;
+                        case OffsetTarget.Since _ -> {
+                            long found = offsetsForTime.getOrDefault(partition, -1L);
+                            yield found < 0 ? end : found;
+                        }
+                    };
+            resolved.put(partition, Math.clamp(requested, start, end));
+        }
+        return resolved;
+    }
+
+    /// Clamps each offset to the log start and end offsets. Deleted partitions are omitted.
+    public static SortedMap<TopicPartition, Long> clampToLog(Admin admin, Map<TopicPartition, Long> offsets)
+            throws Exception {
+        var starts = startOffsets(admin, offsets.keySet());
+        var ends = endOffsets(admin, offsets.keySet());
+        var clamped = new TreeMap<TopicPartition, Long>(BY_NAME);
+        offsets.forEach((partition, offset) -> {
+            if (starts.containsKey(partition) && ends.containsKey(partition)) {
+                clamped.put(
+                        partition, Math.clamp(offset, starts.get(partition), ends.get(partition)));
+            }
+        });
+        return clamped;
+    }
+
+    private static long committedOrEnd(OffsetAndMetadata committed, long end) {
+        return committed == null ? end : committed.offset();
+    }
+
+    private static Map<TopicPartition, Long> listOffsets(
+            Admin admin, Collection<TopicPartition> partitions, OffsetSpec spec) throws Exception {
+        var specs = new HashMap<TopicPartition, OffsetSpec>();
+        partitions.forEach(partition -> specs.put(partition, spec));
+        var result = admin.listOffsets(specs);
+        var offsets = new HashMap<TopicPartition, Long>();
+        for (var partition : partitions) {
+            try {
+                offsets.put(partition, result.partitionResult(partition).get().offset());
+            } catch (ExecutionException failure) {
+                if (!(failure.getCause() instanceof UnknownTopicOrPartitionException)) {
+                    throw failure;
+                }
+            }
+        }
+        return offsets;
+    }
+}

@@ -1,0 +1,205 @@
+package io.moldau.cli.compat;
+
+import io.moldau.cli.common.CliException;
+import io.moldau.cli.common.CliSession;
+import io.moldau.cli.common.OffsetLookups;
+import io.moldau.cli.common.OffsetTarget;
+import io.moldau.cli.text.PaddedColumns;
+import io.moldau.cli.text.TextOutput;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.protocol.Errors;
+
+/// `kafka-consumer-groups --reset-offsets` and `--delete-offsets`.
+final class KafkaGroupOffsets {
+    private static final int WIDTH = 15;
+
+    /// Kafka's CSV writer quotes longer values without looking at their characters.
+    private static final int UNQUOTED_LENGTH_MAX = 24;
+
+    private final CliSession session;
+    private final TextOutput out;
+    private final KafkaToolArgs args;
+    private final Admin admin;
+
+    private record Reset(String group, TopicPartition partition, long offset) {}
+
+    KafkaGroupOffsets(CliSession session, KafkaToolArgs args, Admin admin) {
+        this.session = session;
+        this.out = session.out();
+        this.args = args;
+        this.admin = admin;
+    }
+
+    void reset(List<String> groups) throws Exception {
+        var target = target();
+        if (!args.has("--execute") && !args.has("--dry-run")) {
+            session.err()
+                    .println(
+                            "WARN: No action will be performed as the --execute option is missing.");
+        }
+        var resets = new ArrayList<Reset>();
+        for (var group : groups.stream().sorted().toList()) {
+            var state = state(group);
+            if (state == GroupState.EMPTY || state == GroupState.DEAD) {
+                reset(group, target)
+                        .forEach((partition, offset) ->
+                                resets.add(new Reset(group, partition, offset)));
+            } else {
+                printError(
+                        "Assignments can only be reset if the group '%s' is inactive, but the current state is %s."
+                                .formatted(group, state));
+            }
+        }
+        if (args.has("--export")) {
+            export(resets);
+            return;
+        }
+        out.println();
+        new PaddedColumns<>(resets)
+                .fitted("GROUP", WIDTH, Reset::group)
+                .fitted("TOPIC", WIDTH, reset -> reset.partition().topic())
+                .fixed("PARTITION", 10, reset -> reset.partition().partition())
+                .fixed("NEW-OFFSET", 0, Reset::offset)
+                .printTo(out);
+    }
+
+    private OffsetTarget target() {
+        if (args.has("--to-earliest")) {
+            return new OffsetTarget.Earliest();
+        } else if (args.has("--to-latest")) {
+            return new OffsetTarget.Latest();
+        } else if (args.has("--to-offset")) {
+            return new OffsetTarget.At(args.number("--to-offset").orElseThrow());
+        } else if (args.has("--shift-by") || args.has("--to-current")) {
+            return new OffsetTarget.Shift(args.number("--shift-by").orElse(0L));
+        } else if (args.has("--by-duration")) {
+            var duration = Duration.parse(args.required("--by-duration"));
+            return new OffsetTarget.Since(Instant.now().minus(duration).toEpochMilli());
+        } else if (args.has("--to-datetime")) {
+            // As in Kafka, a time without a zone is UTC.
+            var time = args.required("--to-datetime");
+            return new OffsetTarget.Since(
+                    OffsetTarget.timestamp(
+                            time.matches(".*T[\\d:]+:\\d\\d:[\\d.]+") ? time + "Z" : time));
+        }
+        throw CliException.usage(
+                "--reset-offsets needs one of --to-earliest, --to-latest, --to-current, --to-offset, --to-datetime, --by-duration and --shift-by.");
+    }
+
+    private GroupState state(String group) throws Exception {
+        try {
+            return admin.describeConsumerGroups(List.of(group)).all().get().get(group).groupState();
+        } catch (ExecutionException failure) {
+            if (failure.getCause() instanceof GroupIdNotFoundException) {
+                return GroupState.DEAD;
+            }
+            throw failure;
+        }
+    }
+
+    private Map<TopicPartition, Long> reset(String group, OffsetTarget target) throws Exception {
+        var committed =
+                new HashMap<>(
+                        admin.listConsumerGroupOffsets(group)
+                                .partitionsToOffsetAndMetadata()
+                                .get());
+        committed.values().removeIf(Objects::isNull);
+        var partitions =
+                args.has("--topic")
+                        ? OffsetLookups.selectPartitions(admin, args.values("--topic"))
+                        : committed.keySet();
+        for (var partition : partitions) {
+            if (args.has("--shift-by") && !committed.containsKey(partition)) {
+                throw CliException.failure(
+                        "Cannot shift the offset of %s: the group has not committed one."
+                                .formatted(partition));
+            }
+        }
+        var targets = OffsetLookups.resolve(admin, partitions, target, committed);
+        if (args.has("--execute") && !args.has("--dry-run") && !targets.isEmpty()) {
+            var offsets = new HashMap<TopicPartition, OffsetAndMetadata>();
+            targets.forEach(
+                    (partition, offset) -> offsets.put(partition, new OffsetAndMetadata(offset)));
+            admin.alterConsumerGroupOffsets(group, offsets).all().get();
+        }
+        return targets;
+    }
+
+    private void export(List<Reset> resets) {
+        boolean withGroup = args.values("--group").size() != 1;
+        for (var reset : resets) {
+            out.println(
+                    "%s%s,%s,%s"
+                            .formatted(
+                                    withGroup ? csv(reset.group()) + "," : "",
+                                    csv(reset.partition().topic()),
+                                    reset.partition().partition(),
+                                    reset.offset()));
+        }
+        out.println();
+    }
+
+    private static String csv(String value) {
+        boolean plain =
+                value.length() <= UNQUOTED_LENGTH_MAX && value.chars().allMatch(c -> c > ',');
+        return plain ? value : '"' + value.replace("\"", "\"\"") + '"';
+    }
+
+    void delete() throws Exception {
+        var group = args.required("--group");
+        args.required("--topic");
+        var partitions = OffsetLookups.selectPartitions(admin, args.values("--topic"));
+        var result = admin.deleteConsumerGroupOffsets(group, partitions);
+        try {
+            result.all().get();
+            out.println("Request succeeded for deleting offsets from group %s.".formatted(group));
+        } catch (ExecutionException failure) {
+            var error = Errors.forException(KafkaGroups.rejection(failure));
+            printError(
+                    switch (error) {
+                        case GROUP_SUBSCRIBED_TO_TOPIC,
+                                TOPIC_AUTHORIZATION_FAILED,
+                                UNKNOWN_TOPIC_OR_PARTITION ->
+                                "Encountered some partition-level error, see the follow-up details.";
+                        default -> error.message();
+                    });
+        }
+        var statuses = new LinkedHashMap<TopicPartition, String>();
+        for (var partition : partitions) {
+            try {
+                result.partitionResult(partition).get();
+                statuses.put(partition, "Successful");
+            } catch (ExecutionException failure) {
+                statuses.put(partition, "Error: " + failure.getCause());
+            }
+        }
+        out.println();
+        new PaddedColumns<>(
+                        partitions.stream()
+                                .sorted(Comparator.comparing(row -> row.topic() + row.partition()))
+                                .toList())
+                .fitted("TOPIC", WIDTH, TopicPartition::topic)
+                .fixed("PARTITION", 10, TopicPartition::partition)
+                .fixed("STATUS", WIDTH, statuses::get)
+                .printTo(out);
+    }
+
+    private void printError(String message) {
+        out.println();
+        out.println("Error: " + message);
+    }
+}

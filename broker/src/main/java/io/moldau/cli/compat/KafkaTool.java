@@ -1,0 +1,55 @@
+package io.moldau.cli.compat;
+
+import io.moldau.cli.common.CliSession;
+import io.moldau.cli.common.ClientOptions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import picocli.CommandLine;
+
+/// Runs `moldau kafka-…`: the options, the standard output and the exit status are those of the
+/// tool of that name in Apache Kafka 4.3, so that scripts written for it keep working.
+///
+/// Notices about deprecated options are not printed. Invalid options, and failures to connect or to
+/// authenticate, are reported as by every other command.
+public final class KafkaTool {
+    private KafkaTool() {}
+
+    /// @return the exit status
+    public static int run(CliSession session, KafkaToolArgs args) throws Exception {
+        return switch (args.command()) {
+            case "produce" ->
+                    new KafkaConsoleProducer(session, args)
+                            .run(client(args, KafkaConsoleProducer.FLAGS));
+            case "consume" ->
+                    new KafkaConsoleConsumer(session, args)
+                            .run(client(args, KafkaConsoleConsumer.FLAGS));
+            case "topics" -> {
+                try (var admin = client(args, KafkaTopics.FLAGS).admin()) {
+                    yield new KafkaTopics(session.out(), args, admin).run();
+                }
+            }
+            case "configs" -> {
+                try (var admin = client(args, KafkaConfigs.FLAGS).admin()) {
+                    yield new KafkaConfigs(session.out(), args, admin).run();
+                }
+            }
+            default -> {
+                try (var admin = client(args, KafkaGroups.FLAGS).admin()) {
+                    yield new KafkaGroups(session, args, admin).run();
+                }
+            }
+        };
+    }
+
+    /// @param ownFlags the flags that the tool reads itself
+    /// @throws CliException a flag is neither one of these nor a client option
+    private static ClientOptions client(KafkaToolArgs args, Set<String> ownFlags) {
+        var arguments = new ArrayList<>(List.of(args.command()));
+        args.flags().stream()
+                .filter(flag -> !ownFlags.contains(flag.name()))
+                .forEach(flag -> KafkaToolArgs.addShared(arguments, flag));
+        arguments.removeFirst();
+        return CommandLine.populateCommand(new ClientOptions(), arguments.toArray(String[]::new));
+    }
+}

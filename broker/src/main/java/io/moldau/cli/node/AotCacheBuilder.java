@@ -1,0 +1,113 @@
+package io.moldau.cli.node;
+
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Builds the AOT cache, which speeds up JVM startup, if there is none for this executable and JVM.
+/// The build starts after the broker has run for a while, has the lowest priority, and is cancelled
+/// when the broker exits.
+///
+/// The launcher selects the cache file, and passes the path for a missing one in `MOLDAU_AOT_FILE`.
+final class AotCacheBuilder {
+    private static final Logger LOGGER = LoggerFactory.getLogger(AotCacheBuilder.class);
+    private static final Duration BUILD_DELAY = Duration.ofSeconds(10);
+    private static final Duration STALE_LOCK_AGE = Duration.ofMinutes(10);
+
+    /// Runs in a separate process, because the broker may be killed. It checks every second that
+    /// the broker, $2, is alive, and ignores the Ctrl-C that both receive, so that it can clean up.
+    private static final String BUILD_SCRIPT =
+            """
+            trap '' INT TERM HUP
+            end() {
+                for child in $(cat "/proc/$1/task/$1/children" 2>/dev/null || pgrep -P "$1"); do
+                    end "$child"
+                done
+                kill -9 "$1" 2>/dev/null
+            }
+            export TMPDIR="$1.work"
+            mkdir -p "$TMPDIR"
+            nice -n 19 "$0" --train "$1.new" &
+            while kill -0 $! 2>/dev/null; do
+                kill -0 "$2" 2>/dev/null || end $!
+                sleep 1
+            done
+            wait $! && mv -f "$1.new" "$1"
+            rm -rf "$TMPDIR" "$1.new"* "$1.lock"
+            """;
+
+    private AotCacheBuilder() {}
+
+    /// Starts the build after a delay, so that it does not slow the node's first requests.
+    static void scheduleBuild() {
+        if (isMissing()) {
+            Thread.ofPlatform()
+                    .daemon()
+                    .name("start-up-cache")
+                    .start(() -> {
+                        try {
+                            Thread.sleep(BUILD_DELAY);
+                            build();
+                        } catch (InterruptedException e) {
+                            Thread.currentThread().interrupt();
+                        }
+                    });
+        }
+    }
+
+    private static void build() {
+        var file = Path.of(System.getenv("MOLDAU_AOT_FILE"));
+        try {
+            Files.createDirectories(file.getParent());
+            if (tryLock(lockFile(file))) {
+                build(System.getProperty("moldau.executable"), file, ProcessHandle.current().pid());
+            }
+        } catch (IOException e) {
+            // With a read-only home directory, for example, the node works but starts without a
+            // cache.
+            LOGGER.atDebug().addKeyValue("file", file).setCause(e).log("could not build the AOT cache");
+        }
+    }
+
+    /// Starts the build and returns without waiting for it.
+    ///
+    /// @param brokerPid the id of the process whose exit cancels the build
+    static Process build(String executable, Path file, long brokerPid) throws IOException {
+        return new ProcessBuilder(
+                        "sh", "-c", BUILD_SCRIPT, executable, file.toString(), Long.toString(brokerPid))
+                .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
+    }
+
+    /// The JVM silently ignores an incompatible cache, and then disables class sharing altogether.
+    private static boolean isMissing() {
+        return System.getenv("MOLDAU_AOT_FILE") != null
+                && System.getProperty("moldau.executable") != null
+                && (System.getProperty("moldau.aot") == null
+                        || !System.getProperty("java.vm.info", "").contains("sharing"));
+    }
+
+    private static Path lockFile(Path file) {
+        return file.resolveSibling(file.getFileName() + ".lock");
+    }
+
+    private static boolean tryLock(Path lock) throws IOException {
+        try {
+            Files.createFile(lock);
+            return true;
+        } catch (FileAlreadyExistsException held) {
+            var lockedAt = Files.getLastModifiedTime(lock).toInstant();
+            if (lockedAt.isBefore(Instant.now().minus(STALE_LOCK_AGE))) {
+                Files.deleteIfExists(lock); // The lock's owner was killed; the next start retries.
+            }
+            return false;
+        }
+    }
+}

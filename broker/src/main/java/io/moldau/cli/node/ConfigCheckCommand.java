@@ -1,0 +1,100 @@
+package io.moldau.cli.node;
+
+import io.moldau.broker.app.PortAccess;
+import io.moldau.broker.config.ClassifiedSetting;
+import io.moldau.cli.common.AdminCommand;
+import io.moldau.cli.common.CliException;
+import io.moldau.cli.common.ExitStatus;
+import io.moldau.cli.common.MoldauCommand;
+import io.moldau.cli.text.Json;
+import io.moldau.cli.text.Table;
+import java.util.LinkedHashMap;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "check",
+        description = {
+            "Show what start would do with the same options, without starting or writing anything:",
+            "the effect of each setting, the cluster that the node joins, and access to each port."
+        })
+public final class ConfigCheckCommand extends MoldauCommand {
+    @Mixin private SettingsOptions settings;
+
+    @Option(
+            names = "--format",
+            paramLabel = "table|json",
+            defaultValue = "table",
+            description = "output format")
+    private AdminCommand.Format format;
+
+    @Override
+    protected int run() {
+        var report = ConfigCheckReport.of(settings.sources(System.getenv()));
+        if (format == AdminCommand.Format.JSON) {
+            printJson(report);
+        } else {
+            printText(report);
+        }
+        if (report.failure().isPresent()) {
+            throw report.failure().get();
+        }
+        return ExitStatus.OK;
+    }
+
+    private void printJson(ConfigCheckReport report) {
+        var lines = new Table("setting", "effect", "source", "value", "reason");
+        for (var line : report.settings()) {
+            lines.row(
+                    line.name(),
+                    line.effect().status(),
+                    line.source(),
+                    line.value().orElse(null),
+                    line.effect().reason().isEmpty() ? null : line.effect().reason());
+        }
+        var json = new LinkedHashMap<String, Object>();
+        json.put("settings", lines.asObjects());
+        json.put("cluster", report.cluster());
+        json.put("ports", ports(report.ports()).asObjects());
+        json.put("error", report.failure().map(CliException::getMessage).orElse(null));
+        session().out().println(Json.of(json));
+    }
+
+    private void printText(ConfigCheckReport report) {
+        var out = session().out();
+        var lines = new Table("setting", "effect", "detail");
+        report.settings()
+                .forEach(line -> lines.row(line.name(), line.effect().status(), detail(line)));
+        if (!lines.isEmpty()) {
+            out.print(lines.asText(session()::bold));
+            out.println();
+        }
+        if (!report.ports().isEmpty()) {
+            out.print(ports(report.ports()).asText(session()::bold));
+            out.println();
+        }
+        report.cluster().forEach(out::println);
+    }
+
+    private static String detail(ClassifiedSetting line) {
+        var reason = line.effect().reason();
+        var text = reason.isEmpty() ? line.value().orElse("(hidden)") : reason;
+        return line.isFromFile() || line.source().equals(line.name())
+                ? text
+                : "%s (from %s)".formatted(text, line.source());
+    }
+
+    private static Table ports(List<PortAccess> ports) {
+        var table = new Table("port", "address", "reachableFrom", "access");
+        for (var port : ports) {
+            table.row(
+                    port.name(),
+                    port.address(),
+                    port.isLoopback() ? "this machine" : "the network",
+                    port.access());
+        }
+        return table;
+    }
+}

@@ -1,0 +1,51 @@
+package io.moldau.cli.node;
+
+import io.moldau.broker.app.AccessSettingsValidator;
+import io.moldau.broker.app.PortAccess;
+import io.moldau.broker.app.StartPlan;
+import io.moldau.broker.app.StartupException;
+import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.ClassifiedSetting;
+import io.moldau.broker.config.InvalidSettingException;
+import io.moldau.broker.config.SettingSources;
+import io.moldau.broker.security.SecurityProviders;
+import io.moldau.cli.common.CliException;
+import io.moldau.cli.common.ExitStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// The outcome of starting a node with given settings, as far as it can be determined without
+/// starting it.
+///
+/// @param cluster descriptions of the role and the cluster; empty if startup fails earlier
+/// @param failure the first error that startup would report, with its exit status
+record ConfigCheckReport(
+        List<ClassifiedSetting> settings,
+        List<String> cluster,
+        List<PortAccess> ports,
+        Optional<CliException> failure) {
+
+    /// Runs the checks in the same order as startup.
+    static ConfigCheckReport of(SettingSources sources) {
+        var settings = new ArrayList<ClassifiedSetting>();
+        var cluster = new ArrayList<String>();
+        var ports = new ArrayList<PortAccess>();
+        CliException failure = null;
+        try {
+            settings.addAll(sources.classify());
+            var config = BrokerConfig.load(sources);
+            SecurityProviders.install(config);
+            ports.addAll(PortAccess.ofListeners(config));
+            AccessSettingsValidator.validate(config);
+            var plan = StartPlan.of(config);
+            cluster.addAll(plan.cluster().describe());
+            ports.addAll(PortAccess.ofNode(plan));
+        } catch (InvalidSettingException invalid) {
+            failure = new CliException(ExitStatus.BAD_SETTING, invalid.getMessage());
+        } catch (StartupException rejected) {
+            failure = new CliException(rejected.reason().exitCode(), rejected.getMessage());
+        }
+        return new ConfigCheckReport(settings, cluster, ports, Optional.ofNullable(failure));
+    }
+}

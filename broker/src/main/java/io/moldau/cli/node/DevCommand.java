@@ -1,0 +1,253 @@
+package io.moldau.cli.node;
+
+import io.moldau.broker.app.ExitReason;
+import io.moldau.cli.common.CliException;
+import io.moldau.cli.common.ExitStatus;
+import io.moldau.cli.common.MoldauCommand;
+import io.moldau.cli.common.MoldauVersion;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/// `moldau dev`: runs a local cluster in the foreground, with one process for each node.
+@Command(
+        name = "dev",
+        description = {
+            "Run a cluster on this machine, with one process per node, until Ctrl-C or SIGTERM.",
+            "Node 1 listens for clients on --port, node 2 on the next port, and so on."
+        })
+public final class DevCommand extends MoldauCommand {
+    private static final int NODES_MAX = 9;
+    private static final int REPLICAS_MAX = 3;
+    private static final int CLUSTER_PORT_OFFSET = 100;
+    private static final int FIRST_ADMIN_PORT = 9644;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+    private static final int PORT_MAX = 65_535 - CLUSTER_PORT_OFFSET - NODES_MAX;
+
+    @Option(
+            names = {"-n", "--nodes"},
+            paramLabel = "COUNT",
+            defaultValue = "3",
+            description = "number of nodes (default: 3)")
+    private int count;
+
+    @Option(
+            names = {"-d", "--data"},
+            paramLabel = "DIR",
+            description = "parent of the nodes' data directories")
+    private Path data;
+
+    @Option(
+            names = {"-p", "--port"},
+            paramLabel = "PORT",
+            defaultValue = "9092",
+            description = "client port of the first node (default: 9092)")
+    private int port;
+
+    @Option(
+            names = "--override",
+            paramLabel = "KEY=VALUE",
+            description = "setting for all nodes")
+    private final Map<String, String> overrides = new LinkedHashMap<>();
+
+    private final List<DevNode> nodes = new ArrayList<>();
+    private List<Integer> adminPorts = List.of();
+    private final Instant startTime = Instant.now();
+
+    @Override
+    protected int run() throws Exception {
+        validateOptions();
+        adminPorts = adminPorts(count);
+        var exited = new LinkedBlockingQueue<DevNode>();
+        Runtime.getRuntime().addShutdownHook(new Thread(this::stopOnSignal, "stop"));
+        var main = spec().root().userObject().getClass();
+        try {
+            for (int id = 1; id <= count; id++) {
+                nodes.add(DevNode.start(id, main, arguments(id), this::print));
+            }
+            nodes.forEach(node -> node.onExit(() -> exited.add(node)));
+            if (awaitReady(exited)) {
+                print(banner());
+                exited.take();
+            }
+            throw nodeExitFailure();
+        } finally {
+            stopAll();
+        }
+    }
+
+    private void validateOptions() throws IOException {
+        if (count < 1 || count > NODES_MAX) {
+            throw CliException.usage(
+                    "Invalid value -n %s: the number of nodes must be between 1 and %s."
+                            .formatted(count, NODES_MAX));
+        }
+        if (port < 1 || port > PORT_MAX) {
+            throw CliException.usage("--port %s is out of range.".formatted(port));
+        }
+        for (int id = 1; id <= count; id++) {
+            requireFree(clientPort(id));
+            requireFree(clusterPort(id));
+        }
+    }
+
+    private static void requireFree(int port) throws IOException {
+        if (!isFree(port)) {
+            throw new CliException(
+                    ExitReason.ADDRESS_IN_USE.exitCode(),
+                    "Port %s is in use: stop what uses it, or choose other ports with --port."
+                            .formatted(port));
+        }
+    }
+
+    private static boolean isFree(int port) throws IOException {
+        try (var probe = new ServerSocket()) {
+            probe.setReuseAddress(true);
+            probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 1);
+            return true;
+        } catch (BindException inUse) {
+            return false;
+        }
+    }
+
+    /// Returns the first free ports from the default admin port on. Another node on this machine
+    /// may already use the default.
+    private static List<Integer> adminPorts(int count) throws IOException {
+        var ports = new ArrayList<Integer>();
+        for (int candidate = FIRST_ADMIN_PORT; ports.size() < count; candidate++) {
+            if (isFree(candidate)) {
+                ports.add(candidate);
+            }
+        }
+        return ports;
+    }
+
+    private int clientPort(int id) {
+        return port + id - 1;
+    }
+
+    private int clusterPort(int id) {
+        return clientPort(id) + CLUSTER_PORT_OFFSET;
+    }
+
+    private List<String> arguments(int id) {
+        var settings = new LinkedHashMap<String, String>();
+        settings.put("node.id", Integer.toString(id));
+        settings.put("cluster.listen", "127.0.0.1:" + clusterPort(id));
+        settings.put("admin.listen", "127.0.0.1:" + adminPorts.get(id - 1));
+        settings.put("default.replication.factor", Integer.toString(Math.min(count, REPLICAS_MAX)));
+        settings.putAll(overrides);
+        var arguments =
+                new ArrayList<>(
+                        List.of(
+                                "start",
+                                "--listen",
+                                "127.0.0.1:" + clientPort(id),
+                                "--data",
+                                dataDirectory().resolve("node-" + id).toString(),
+                                "--join",
+                                IntStream.rangeClosed(1, count)
+                                        .mapToObj(other -> "127.0.0.1:" + clusterPort(other))
+                                        .collect(Collectors.joining(","))));
+        settings.forEach(
+                (key, value) -> arguments.addAll(List.of("--override", key + "=" + value)));
+        return arguments;
+    }
+
+    private Path dataDirectory() {
+        return data == null
+                ? DefaultDataDirectory.resolve(System.getenv()).resolveSibling("moldau-dev")
+                : data.toAbsolutePath().normalize();
+    }
+
+    /// @return false if a node exited before all were ready
+    private boolean awaitReady(BlockingQueue<DevNode> exited) throws InterruptedException {
+        while (!nodes.stream().allMatch(DevNode::isReady)) {
+            if (!exited.isEmpty()) {
+                return false;
+            }
+            Thread.sleep(POLL_INTERVAL);
+        }
+        return true;
+    }
+
+    private CliException nodeExitFailure() {
+        var exits =
+                nodes.stream()
+                        .filter(node -> !node.isAlive())
+                        .map(node ->
+                                "node %s exited with status %s".formatted(node.id(), node.exitStatus()))
+                        .collect(Collectors.joining(", "));
+        return CliException.failure(
+                "%s; the others were stopped."
+                        .formatted(Character.toUpperCase(exits.charAt(0)) + exits.substring(1)));
+    }
+
+    private String banner() {
+        var bootstrap =
+                IntStream.rangeClosed(1, count)
+                        .mapToObj(id -> "localhost:" + clientPort(id))
+                        .collect(Collectors.joining(","));
+        var first = "localhost:" + clientPort(1);
+        var last = "localhost:" + clientPort(count);
+        var lines = new ArrayList<String>();
+        lines.add(
+                session().bold("Moldau " + MoldauVersion.number())
+                        + session()
+                                .dim(
+                                        String.format(
+                                                Locale.ROOT,
+                                                "  %s nodes, ready after %.2f s",
+                                                count,
+                                                Duration.between(startTime, Instant.now()).toMillis()
+                                                        / 1000.0)));
+        addLine(lines, "data", dataDirectory() + "/node-1 to node-" + count);
+        addLine(lines, "clients", bootstrap);
+        addLine(lines, "produce", "echo hello | moldau produce greetings -b " + first);
+        addLine(lines, "consume", "moldau consume greetings -b " + last);
+        addLine(lines, "nodes", "moldau nodes list -b " + first);
+        addLine(lines, "health", "curl 127.0.0.1:%s/safe-to-stop".formatted(adminPorts.getFirst()));
+        lines.add("  Ctrl-C stops all nodes.");
+        return String.join("\n", lines);
+    }
+
+    private void addLine(List<String> lines, String name, String text) {
+        lines.add("  " + session().dim("%-8s".formatted(name)) + " " + text);
+    }
+
+    private void print(String line) {
+        synchronized (nodes) {
+            session().out().print(line + "\n");
+            session().out().flush();
+        }
+    }
+
+    private void stopAll() {
+        nodes.forEach(DevNode::requestShutdown);
+        nodes.forEach(DevNode::awaitExit);
+    }
+
+    /// Uses `halt`, because the JVM would exit with 128 plus the signal number even after a clean
+    /// shutdown.
+    private void stopOnSignal() {
+        boolean allAlive = nodes.stream().allMatch(DevNode::isAlive);
+        stopAll();
+        Runtime.getRuntime().halt(allAlive ? ExitStatus.OK : ExitStatus.FAILURE);
+    }
+}

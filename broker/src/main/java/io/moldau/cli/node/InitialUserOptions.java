@@ -1,0 +1,113 @@
+package io.moldau.cli.node;
+
+import io.moldau.broker.api.security.SaltedPasswords;
+import io.moldau.cli.common.CliException;
+import io.moldau.cli.common.PasswordSource;
+import io.moldau.metadata.SaltedCredential;
+import io.moldau.metadata.UserImage;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import picocli.CommandLine.Option;
+
+/// The options for users that are created at startup. An existing user is left unchanged, so the
+/// options can be passed at every start.
+public final class InitialUserOptions {
+    private static final String PASSWORD_FILE = "--admin-password-file";
+    private static final String PASSWORD_VARIABLE = "MOLDAU_ADMIN_PASSWORD";
+    private static final int ITERATIONS = 8192;
+    private static final Pattern SCRAM =
+            Pattern.compile("(SCRAM-SHA-(?:256|512))=\\[?(.*?)]?", Pattern.DOTALL);
+
+    @Option(
+            names = "--admin-user",
+            paramLabel = "NAME",
+            description = {
+                "admin user, created at the first start, that bypasses ACLs; the password is prompted for or read from",
+                PASSWORD_FILE + " or " + PASSWORD_VARIABLE
+            })
+    private String admin;
+
+    @Option(
+            names = PASSWORD_FILE,
+            paramLabel = "FILE",
+            description = "file whose first line is the password of --admin-user")
+    private Path passwordFile;
+
+    @Option(
+            names = "--add-scram",
+            paramLabel = "MECHANISM=[name=…,password=…]",
+            description = {
+                "SCRAM user to create at the first start, as with kafka-storage.sh format; all users of this machine",
+                "can read the command line"
+            })
+    private final List<String> scram = new ArrayList<>();
+
+    public List<UserImage> users(Map<String, String> environment) {
+        var users = new ArrayList<UserImage>();
+        if (admin != null) {
+            var password =
+                    new PasswordSource(passwordFile, PASSWORD_VARIABLE, PASSWORD_FILE)
+                            .readNew(admin, environment);
+            var credentials = new HashMap<ScramMechanism, SaltedCredential>();
+            for (var mechanism :
+                    List.of(ScramMechanism.SCRAM_SHA_256, ScramMechanism.SCRAM_SHA_512)) {
+                credentials.put(mechanism, credential(mechanism, ITERATIONS, password));
+            }
+            users.add(new UserImage(admin, Map.copyOf(credentials), true));
+        }
+        scram.forEach(text -> users.add(user(text)));
+        return users;
+    }
+
+    private static UserImage user(String text) {
+        var parts = SCRAM.matcher(text);
+        if (!parts.matches()) {
+            throw invalidScramOption();
+        }
+        var mechanism = ScramMechanism.fromMechanismName(parts.group(1));
+        var fields = new HashMap<String, String>();
+        for (var pair : parts.group(2).split(",(?=(?:name|password|iterations)=)", -1)) {
+            int equals = pair.indexOf('=');
+            fields.put(pair.substring(0, Math.max(0, equals)), pair.substring(equals + 1));
+        }
+        var name = fields.remove("name");
+        var password = fields.remove("password");
+        var iterations = fields.getOrDefault("iterations", Integer.toString(ITERATIONS));
+        fields.remove("iterations");
+        if (name == null
+                || password == null
+                || !fields.isEmpty()
+                || !iterations.matches("\\d{1,9}")) {
+            throw invalidScramOption();
+        }
+        var credential = credential(mechanism, Integer.parseInt(iterations), password);
+        return new UserImage(name, Map.of(mechanism, credential), false);
+    }
+
+    /// The message omits the argument, which contains a password.
+    private static CliException invalidScramOption() {
+        return CliException.usage(
+                "--add-scram takes 'SCRAM-SHA-256=[name=alice,password=…,iterations=%s]', or SCRAM-SHA-512."
+                        .formatted(ITERATIONS));
+    }
+
+    private static SaltedCredential credential(
+            ScramMechanism mechanism, int iterations, String password) {
+        if (iterations < SaltedCredential.ITERATIONS_MIN
+                || iterations > SaltedCredential.ITERATIONS_MAX) {
+            throw CliException.usage(
+                    "The iterations of a SCRAM credential must be between %s and %s."
+                            .formatted(
+                                    SaltedCredential.ITERATIONS_MIN,
+                                    SaltedCredential.ITERATIONS_MAX));
+        }
+        return SaltedPasswords.credential(
+                mechanism, iterations, password.getBytes(StandardCharsets.UTF_8));
+    }
+}

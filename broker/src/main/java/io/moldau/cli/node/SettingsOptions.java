@@ -1,0 +1,122 @@
+package io.moldau.cli.node;
+
+import io.moldau.broker.config.SettingSources;
+import io.moldau.cli.common.CliException;
+import io.moldau.cli.common.ExitStatus;
+import io.moldau.env.TextFile;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Option;
+
+/// The options that give a node its settings, shared by `start` and `check`.
+final class SettingsOptions {
+    /// Settings files to look for without `--config`, separated by colons. The container image sets
+    /// it to the paths where Kafka's images expect a mounted `server.properties`.
+    private static final String SEARCH = "MOLDAU_CONFIG_SEARCH";
+
+    @Option(
+            names = {"-c", "--config"},
+            paramLabel = "FILE",
+            description = "settings file in the format of Kafka's server.properties")
+    private Path configFile;
+
+    @Option(
+            names = "--override",
+            paramLabel = "KEY=VALUE",
+            description = "setting that overrides the file and the environment")
+    private final Map<String, String> overrides = new LinkedHashMap<>();
+
+    @Option(
+            names = {"-d", "--data"},
+            paramLabel = "DIR,...",
+            description = "data directories, one per disk (log.dirs)")
+    private String data;
+
+    @Option(
+            names = {"-l", "--listen"},
+            paramLabel = "HOST:PORT",
+            description = "address for client connections (listeners)")
+    private String listen;
+
+    @Option(
+            names = {"-j", "--join"},
+            paramLabel = "HOST:PORT,...",
+            description = "cluster addresses of other nodes (cluster.join)")
+    private String join;
+
+    SettingSources sources(Map<String, String> environment) {
+        var commandLine = new LinkedHashMap<>(overrides);
+        if (data != null) {
+            commandLine.put("log.dirs", absolute(data));
+        }
+        if (listen != null) {
+            commandLine.put("listeners", "PLAINTEXT://" + checkedAddress(listen));
+        }
+        if (join != null) {
+            commandLine.put("cluster.join", join);
+        }
+        // Without a file, only the data directory differs from Kafka's default: operating systems
+        // clear /tmp, and it may contain Kafka's data.
+        var file =
+                Optional.ofNullable(configFile)
+                        .or(() -> search(environment.getOrDefault(SEARCH, "")))
+                        .map(SettingsOptions::read)
+                        .orElseGet(() ->
+                                Map.of("log.dir", DefaultDataDirectory.resolve(environment).toString()));
+        return new SettingSources(file, environment, commandLine);
+    }
+
+    /// A file whose directory cannot be accessed counts as found, so that reading it fails.
+    private static Optional<Path> search(String paths) {
+        return Pattern.compile(":")
+                .splitAsStream(paths)
+                .filter(path -> !path.isEmpty())
+                .map(Path::of)
+                .filter(file -> !Files.notExists(file) || Files.isSymbolicLink(file))
+                .findFirst();
+    }
+
+    private static String absolute(String directories) {
+        return Pattern.compile(",")
+                .splitAsStream(directories)
+                .map(String::strip)
+                .filter(directory -> !directory.isEmpty())
+                .map(directory -> Path.of(directory).toAbsolutePath().normalize().toString())
+                .collect(Collectors.joining(","));
+    }
+
+    private static String checkedAddress(String address) {
+        if (!address.matches(".*:\\d{1,5}")) {
+            throw CliException.usage(
+                    "%s is not a valid listen address; use HOST:PORT, such as localhost:9092 or :9092."
+                            .formatted(address));
+        }
+        return address;
+    }
+
+    private static Map<String, String> read(Path file) {
+        try {
+            return TextFile.properties(file);
+        } catch (NoSuchFileException missing) {
+            throw new CliException(
+                    ExitStatus.BAD_SETTING,
+                    "There is no settings file %s.".formatted(missing.getFile()));
+        } catch (AccessDeniedException denied) {
+            throw new CliException(
+                    ExitStatus.BAD_SETTING,
+                    "Cannot read the settings file %s: permission denied.".formatted(file));
+        } catch (IOException unreadable) {
+            throw new CliException(
+                    ExitStatus.BAD_SETTING,
+                    "Cannot read the settings file %s.".formatted(unreadable.getMessage()));
+        }
+    }
+}

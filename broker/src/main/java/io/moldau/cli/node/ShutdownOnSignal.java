@@ -1,0 +1,56 @@
+package io.moldau.cli.node;
+
+import io.moldau.broker.app.BrokerNode;
+import io.moldau.cli.common.ExitStatus;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/// Shuts the node down cleanly on SIGTERM or Ctrl-C, and exits with status 0.
+///
+/// Once the node accepts requests it has state to preserve, so it is shut down cleanly even if
+/// startup has not finished. Before that the process exits immediately, because a node may wait for
+/// its cluster indefinitely.
+final class ShutdownOnSignal {
+    private static final long STOP_TIMEOUT_MS = 60_000;
+
+    private final CompletableFuture<BrokerNode> node = new CompletableFuture<>();
+    private final Thread hook = new Thread(this::stop, "stop");
+    private volatile boolean acceptingRequests;
+
+    void install() {
+        Runtime.getRuntime().addShutdownHook(hook);
+    }
+
+    /// Called when the node starts to accept client requests.
+    void onAcceptingRequests() {
+        acceptingRequests = true;
+    }
+
+    void onStarted(BrokerNode started) {
+        node.complete(started);
+    }
+
+    /// Removes the hook, because the node is stopping for another reason.
+    void uninstall() {
+        try {
+            Runtime.getRuntime().removeShutdownHook(hook);
+        } catch (IllegalStateException stopping) {
+            hook.setName("stop, under way");
+        }
+    }
+
+    /// Uses `halt`, because the JVM would exit with 128 plus the signal number even after a clean
+    /// shutdown.
+    private void stop() {
+        if (!acceptingRequests) {
+            Runtime.getRuntime().halt(ExitStatus.OK);
+        }
+        var closing = Thread.ofPlatform().name("stop-node").start(() -> node.join().close());
+        try {
+            boolean inTime = closing.join(Duration.ofMillis(STOP_TIMEOUT_MS));
+            Runtime.getRuntime().halt(inTime ? ExitStatus.OK : ExitStatus.FAILURE);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

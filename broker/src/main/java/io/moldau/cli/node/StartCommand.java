@@ -1,0 +1,99 @@
+package io.moldau.cli.node;
+
+import io.moldau.broker.app.BrokerNode;
+import io.moldau.broker.app.StartupException;
+import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.InvalidSettingException;
+import io.moldau.broker.logging.Logging;
+import io.moldau.cli.common.CliException;
+import io.moldau.cli.common.ExitStatus;
+import io.moldau.cli.common.MoldauCommand;
+import io.moldau.env.Clock;
+import io.moldau.log.batch.Codecs;
+import io.moldau.metadata.UserImage;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "start",
+        description = {
+            "Start a node and run it until Ctrl-C or SIGTERM.",
+            "An empty data directory bootstraps a single-node cluster or, with --join, joins other nodes.",
+            "There is no format step."
+        })
+public final class StartCommand extends MoldauCommand {
+    private static final Logger LOGGER = LoggerFactory.getLogger(StartCommand.class);
+
+    /// Codec loading is delayed so that it does not compete with the first clients for CPU.
+    private static final long CODEC_LOAD_DELAY_MS = 1_000;
+
+    @Mixin private SettingsOptions settings;
+
+    @Mixin private InitialUserOptions initialUsers;
+
+    @Option(
+            names = "--log-format",
+            paramLabel = "text|json",
+            defaultValue = "${env:MOLDAU_LOG_FORMAT:-text}",
+            description = "format of the log on standard error")
+    private Logging.Format logFormat;
+
+    @Override
+    protected int run() {
+        try {
+            Logging.install();
+            Logging.setFormat(logFormat);
+            new HaltOnInvariantViolation(session().err(), Runtime.getRuntime()::halt).install();
+            var config = settings(System.getenv());
+            serve(config, initialUsers.users(System.getenv()));
+            return ExitStatus.OK;
+        } catch (InvalidSettingException invalid) {
+            throw new CliException(ExitStatus.BAD_SETTING, invalid.getMessage());
+        } catch (StartupException failure) {
+            LOGGER.atDebug().setCause(failure).log("startup failed");
+            throw new CliException(failure.reason().exitCode(), failure.getMessage());
+        }
+    }
+
+    private void serve(BrokerConfig config, List<UserImage> users) {
+        config.warnings().forEach(warning -> LOGGER.atWarn().log(warning));
+        var shutdown = new ShutdownOnSignal();
+        shutdown.install();
+        var node = BrokerNode.start(config, users, Clock.system(), shutdown::onAcceptingRequests);
+        shutdown.onStarted(node);
+        var banner = new StartupBanner(config, node);
+        if (session().terminal()) {
+            session().out().print(banner.text(session()));
+            session().out().flush();
+        } else {
+            banner.log(LOGGER);
+        }
+        AotCacheBuilder.scheduleBuild();
+        loadCodecs();
+        var reason = node.failure().join();
+        shutdown.uninstall();
+        node.close();
+        throw CliException.failure(reason);
+    }
+
+    /// Loads the codecs in the background. Clients do not wait for a codec that they do not use,
+    /// and a codec that cannot be loaded is logged before a client needs it.
+    private static void loadCodecs() {
+        CompletableFuture.delayedExecutor(
+                        CODEC_LOAD_DELAY_MS,
+                        TimeUnit.MILLISECONDS,
+                        task -> Thread.ofPlatform().name("codecs").daemon(true).start(task))
+                .execute(() -> Codecs.problems().forEach(problem -> LOGGER.atError().log(problem)));
+    }
+
+    BrokerConfig settings(Map<String, String> environment) {
+        return BrokerConfig.load(settings.sources(environment));
+    }
+}

@@ -1,0 +1,279 @@
+package io.moldau.cli.node;
+
+import io.moldau.broker.config.InvalidSettingException;
+import io.moldau.cli.common.AdminCommand;
+import io.moldau.cli.common.CliException;
+import io.moldau.cli.common.ClientOptions;
+import io.moldau.cli.common.CommandGroup;
+import io.moldau.cli.common.ExitStatus;
+import io.moldau.cli.common.MoldauCommand;
+import io.moldau.cli.text.Json;
+import io.moldau.cli.text.Table;
+import io.moldau.env.Disk;
+import io.moldau.log.StrayLog;
+import io.moldau.log.StrayRecords;
+import io.moldau.log.explain.UnitFormat;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.common.utils.Utils;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "strays",
+        description = {
+            "List, replay and remove the partition directories that a node has set aside.",
+            "Run it on the node's machine; the node may be running."
+        },
+        subcommands = {
+            StraysCommand.ListStrays.class,
+            StraysCommand.ReplayStray.class,
+            StraysCommand.RemoveStrays.class
+        })
+public final class StraysCommand extends CommandGroup {
+    private static StrayLog find(Path path, List<StrayLog> strays) {
+        var matches =
+                strays.stream()
+                        .filter(stray ->
+                                stray.path().equals(path.toAbsolutePath().normalize())
+                                        || stray.path().getFileName().equals(path))
+                        .toList();
+        if (matches.size() != 1) {
+            throw CliException.failure(
+                    "%s does not name exactly one stray directory, so nothing was done. Use a path from moldau strays list."
+                            .formatted(path));
+        }
+        return matches.getFirst();
+    }
+
+    /// Finds the log directories as `moldau start` does, and prints strays.
+    abstract static class LocalCommand extends MoldauCommand {
+        @Option(
+                names = {"-c", "--config"},
+                paramLabel = "FILE",
+                description = "the node's settings file, for log.dirs")
+        private Path configFile;
+
+        @Option(
+                names = {"-d", "--data"},
+                paramLabel = "DIR",
+                split = ",",
+                description = "the node's data directories")
+        private List<Path> data;
+
+        @Option(
+                names = "--format",
+                paramLabel = "table|json",
+                defaultValue = "table",
+                description = "output format")
+        private AdminCommand.Format format;
+
+        private List<Path> logDirs() {
+            if (data != null) {
+                return data;
+            }
+            var start = new StartCommand();
+            if (configFile != null) {
+                new CommandLine(start)
+                        .setCaseInsensitiveEnumValuesAllowed(true)
+                        .parseArgs("--config=" + configFile);
+            }
+            try {
+                return start.settings(System.getenv()).logDirs();
+            } catch (InvalidSettingException e) {
+                throw new CliException(ExitStatus.BAD_SETTING, e.getMessage());
+            }
+        }
+
+        final List<StrayLog> strays() {
+            var strays = new ArrayList<StrayLog>();
+            for (var directory : logDirs()) {
+                if (!Files.isDirectory(directory)) {
+                    throw CliException.failure(
+                            "There is no data directory %s. Name the node's directories with --data or --config."
+                                    .formatted(directory));
+                }
+                try {
+                    strays.addAll(
+                            StrayLog.in(Disk.system(), directory.toAbsolutePath().normalize()));
+                } catch (UncheckedIOException e) {
+                    throw CliException.failure(
+                            "Cannot read %s (%s). Run this as the node's user."
+                                    .formatted(directory, e.getCause()));
+                }
+            }
+            return strays;
+        }
+
+        final boolean asJson() {
+            return format == AdminCommand.Format.JSON;
+        }
+
+        final void print(List<StrayLog> strays) {
+            var table =
+                    new Table(
+                            "partition",
+                            "topicId",
+                            asJson() ? "sizeBytes" : "size",
+                            "modified",
+                            "path");
+            for (var stray : strays) {
+                table.row(
+                        stray.partition(),
+                        stray.topicId().equals(Uuid.ZERO_UUID) ? null : stray.topicId().toString(),
+                        asJson() ? (Object) stray.sizeBytes() : UnitFormat.size(stray.sizeBytes()),
+                        Instant.ofEpochMilli(stray.modifiedMs())
+                                .truncatedTo(ChronoUnit.SECONDS)
+                                .toString(),
+                        stray.path().toString());
+            }
+            if (asJson()) {
+                session().out().println(Json.of(table.asObjects()));
+            } else if (table.isEmpty()) {
+                session().err().println("There are no stray partition directories.");
+            } else {
+                session().out().print(table.asText(session()::bold));
+            }
+        }
+    }
+
+    @Command(name = "list", description = "List the stray partition directories of a node.")
+    static final class ListStrays extends LocalCommand {
+        @Override
+        protected int run() {
+            print(strays());
+            return ExitStatus.OK;
+        }
+    }
+
+    @Command(
+            name = "replay",
+            description = {
+                "Produce the records of a stray directory to a topic, with their keys, headers and timestamps.",
+                "Aborted and open transactions are skipped. The directory is not changed."
+            })
+    static final class ReplayStray extends MoldauCommand {
+        @Mixin private ClientOptions client;
+
+        @Parameters(index = "0", paramLabel = "PATH", description = "path from moldau strays list")
+        private Path path;
+
+        @Parameters(index = "1", paramLabel = "TOPIC", description = "topic to produce to")
+        private String topic;
+
+        @Option(
+                names = "--partition",
+                paramLabel = "N",
+                description = "partition to produce to; by default the record key selects it")
+        private Integer partition;
+
+        private final AtomicReference<Exception> failure = new AtomicReference<>();
+        private long sent;
+
+        @Override
+        protected int run() throws IOException {
+            var absolute = path.toAbsolutePath().normalize();
+            var stray =
+                    find(absolute, StrayLog.in(Disk.system(), absolute.resolve("..").normalize()));
+            var settings = client.properties(Map.of());
+            client.checkConnection(settings);
+            List<Path> corrupt;
+            try (var producer =
+                    new KafkaProducer<>(
+                            settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+                corrupt = StrayRecords.forEach(stray, record -> send(producer, record));
+            }
+            checkDelivered();
+            session().out().println("Produced %s records to %s.".formatted(sent, topic));
+            if (!corrupt.isEmpty()) {
+                throw CliException.failure(
+                        "The rest of each of these segments was skipped after a corrupt or incomplete batch: %s."
+                                .formatted(corrupt));
+            }
+            return ExitStatus.OK;
+        }
+
+        private void send(KafkaProducer<byte[], byte[]> producer, Record record) {
+            checkDelivered();
+            var copy =
+                    new ProducerRecord<>(
+                            topic,
+                            partition,
+                            record.timestamp() < 0 ? null : record.timestamp(),
+                            Utils.toNullableArray(record.key()),
+                            Utils.toNullableArray(record.value()),
+                            List.of(record.headers()));
+            var _ = producer.send(copy, (_, error) -> failure.compareAndSet(null, error));
+            sent++;
+        }
+
+        private void checkDelivered() {
+            if (failure.get() != null) {
+                throw CliException.failure(
+                        "Not all records were produced to %s: %s"
+                                .formatted(topic, failure.get().getMessage()));
+            }
+        }
+    }
+
+    @Command(
+            name = "remove",
+            description = "Delete stray directories and their records. This cannot be undone.")
+    static final class RemoveStrays extends LocalCommand {
+        @Parameters(
+                paramLabel = "PATH",
+                arity = "0..*",
+                description = "path from moldau strays list, or only the directory name")
+        private List<Path> paths = List.of();
+
+        @Option(names = "--all", description = "remove all stray directories of the node")
+        private boolean all;
+
+        @Override
+        protected int run() {
+            if (all != paths.isEmpty()) {
+                throw CliException.usage(
+                        "Name the directories to remove, or give --all, but not both.");
+            }
+            var strays = strays();
+            var selected =
+                    all
+                            ? strays
+                            : paths.stream().map(path -> find(path, strays)).distinct().toList();
+            selected.forEach(this::remove);
+            if (asJson() || selected.isEmpty()) {
+                print(selected);
+            }
+            return ExitStatus.OK;
+        }
+
+        private void remove(StrayLog stray) {
+            try {
+                stray.remove();
+            } catch (UncheckedIOException e) {
+                throw CliException.failure(
+                        "Cannot remove %s (%s). Run this as the node's user."
+                                .formatted(stray.path(), e.getCause()));
+            }
+            if (!asJson()) {
+                session().out().println("Removed %s.".formatted(stray.path()));
+            }
+        }
+    }
+}

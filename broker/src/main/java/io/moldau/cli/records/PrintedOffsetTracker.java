@@ -1,0 +1,110 @@
+package io.moldau.cli.records;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.WakeupException;
+
+/// Tracks and commits the offsets of the records that were printed, as opposed to fetched.
+///
+/// The position is also committed if there was nothing to print. Otherwise the next consumer would
+/// start at a later log end offset, and a trailing transaction marker would count as lag forever.
+public final class PrintedOffsetTracker implements ConsumerRebalanceListener {
+    /// @param outputEnd the size of the output in bytes, up to and including this record
+    private record Printed(TopicPartition partition, OffsetAndMetadata next, long outputEnd) {}
+
+    private final Consumer<?, ?> consumer;
+    private final Queue<Printed> uncommitted = new ArrayDeque<>();
+
+    /// The latest tracked offset of each partition, committed or not.
+    private final Map<TopicPartition, Long> tracked = new HashMap<>();
+
+    /// The offset of the first record in each partition that was fetched but not printed.
+    private final Map<TopicPartition, Long> withheld = new HashMap<>();
+
+    public PrintedOffsetTracker(Consumer<?, ?> consumer) {
+        this.consumer = consumer;
+    }
+
+    public void onPrinted(ConsumerRecord<?, ?> record, long outputEnd) {
+        track(
+                partitionOf(record),
+                new OffsetAndMetadata(record.offset() + 1, record.leaderEpoch(), ""),
+                outputEnd);
+    }
+
+    public void onWithheld(ConsumerRecord<?, ?> record) {
+        withheld.putIfAbsent(partitionOf(record), record.offset());
+    }
+
+    /// Called when every fetched record has been printed or withheld, and the output has `outputEnd`
+    /// bytes.
+    public void onCaughtUp(long outputEnd) {
+        for (var partition : consumer.assignment()) {
+            positionOf(partition)
+                    .filter(position -> !position.equals(tracked.get(partition)))
+                    .ifPresent(position -> track(partition, new OffsetAndMetadata(position), outputEnd));
+        }
+    }
+
+    private Optional<Long> positionOf(TopicPartition partition) {
+        if (withheld.containsKey(partition)) {
+            return Optional.of(withheld.get(partition));
+        }
+        try {
+            return Optional.of(consumer.position(partition, Duration.ZERO));
+        } catch (TimeoutException notKnownYet) {
+            return Optional.empty();
+        }
+    }
+
+    private void track(TopicPartition partition, OffsetAndMetadata next, long outputEnd) {
+        tracked.put(partition, next.offset());
+        uncommitted.add(new Printed(partition, next, outputEnd));
+    }
+
+    private static TopicPartition partitionOf(ConsumerRecord<?, ?> record) {
+        return new TopicPartition(record.topic(), record.partition());
+    }
+
+    /// Commits the records that end within the first `bytes` of the output.
+    public void commit(long bytes) {
+        var offsets = new HashMap<TopicPartition, OffsetAndMetadata>();
+        for (var printed : uncommitted) {
+            if (printed.outputEnd > bytes) {
+                break;
+            }
+            offsets.put(printed.partition, printed.next);
+        }
+        if (!offsets.isEmpty()) {
+            try {
+                consumer.commitSync(offsets);
+            } catch (WakeupException wakeup) {
+                consumer.commitSync(offsets); // The wakeup happens only once, so the retry completes.
+                throw wakeup;
+            }
+            uncommitted.removeIf(printed -> printed.outputEnd <= bytes);
+        }
+    }
+
+    @Override
+    public void onPartitionsAssigned(Collection<TopicPartition> partitions) {}
+
+    /// The new owner of the partitions resumes from the committed offsets.
+    @Override
+    public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
+        uncommitted.removeIf(printed -> partitions.contains(printed.partition));
+        partitions.forEach(tracked::remove);
+        partitions.forEach(withheld::remove);
+    }
+}

@@ -1,0 +1,117 @@
+package io.moldau.cli.top;
+
+import io.moldau.broker.config.definition.HostPort;
+import io.moldau.cli.common.AdminEndpointClient;
+import io.moldau.cli.common.CliErrors;
+import io.moldau.cli.common.CliException;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
+import org.apache.kafka.common.Node;
+
+/// Scrapes the metrics of all nodes concurrently, so that an unresponsive node does not delay the
+/// others.
+final class ClusterMetricsScraper implements AutoCloseable {
+    private static final int RESPONSE_TIMEOUT_MS = 3_000;
+
+    private final Admin admin;
+    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+
+    /// The admin endpoints by node id. They are cached because a node that has just failed no
+    /// longer responds to `DescribeConfigs`.
+    private final Map<Integer, HostPort> endpoints = new ConcurrentHashMap<>();
+
+    private final AtomicLong slowestMs = new AtomicLong();
+
+    ClusterMetricsScraper(Admin admin) {
+        this.admin = admin;
+    }
+
+    ClusterScrape scrape() throws Exception {
+        var options =
+                new DescribeClusterOptions()
+                        .includeFencedBrokers(true)
+                        .timeoutMs(RESPONSE_TIMEOUT_MS);
+        var nodes = new ArrayList<>(admin.describeCluster(options).nodes().get());
+        nodes.sort(Comparator.comparingInt(Node::id));
+        long nowNanos = System.nanoTime();
+        slowestMs.set(0);
+        List<Callable<NodeScrape>> tasks =
+                nodes.stream().map(node -> (Callable<NodeScrape>) () -> scrapeNode(node)).toList();
+        var futures = threads.invokeAll(tasks, RESPONSE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        var scrapes = new ArrayList<NodeScrape>();
+        for (int i = 0; i < nodes.size(); i++) {
+            scrapes.add(resultOf(nodes.get(i), futures.get(i)));
+        }
+        return new ClusterScrape(nowNanos, LocalTime.now(ZoneId.systemDefault()), scrapes);
+    }
+
+    /// Returns the longest response time of a node in the last scrape.
+    long slowestMs() {
+        return slowestMs.get();
+    }
+
+    private NodeScrape scrapeNode(Node node) throws Exception {
+        if (node.isFenced()) {
+            return new NodeScrape(node.id(), address(node), false, null, null);
+        }
+        var endpoint = endpoints.get(node.id());
+        if (endpoint == null) {
+            endpoint = AdminEndpointClient.addressOf(admin, node);
+        }
+        endpoints.remove(node.id()); // Cached again only if this scrape succeeds.
+        long startNanos = System.nanoTime();
+        var metrics = ScrapedMetrics.parse(AdminEndpointClient.getLines(endpoint, "/metrics"));
+        long elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+        slowestMs.accumulateAndGet(elapsedMs, Math::max);
+        int respondingId = metrics.nodeId().orElse(node.id());
+        if (respondingId != node.id()) { // Two nodes on one machine configure the same port.
+            throw CliException.failure("the admin endpoint %s belongs to node %s.".formatted(endpoint, respondingId));
+        }
+        endpoints.put(node.id(), endpoint);
+        return new NodeScrape(node.id(), address(node), true, metrics, null);
+    }
+
+    private static NodeScrape resultOf(Node node, Future<NodeScrape> future)
+            throws InterruptedException {
+        try {
+            return future.get();
+        } catch (CancellationException timedOut) {
+            return unreachable(node, "the request timed out");
+        } catch (ExecutionException failure) {
+            return unreachable(node, CliErrors.toCliException(failure).getMessage());
+        }
+    }
+
+    private static NodeScrape unreachable(Node node, String reason) {
+        return new NodeScrape(
+                node.id(),
+                address(node),
+                true,
+                null,
+                "Cannot read the metrics of node %s: %s".formatted(node.id(), reason));
+    }
+
+    private static String address(Node node) {
+        return node.host() + ":" + node.port();
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+    }
+}

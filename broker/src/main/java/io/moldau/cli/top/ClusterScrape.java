@@ -1,0 +1,34 @@
+package io.moldau.cli.top;
+
+import java.time.LocalTime;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// The result of scraping all nodes at one time.
+public record ClusterScrape(long atNanos, LocalTime time, List<NodeScrape> nodes) {
+    List<ScrapedMetrics> allMetrics() {
+        return nodes.stream().map(NodeScrape::metrics).filter(metrics -> metrics != null).toList();
+    }
+
+    Optional<ScrapedMetrics> metricsOf(int nodeId) {
+        return nodes.stream()
+                .filter(node -> node.id() == nodeId)
+                .findFirst()
+                .map(NodeScrape::metrics);
+    }
+
+    /// Merges the series of a metric that one node reports for each label set, such as a
+    /// partition's leader. During a leader change two nodes may report a series; the larger value
+    /// is used.
+    Map<Map<String, String>, Double> series(String name) {
+        var merged = new HashMap<Map<String, String>, Double>();
+        allMetrics().forEach(metrics -> metrics.series(name).forEach((labels, v) -> merged.merge(labels, v, Math::max)));
+        return merged;
+    }
+
+    double sum(String name) {
+        return allMetrics().stream().mapToDouble(metrics -> metrics.sum(name)).sum();
+    }
+}

@@ -1,0 +1,75 @@
+package io.moldau.cli.top;
+
+import io.moldau.cli.common.AdminCommand;
+import io.moldau.cli.common.CliException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.Admin;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/// `moldau top`.
+@Command(
+        name = "top",
+        description = {
+            "Show the cluster's current problems, nodes, requests, topics and groups.",
+            "Press q to quit. If the output is not a terminal, it is printed once.",
+            "Request latency includes waiting time, such as that of a fetch for new records.",
+            "The data comes from the nodes' admin endpoints (admin.listen)."
+        })
+public final class TopCommand extends AdminCommand {
+    private static final double MS_PER_SECOND = 1_000;
+
+    /// The first interval is short, so that the first screen appears quickly.
+    private static final long FIRST_PAUSE_MS = 500;
+
+    @Option(
+            names = "--seconds",
+            paramLabel = "N",
+            defaultValue = "2",
+            description = "refresh interval (default: ${DEFAULT-VALUE})")
+    private double seconds;
+
+    @Option(names = "--once", description = "print the output once and exit")
+    private boolean once;
+
+    @Override
+    protected void run(Admin admin) throws Exception {
+        if (!(seconds > 0)) {
+            throw CliException.usage("--seconds must be greater than 0.");
+        }
+        long pauseMs = Math.max(1, (long) (seconds * MS_PER_SECOND));
+        try (var scraper = new ClusterMetricsScraper(admin)) {
+            var first = scraper.scrape();
+            requireResponse(first);
+            boolean interactive = session().terminal() && !once && !asJson();
+            TimeUnit.MILLISECONDS.sleep(interactive ? Math.min(pauseMs, FIRST_PAUSE_MS) : pauseMs);
+            var second = scraper.scrape();
+            var snapshot = TopSnapshot.between(first, second);
+            if (interactive) {
+                try (var terminal = Terminal.open(session())) {
+                    new InteractiveTop(terminal, scraper, pauseMs, snapshot).run(second);
+                }
+            } else if (asJson()) {
+                printJson(snapshot.asObject());
+            } else {
+                session().out().print(TopScreen.text(snapshot));
+            }
+        } finally {
+            admin.close(Duration.ZERO); // Do not delay the exit for an unresponsive node.
+        }
+    }
+
+    /// @throws CliException no node could be scraped
+    private static void requireResponse(ClusterScrape scrape) {
+        if (scrape.nodes().stream().allMatch(node -> node.metrics() == null)) {
+            throw CliException.failure(
+                    scrape.nodes().stream()
+                            .map(NodeScrape::error)
+                            .filter(Objects::nonNull)
+                            .findFirst()
+                            .orElse("No node is alive."));
+        }
+    }
+}

@@ -1,0 +1,80 @@
+package io.moldau.cli.top;
+
+import java.time.LocalTime;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// The tables and problems that are derived from two consecutive scrapes.
+public final class TopSnapshot {
+    private final ScrapeRates rates;
+    private final List<String> problems;
+    private final Map<TopSection, TopTable> tables = new EnumMap<>(TopSection.class);
+    private final List<TopPartition> partitions;
+    private final List<TopPartitionLag> lags;
+
+    private TopSnapshot(ScrapeRates rates, String staleReason) {
+        this.rates = rates;
+        partitions = TopPartition.all(rates);
+        lags = TopPartitionLag.all(rates);
+        problems =
+                staleReason.isEmpty()
+                        ? ClusterProblems.of(rates.later(), lags)
+                        : List.of("The data is stale: " + staleReason);
+        tables.put(TopSection.NODES, TopNodeTable.of(rates));
+        tables.put(TopSection.REQUESTS, TopRequestTable.of(rates));
+        tables.put(TopSection.TOPICS, TopTopicTable.of(rates, partitions));
+        tables.put(TopSection.GROUPS, TopGroupTable.of(rates.later(), lags));
+    }
+
+    /// Computes the rates from the `earlier` scrape to the `later` one.
+    public static TopSnapshot between(ClusterScrape earlier, ClusterScrape later) {
+        return new TopSnapshot(new ScrapeRates(earlier, later), "");
+    }
+
+    /// Returns the same data, marked as stale because the latest scrape failed.
+    public TopSnapshot stale(String reason) {
+        return new TopSnapshot(rates, reason);
+    }
+
+    LocalTime time() {
+        return rates.later().time();
+    }
+
+    List<String> problems() {
+        return problems;
+    }
+
+    TopTable table(TopSection section) {
+        return tables.get(section);
+    }
+
+    /// Returns the partitions that belong to one row of a section.
+    TopTable details(TopSection section, Object name) {
+        return switch (section) {
+            case NODES ->
+                    TopPartitionTable.of(
+                            "Partitions led by node %s".formatted(name),
+                            partitions.stream().filter(p -> name.equals(p.leader())).toList());
+            case TOPICS ->
+                    TopPartitionTable.of(
+                            "Partitions of " + name,
+                            partitions.stream().filter(p -> name.equals(p.topic())).toList());
+            case GROUPS ->
+                    TopGroupTable.details(
+                            "Partitions consumed by group %s".formatted(name),
+                            lags.stream().filter(lag -> name.equals(lag.group())).toList());
+            case REQUESTS -> table(section);
+        };
+    }
+
+    /// Returns the snapshot for JSON output.
+    public Map<String, Object> asObject() {
+        var object = new LinkedHashMap<String, Object>();
+        object.put("problems", problems);
+        tables.forEach((section, table) ->
+                object.put(section.jsonField(), table.sorted(table.defaultSortColumn(), false).asObjects()));
+        return object;
+    }
+}

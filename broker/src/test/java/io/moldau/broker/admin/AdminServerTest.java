@@ -1,0 +1,565 @@
+package io.moldau.broker.admin;
+
+import static io.moldau.log.explain.SegmentReport.NextAction.DELETED;
+import static io.moldau.log.explain.SegmentReport.NextAction.KEPT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.moldau.broker.access.AuthorizationDenial;
+import io.moldau.broker.access.AuthorizationRequest;
+import io.moldau.broker.access.AuthorizationResult;
+import io.moldau.broker.access.RecentDenials;
+import io.moldau.broker.access.Resource;
+import io.moldau.broker.disk.DiskSpaceLevel;
+import io.moldau.broker.group.UpcomingOffsetExpiry;
+import io.moldau.broker.group.history.RebalanceEvent;
+import io.moldau.broker.metrics.DiskStats;
+import io.moldau.broker.metrics.LogStats;
+import io.moldau.broker.metrics.PartitionChangeCounters;
+import io.moldau.broker.net.ConnectedClient;
+import io.moldau.broker.partition.GroupLag;
+import io.moldau.broker.partition.PartitionReport;
+import io.moldau.broker.partition.PartitionStats;
+import io.moldau.broker.security.CertificateValidity;
+import io.moldau.broker.telemetry.ClientTelemetry;
+import io.moldau.broker.traffic.NodeTraffic;
+import io.moldau.broker.traffic.RequestTimes;
+import io.moldau.env.Clock;
+import io.moldau.log.LogSummary;
+import io.moldau.log.explain.SegmentReport;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.NodeEndpoint;
+import io.moldau.metadata.OffsetHistoryEntry;
+import io.moldau.metadata.decision.MetadataMachine;
+import io.moldau.quorum.CommitTimes;
+import io.moldau.quorum.QuorumStatus;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class AdminServerTest {
+    private final Node node = new Node();
+    private final AdminServer server =
+            AdminServer.open(
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                    new AllowedHosts(List.of("kafka_1"), List.of()),
+                    CompletableFuture.completedFuture(node));
+    private final HttpClient client = HttpClient.newHttpClient();
+    private final List<Socket> sockets = new ArrayList<>();
+
+    /// A node that has not registered yet.
+    private static final class Node implements NodeView {
+        private final NodeTraffic traffic = new NodeTraffic();
+        private final RequestTimes requestTimes = new RequestTimes();
+        private List<GroupLag> lags = List.of();
+        private String failure = "";
+        private final RecentDenials denials = new RecentDenials(Clock.system());
+        private String recovery = "";
+        private final Semaphore statsPermits = new Semaphore(Integer.MAX_VALUE);
+        private ClusterImage image = ClusterImage.empty();
+
+        @Override
+        public int nodeId() {
+            return 1;
+        }
+
+        @Override
+        public boolean isPeerPortUnprotected() {
+            return false;
+        }
+
+        @Override
+        public int connectionsMax() {
+            return 100;
+        }
+
+        @Override
+        public ClusterImage image() {
+            return image;
+        }
+
+        @Override
+        public QuorumStatus quorum() {
+            return new QuorumStatus(1, 3, 77, List.of(), List.of());
+        }
+
+        @Override
+        public List<ConnectedClient> clients() {
+            return List.of(
+                    new ConnectedClient(
+                            "c1",
+                            "PLAINTEXT",
+                            "127.0.0.1:5",
+                            "User:edu",
+                            "two\tnames",
+                            "librdkafka",
+                            "2.12.0",
+                            7,
+                            800,
+                            90));
+        }
+
+        @Override
+        public CommitTimes.Reading commitTimes() {
+            return new CommitTimes.Reading(0, 0);
+        }
+
+        @Override
+        public NodeTraffic.Snapshot traffic() {
+            return traffic.snapshot();
+        }
+
+        @Override
+        public List<GroupLag> lags() {
+            return lags;
+        }
+
+        @Override
+        public Map<String, Integer> groupMembers() {
+            return Map.of("billing", 2);
+        }
+
+        @Override
+        public List<UpcomingOffsetExpiry> expiringOffsets() {
+            return List.of(new UpcomingOffsetExpiry("night", 3, 1_000));
+        }
+
+        @Override
+        public ClientTelemetry.Snapshot clientMetrics() {
+            return new ClientTelemetry.Snapshot(Map.of(), 0);
+        }
+
+        @Override
+        public Map<String, String> clientMetricSummaries() {
+            return Map.of("127.0.0.1:5", "idle 0.90");
+        }
+
+        @Override
+        public RequestTimes requestTimes() {
+            return requestTimes;
+        }
+
+        @Override
+        public double partitionThreadsBusyNanos() {
+            return 0;
+        }
+
+        @Override
+        public Map<String, Integer> connections() {
+            return Map.of("PLAINTEXT", 7);
+        }
+
+        @Override
+        public List<CertificateValidity> certificates() {
+            return List.of(new CertificateValidity("SSL", 12));
+        }
+
+        @Override
+        public PartitionChangeCounters changes() {
+            return new PartitionChangeCounters(1);
+        }
+
+        @Override
+        public String failure() {
+            return failure;
+        }
+
+        @Override
+        public int minInsyncReplicas(String topic) {
+            return 1;
+        }
+
+        @Override
+        public List<AuthorizationDenial> denials() {
+            return denials.latest();
+        }
+
+        @Override
+        public List<DiskStats> disks() {
+            return List.of(
+                    new DiskStats("/a", true, DiskSpaceLevel.LOW, 500, 1_000, "The disk is full."),
+                    new DiskStats("/b", false, DiskSpaceLevel.ENOUGH, 0, 1_000, "The disk has failed."));
+        }
+
+        @Override
+        public long offlineReplicas() {
+            return 4;
+        }
+
+        @Override
+        public List<RebalanceEvent> rebalanceHistory(String group) {
+            return List.of();
+        }
+
+        @Override
+        public List<OffsetHistoryEntry> offsetHistory(String group) {
+            return List.of();
+        }
+
+        @Override
+        public List<PartitionReport> segments(String topic) {
+            return List.of();
+        }
+
+        @Override
+        public long descriptorsUsed() {
+            return 90;
+        }
+
+        @Override
+        public long descriptorsMax() {
+            return 256;
+        }
+
+        @Override
+        public long corruptionsDetected() {
+            return 2;
+        }
+
+        @Override
+        public long repairsStarted() {
+            return 1;
+        }
+
+        @Override
+        public LogStats logs() {
+            var directory = new LogStats.DirectoryStats("/a", 3, 1, 1_795_278_063_500L);
+            return new LogStats(recovery, List.of(directory), 40, 7_000, 2.5, 30, 60, 9_000);
+        }
+
+        @Override
+        public List<PartitionStats> partitions() {
+            statsPermits.acquireUninterruptibly();
+            return IntStream.range(0, 10_000)
+                    .mapToObj(i ->
+                            new PartitionStats(
+                                    "t" + i / 10,
+                                    i % 10,
+                                    i % 2 == 0,
+                                    3,
+                                    2,
+                                    2,
+                                    true,
+                                    0,
+                                    i % 3 == 0 ? -1 : 5,
+                                    i % 3 == 0 ? -1 : 7,
+                                    100))
+                    .toList();
+        }
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        for (var socket : sockets) {
+            socket.close();
+        }
+        server.close();
+        client.close();
+    }
+
+    @Test
+    void reportsDaysUntilACertificateExpires() throws Exception {
+        assertThat(get("/metrics").body())
+                .contains("moldau_certificate_days_left{listener=\"SSL\"} 12");
+    }
+
+    @Test
+    void listsOneConnectionPerLine() throws Exception {
+        assertThat(get("/clients").body().lines().skip(1))
+                .containsExactly(
+                        String.join(
+                                "\t",
+                                "1",
+                                "c1",
+                                "PLAINTEXT",
+                                "127.0.0.1:5",
+                                "User:edu",
+                                "two\ufffdnames",
+                                "librdkafka",
+                                "2.12.0",
+                                "7",
+                                "800",
+                                "90",
+                                "idle 0.90"));
+    }
+
+    @Test
+    void isLiveUntilAFatalError() throws Exception {
+        assertThat(get("/livez").statusCode()).isEqualTo(200);
+
+        node.failure = "The disk has failed.";
+
+        assertThat(get("/livez").statusCode()).isEqualTo(503);
+        assertThat(get("/livez").body()).contains("The disk has failed.");
+    }
+
+    @Test
+    void respondsWhileOtherConnectionsHaveIncompleteRequests() throws Exception {
+        // given
+        for (var partialRequest : List.of("", "GET /li", "GET /livez HTTP/1.1\r\nX: ")) {
+            var socket = new Socket(server.address().getAddress(), server.address().getPort());
+            sockets.add(socket);
+            socket.getOutputStream().write(partialRequest.getBytes(StandardCharsets.US_ASCII));
+        }
+
+        // when / then
+        assertThat(get("/livez").statusCode()).isEqualTo(200);
+        assertThat(get("/metrics").statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void livenessProbeRespondsDuringASlowScrape() throws Exception {
+        // given
+        int permits = node.statsPermits.drainPermits();
+        var scrape =
+                client.sendAsync(
+                        HttpRequest.newBuilder(uri("/metrics")).build(), BodyHandlers.ofString());
+        await().until(node.statsPermits::hasQueuedThreads);
+
+        // when
+        int status = get("/livez").statusCode();
+
+        // then
+        assertThat(status).isEqualTo(200);
+        node.statsPermits.release(permits);
+        assertThat(scrape.get(10, TimeUnit.SECONDS).statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void segmentsOfAnUnknownTopicAreNotFound() throws Exception {
+        var response = get("/segments?topic=nowhere");
+
+        assertThat(response.statusCode()).isEqualTo(404);
+        assertThat(response.body()).isEqualTo("There is no topic nowhere.\n");
+    }
+
+    @Test
+    void rendersSegmentsAsTabSeparatedValues() {
+        // given
+        var closed = new LogSummary.Segment(0, 100, 5_000, 1_000, 2_000);
+        var empty = new LogSummary.Segment(100, 100, 0, 9_000, -1);
+
+        // when
+        var page =
+                SegmentPage.of(
+                        3,
+                        List.of(
+                                new PartitionReport(
+                                        1,
+                                        true,
+                                        10_000,
+                                        List.of(
+                                                new SegmentReport(
+                                                        closed, false, DELETED, 12_000, "old"),
+                                                new SegmentReport(
+                                                        empty,
+                                                        true,
+                                                        KEPT,
+                                                        Long.MAX_VALUE,
+                                                        "empty")))));
+
+        // then
+        assertThat(page.lines().skip(1))
+                .containsExactly(
+                        "3\t1\tleader\t0\t100\t5000\t1000\t2000\t8000\tfalse\tdeleted\t12000\told",
+                        "3\t1\tleader\t100\t100\t0\t\t\t\ttrue\tkept\t\tempty");
+    }
+
+    @Test
+    void isNotReadyBeforeRegistration() throws Exception {
+        var response = get("/readyz");
+
+        assertThat(response.statusCode()).isEqualTo(503);
+        assertThat(response.body()).contains("not registered");
+    }
+
+    @Test
+    void isNotReadyBeforeItsLogsAreRecovered() throws Exception {
+        // given
+        apply(new MetadataCommand.SetClusterId("admin-cluster-00000001"));
+        apply(
+                MetadataCommand.RegisterNode.standalone(
+                        1,
+                        Uuid.randomUuid(),
+                        new Uuid(0, 1),
+                        List.of(
+                                new NodeEndpoint(
+                                        "PLAINTEXT", "host", 9092, SecurityProtocol.PLAINTEXT)),
+                        null,
+                        100_000));
+        long epoch = Objects.requireNonNull(node.image.node(1)).nodeEpoch();
+        apply(new MetadataCommand.UnfenceNode(1, epoch));
+
+        // when
+        node.recovery = "3 logs to go.";
+        var before = get("/readyz");
+        node.recovery = "";
+        var after = get("/readyz");
+
+        // then
+        assertThat(before.statusCode()).isEqualTo(503);
+        assertThat(before.body()).isEqualTo("3 logs to go.\n");
+        assertThat(after.statusCode()).isEqualTo(200);
+    }
+
+    private void apply(MetadataCommand command) {
+        node.image = MetadataMachine.decide(command, node.image).image();
+    }
+
+    @Test
+    void reportsRecoveryCompactionAndScrubMetrics() throws Exception {
+        var lines = get("/metrics").body().lines().toList();
+
+        assertThat(lines)
+                .contains(
+                        "kafka_log_logcleaner_max_clean_time_secs 2.5",
+                        "kafka_log_logcleaner_max_buffer_utilization_percent 30.0",
+                        "kafka_log_logcleaner_cleaner_recopy_percent 60.0",
+                        "kafka_log_logcleanermanager_max_dirty_percent 40.0",
+                        "kafka_log_logcleanermanager_time_since_last_run_ms 7000.0",
+                        "kafka_log_logcleanermanager_uncleanable_partitions_count{logdirectory=\"/a\"} 1.0",
+                        "kafka_log_logmanager_remaininglogstorecover{dir=\"/a\"} 3.0",
+                        "moldau_log_scrub_bytes_total 9000.0",
+                        "moldau_log_scrub_ended_seconds{directory=\"/a\"} 1.7952780635E9");
+    }
+
+    @Test
+    void reportsGroupLagLikeKafkaExporter() throws Exception {
+        // given
+        node.lags =
+                List.of(
+                        new GroupLag(
+                                "billing", new TopicPartition("orders", 0), 5, 7, 10, 500, 2_000),
+                        new GroupLag(
+                                "billing", new TopicPartition("orders", 1), 7, 9, 9, 0, 2_000));
+
+        // when
+        var lines = get("/metrics").body().lines().toList();
+
+        // then
+        assertThat(lines)
+                .contains(
+                        "kafka_consumergroup_current_offset{consumergroup=\"billing\",partition=\"0\",topic=\"orders\"} 5.0",
+                        "kafka_consumergroup_lag{consumergroup=\"billing\",partition=\"0\",topic=\"orders\"} 3.0",
+                        "kafka_consumergroup_lag_seconds{consumergroup=\"billing\",partition=\"0\",topic=\"orders\"} 1.5",
+                        "kafka_consumergroup_lag{consumergroup=\"billing\",partition=\"1\",topic=\"orders\"} 0.0",
+                        "kafka_consumergroup_lag_sum{consumergroup=\"billing\",topic=\"orders\"} 3.0",
+                        "kafka_consumergroup_current_offset_sum{consumergroup=\"billing\",topic=\"orders\"} 12.0",
+                        "kafka_consumergroup_members{consumergroup=\"billing\"} 2.0");
+    }
+
+    @Test
+    void usesOpenMetricsIfTheAcceptHeaderRequestsIt() throws Exception {
+        // when
+        var response =
+                client.send(
+                        HttpRequest.newBuilder(uri("/metrics"))
+                                .header("Accept", "application/openmetrics-text;version=1.0.0")
+                                .build(),
+                        BodyHandlers.ofString());
+
+        // then
+        assertThat(response.headers().firstValue("Content-Type").orElseThrow())
+                .startsWith("application/openmetrics-text");
+        assertThat(response.body()).endsWith("# EOF\n");
+    }
+
+    @Test
+    void safeToStopRespondsWithJson() throws Exception {
+        var response = get("/safe-to-stop");
+
+        assertThat(response.statusCode()).isEqualTo(200);
+        assertThat(response.headers().firstValue("Content-Type")).contains("application/json");
+        assertThat(response.body()).startsWith("{\"safe\":true,");
+    }
+
+    @Test
+    void reportsEveryPartitionButOffsetsOnlyForOpenLogs() throws Exception {
+        var lines = get("/metrics").body().lines().toList();
+
+        assertThat(lines).contains("moldau_quorum_term 3.0", "moldau_quorum_leader 1.0");
+        assertThat(lines)
+                .contains(
+                        "moldau_partition_leader{partition=\"4\",topic=\"t0\"} 1.0",
+                        "moldau_partition_log_end_offset{partition=\"4\",topic=\"t0\"} 7.0");
+        assertThat(lines)
+                .filteredOn(line -> line.startsWith("moldau_partition_leader{"))
+                .hasSize(10_000);
+        assertThat(lines)
+                .noneMatch(line ->
+                        line.startsWith(
+                                "moldau_partition_log_end_offset{partition=\"3\",topic=\"t0\"}"));
+    }
+
+    @Test
+    void reportsEveryDiskUnderKafkasNamesWhereTheyExist() throws Exception {
+        var lines = get("/metrics").body().lines().toList();
+
+        assertThat(lines)
+                .contains(
+                        "kafka_log_logmanager_offlinelogdirectorycount 1.0",
+                        "kafka_log_logmanager_logdirectoryoffline{logdirectory=\"/a\"} 0.0",
+                        "kafka_log_logmanager_logdirectoryoffline{logdirectory=\"/b\"} 1.0",
+                        "kafka_server_replicamanager_offlinereplicacount 4.0",
+                        "process_open_fds 90.0",
+                        "process_max_fds 256.0",
+                        "moldau_log_damages_total 2.0",
+                        "moldau_log_repairs_total 1.0",
+                        "moldau_disk_free_bytes{directory=\"/a\"} 500.0",
+                        "moldau_disk_min_free_bytes{directory=\"/a\"} 1000.0",
+                        "moldau_disk_full{directory=\"/a\"} 1.0");
+    }
+
+    @Test
+    void anUnknownPathListsTheRoutes() throws Exception {
+        var response = get("/metricsx");
+
+        assertThat(response.statusCode()).isEqualTo(404);
+        assertThat(response.body()).contains("/metrics");
+    }
+
+    private HttpResponse<String> get(String path) throws IOException, InterruptedException {
+        return client.send(HttpRequest.newBuilder(uri(path)).build(), BodyHandlers.ofString());
+    }
+
+    private URI uri(String path) {
+        return URI.create("http://127.0.0.1:" + server.address().getPort() + path);
+    }
+
+    @Test
+    void listsARepeatedDenialOnceWithItsCount() throws Exception {
+        var request =
+                new AuthorizationRequest("User:eve", "10.0.0.9", AclOperation.READ, Resource.topic("orders"));
+        for (int i = 0; i < 3; i++) {
+            node.denials.add(request, new AuthorizationResult.NoMatchingAllow(), ApiKeys.FETCH, "a\tb");
+        }
+
+        assertThat(get("/denials").body().lines().skip(1))
+                .singleElement()
+                .asString()
+                .contains("\t3\tUser:eve\t10.0.0.9\ta b\tFetch\tREAD\tTOPIC\torders\tno ACL");
+    }
+}

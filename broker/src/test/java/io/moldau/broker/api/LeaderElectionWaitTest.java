@@ -1,0 +1,77 @@
+package io.moldau.broker.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.metadata.NodeImage;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class LeaderElectionWaitTest {
+    private static final int POLLS_BEYOND_TIMEOUT = 200;
+
+    private final HandlerFixture fixture = new HandlerFixture();
+    private final TestConnection connection = new TestConnection();
+    private boolean disconnected = true;
+
+    @BeforeEach
+    void create() {
+        fixture.store.withTopic("led", 1); // Led by node 1.
+        fixture.propagation =
+                new MetadataPropagation() {
+                    @Override
+                    public CompletableFuture<Boolean> await(long index, long timeoutMs) {
+                        return CompletableFuture.completedFuture(true);
+                    }
+
+                    @Override
+                    public boolean isRecentlyDisconnected(NodeImage node) {
+                        return disconnected;
+                    }
+                };
+    }
+
+    private CompletableFuture<Boolean> lookUp(String topic) {
+        return LeaderElectionWait.await(
+                fixture.metadata,
+                connection,
+                () -> Stream.ofNullable(fixture.metadata.image().topic(topic)));
+    }
+
+    @Test
+    void aLookupWaitsWhileTheLeaderIsDisconnected() {
+        // given
+        var waiting = lookUp("led");
+        connection.runScheduledTasks();
+        boolean early = waiting.isDone();
+
+        // when
+        disconnected = false;
+        connection.runScheduledTasks();
+
+        // then
+        assertThat(early).isFalse();
+        assertThat(waiting).isCompleted();
+    }
+
+    @Test
+    void aLookupForOtherTopicsDoesNotWait() {
+        assertThat(lookUp("another")).isCompleted();
+        assertThat(connection.hasScheduled()).isFalse();
+    }
+
+    @Test
+    void theWaitTimesOutIfTheLeaderIsNotFenced() {
+        // given
+        var waiting = lookUp("led");
+
+        // when
+        for (int i = 0; i < POLLS_BEYOND_TIMEOUT; i++) {
+            connection.runScheduledTasks();
+        }
+
+        // then
+        assertThat(waiting).isCompleted();
+    }
+}

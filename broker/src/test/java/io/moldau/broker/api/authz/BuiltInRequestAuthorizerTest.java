@@ -1,0 +1,115 @@
+package io.moldau.broker.api.authz;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.broker.access.BuiltInAuthorizer;
+import io.moldau.broker.access.RecentDenials;
+import io.moldau.broker.api.RequestContext;
+import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.api.TestConnection;
+import io.moldau.env.Clock;
+import io.moldau.metadata.Acls;
+import io.moldau.metadata.ClusterImage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
+import org.apache.kafka.common.message.DeleteTopicsResponseData;
+import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResult;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.Test;
+
+/// Authorizes DeleteTopics with a handler that records the topics that it receives.
+class BuiltInRequestAuthorizerTest {
+    private final RecordingHandler handler = new RecordingHandler();
+
+    private static final class RecordingHandler
+            implements RequestHandler<DeleteTopicsRequestData, DeleteTopicsResponseData> {
+        private final List<DeleteTopicState> received = new ArrayList<>();
+
+        @Override
+        public ApiKeys key() {
+            return ApiKeys.DELETE_TOPICS;
+        }
+
+        @Override
+        public CompletableFuture<DeleteTopicsResponseData> handle(
+                RequestContext context, DeleteTopicsRequestData request) {
+            received.addAll(request.topics());
+            return CompletableFuture.completedFuture(errorResponse(request, Errors.NONE, ""));
+        }
+
+        @Override
+        public DeleteTopicsResponseData errorResponse(
+                DeleteTopicsRequestData request, Errors error, String message) {
+            var response = new DeleteTopicsResponseData();
+            request.topics()
+                    .forEach(topic ->
+                            response.responses()
+                                    .add(
+                                            new DeletableTopicResult()
+                                                    .setName(topic.name())
+                                                    .setTopicId(topic.topicId())
+                                                    .setErrorCode(error.code())));
+            return response;
+        }
+    }
+
+    private DeleteTopicsResponseData delete(String allowed, DeleteTopicState... topics) {
+        var acl =
+                new AclBinding(
+                        new ResourcePattern(ResourceType.TOPIC, allowed, PatternType.LITERAL),
+                        new AccessControlEntry(
+                                "User:ANONYMOUS",
+                                "*",
+                                AclOperation.DELETE,
+                                AclPermissionType.ALLOW));
+        var acls = Acls.EMPTY.plus(acl);
+        var requestAuthorizer =
+                new BuiltInRequestAuthorizer(
+                        new BuiltInAuthorizer(() -> acls, _ -> false, true),
+                        new RecentDenials(Clock.system()),
+                        ClusterImage::empty,
+                        () -> true);
+        @SuppressWarnings("unchecked")
+        var authorizingHandler =
+                (RequestHandler<DeleteTopicsRequestData, DeleteTopicsResponseData>)
+                        requestAuthorizer.wrap(List.of(handler)).getFirst();
+        return authorizingHandler.handle(
+                        new TestConnection().context(ApiKeys.DELETE_TOPICS, 6),
+                        new DeleteTopicsRequestData().setTopics(List.of(topics)))
+                .join();
+    }
+
+    private static DeleteTopicState unknownId() {
+        return new DeleteTopicState().setName(null).setTopicId(new Uuid(7, 7));
+    }
+
+    /// The handler waits for the latest metadata, in which the id may resolve to a topic that the
+    /// client is not authorized to delete.
+    @Test
+    void anUnknownTopicIdDoesNotReachTheHandler() {
+        var response = delete("mine", new DeleteTopicState().setName("mine"), unknownId());
+
+        assertThat(handler.received).singleElement().matches(topic -> topic.name().equals("mine"));
+        assertThat(response.responses().stream().map(DeletableTopicResult::errorCode))
+                .containsExactly(Errors.NONE.code(), Errors.UNKNOWN_TOPIC_ID.code());
+    }
+
+    @Test
+    void aWildcardAclAllowsAnUnknownTopicId() {
+        delete("*", unknownId());
+
+        assertThat(handler.received).hasSize(1);
+    }
+}

@@ -1,0 +1,653 @@
+package io.moldau.broker.api.txn;
+
+import static io.moldau.broker.api.HandlerFixture.call;
+import static io.moldau.broker.api.HandlerFixture.error;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.moldau.broker.api.HandlerFixture;
+import io.moldau.broker.api.MetadataAccess;
+import io.moldau.broker.api.NodeAddresses;
+import io.moldau.broker.api.VersionedErrors;
+import io.moldau.broker.api.group.OffsetFetchHandler;
+import io.moldau.broker.api.records.ProduceHandler;
+import io.moldau.broker.group.GroupCoordinator;
+import io.moldau.broker.group.GroupCoordinatorSettings;
+import io.moldau.broker.partition.Partition;
+import io.moldau.broker.partition.PartitionLookup;
+import io.moldau.broker.shard.Shards;
+import io.moldau.broker.txn.TransactionFixture;
+import io.moldau.broker.txn.TxnPartitionVerifier;
+import io.moldau.env.Clock;
+import io.moldau.log.AppendMode;
+import io.moldau.log.PartitionLog;
+import io.moldau.metadata.MetadataCommand.CreateTopic;
+import io.moldau.metadata.MetadataCommand.DeleteTopic;
+import io.moldau.metadata.MetadataCommand.RegisterNode;
+import io.moldau.metadata.NodeAddress;
+import io.moldau.metadata.ProducerEpoch;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
+import org.apache.kafka.common.message.DescribeTransactionsRequestData;
+import org.apache.kafka.common.message.EndTxnRequestData;
+import org.apache.kafka.common.message.EndTxnResponseData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.ListTransactionsRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarker;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarkerTopic;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests transactions from the first request to the last, through the request handlers only.
+class TransactionHandlersTest {
+    private static final String ID = "billing";
+
+    /// The Produce version of clients older than Kafka 4.0, which add each partition explicitly and
+    /// keep their epoch across transactions.
+    private static final int EXPLICIT_ADD = 11;
+
+    private static final int IMPLICIT_ADD = 12;
+
+    @TempDir private Path directory;
+    private TransactionFixture fixture;
+    private Shards shards;
+    private GroupCoordinator groups;
+    private MetadataAccess metadata;
+    private EndTxnHandler endTxn;
+
+    @BeforeEach
+    void open() {
+        fixture = new TransactionFixture(directory);
+        fixture.store.withTopic("t", 2);
+        fixture.store.withOffsetsTopic(TransactionFixture.NODE);
+        metadata = HandlerFixture.metadata(fixture.store);
+        shards = Shards.start(1, "test-groups", Clock.system());
+        groups =
+                new GroupCoordinator(
+                        TransactionFixture.NODE,
+                        shards,
+                        fixture.store,
+                        GroupCoordinatorSettings.read(_ -> 1_000, "bidirectional", List.of("uniform")),
+                        Clock.system());
+        groups.start();
+        endTxn = new EndTxnHandler(fixture.transactions);
+    }
+
+    @AfterEach
+    void close() {
+        groups.close();
+        shards.close();
+        fixture.close();
+    }
+
+    // ---- requests ----
+
+    private ProducerEpoch begin() {
+        var ids = new ProducerIdManager(TransactionFixture.NODE, metadata);
+        var response =
+                call(
+                        new InitProducerIdHandler(ids, fixture.transactions),
+                        5,
+                        new InitProducerIdRequestData()
+                                .setTransactionalId(ID)
+                                .setTransactionTimeoutMs(60_000));
+        assertThat(error(response.errorCode())).isEqualTo(Errors.NONE);
+        return new ProducerEpoch(response.producerId(), response.producerEpoch());
+    }
+
+    private static MemoryRecords record(ProducerEpoch producer, int sequence) {
+        return MemoryRecords.withTransactionalRecords(
+                Compression.NONE,
+                producer.producerId(),
+                producer.epoch(),
+                sequence,
+                new SimpleRecord("record".getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private Errors send(int version, ProducerEpoch producer, int sequence) {
+        return send(version, producer, sequence, "t");
+    }
+
+    private Errors send(int version, ProducerEpoch producer, int sequence, String topic) {
+        var records = record(producer, sequence);
+        var request =
+                new ProduceRequestData()
+                        .setTransactionalId(ID)
+                        .setAcks((short) -1)
+                        .setTimeoutMs(1_000);
+        var data = new PartitionProduceData().setRecords(records);
+        request.topicData()
+                .add(new TopicProduceData().setName(topic).setPartitionData(List.of(data)));
+        var handler =
+                new ProduceHandler(
+                        fixture.partitions,
+                        new TxnPartitionVerifier(fixture.transactions),
+                        NodeAddresses.advertised(TransactionFixture.NODE));
+        var response = call(handler, version, request).responses().iterator().next();
+        return error(response.partitionResponses().getFirst().errorCode());
+    }
+
+    private EndTxnResponseData end(int version, ProducerEpoch producer, boolean isCommit) {
+        return call(
+                endTxn,
+                version,
+                new EndTxnRequestData()
+                        .setTransactionalId(ID)
+                        .setProducerId(producer.producerId())
+                        .setProducerEpoch(producer.epoch())
+                        .setCommitted(isCommit));
+    }
+
+    private Errors addPartition(ProducerEpoch producer) {
+        var request =
+                new AddPartitionsToTxnRequestData()
+                        .setV3AndBelowTransactionalId(ID)
+                        .setV3AndBelowProducerId(producer.producerId())
+                        .setV3AndBelowProducerEpoch(producer.epoch());
+        request.v3AndBelowTopics()
+                .add(new AddPartitionsToTxnTopic().setName("t").setPartitions(List.of(0)));
+        var response = call(new AddPartitionsToTxnHandler(fixture.transactions, metadata), 3, request);
+        return error(
+                response.resultsByTopicV3AndBelow()
+                        .iterator()
+                        .next()
+                        .resultsByPartition()
+                        .iterator()
+                        .next()
+                        .partitionErrorCode());
+    }
+
+    private Errors commitOffset(int version, ProducerEpoch producer, long offset, int generation) {
+        var partition =
+                new TxnOffsetCommitRequestPartition()
+                        .setPartitionIndex(0)
+                        .setCommittedOffset(offset)
+                        .setCommittedMetadata("");
+        var request =
+                new TxnOffsetCommitRequestData()
+                        .setTransactionalId(ID)
+                        .setGroupId("g")
+                        .setProducerId(producer.producerId())
+                        .setProducerEpoch(producer.epoch())
+                        .setGenerationIdOrMemberEpoch(generation)
+                        .setTopics(
+                                List.of(
+                                        new TxnOffsetCommitRequestTopic()
+                                                .setName("t")
+                                                .setPartitions(List.of(partition))));
+        var handler =
+                new TxnOffsetCommitHandler(
+                        groups, fixture.store, fixture.transactions, () -> 100, Clock.system());
+        var response = call(handler, version, request);
+        VersionedErrors.replaceIn(response, (short) version);
+        return error(response.topics().getFirst().partitions().getFirst().errorCode());
+    }
+
+    private OffsetFetchResponsePartitions committed(boolean stable) {
+        var requested = new OffsetFetchRequestTopics().setName("t").setPartitionIndexes(List.of(0));
+        var request =
+                new OffsetFetchRequestData()
+                        .setRequireStable(stable)
+                        .setGroups(
+                                List.of(
+                                        new OffsetFetchRequestGroup()
+                                                .setGroupId("g")
+                                                .setTopics(List.of(requested))));
+        return call(new OffsetFetchHandler(groups, fixture.store), 9, request)
+                .groups()
+                .getFirst()
+                .topics()
+                .getFirst()
+                .partitions()
+                .getFirst();
+    }
+
+    /// Returns the last stable offset, read on the partition's shard.
+    private long lastStableOffset() {
+        var partition = partition();
+        return onLog(log -> log.lastStableOffset(partition.highWatermark()));
+    }
+
+    private Partition partition() {
+        return ((PartitionLookup.Found) fixture.partitions.findLeader(new TopicPartition("t", 0), -1)).partition();
+    }
+
+    private <T> T onLog(Function<PartitionLog, T> query) {
+        var partition = partition();
+        return CompletableFuture.supplyAsync(() -> partition.query(query, null), partition.shard())
+                .orTimeout(10, TimeUnit.SECONDS)
+                .join();
+    }
+
+    // ---- tests ----
+
+    @Test
+    void recordsBecomeVisibleWhenTheirTransactionEnds() {
+        // given
+        var producer = begin();
+        assertThat(send(IMPLICIT_ADD, producer, 0)).isEqualTo(Errors.NONE);
+        assertThat(send(IMPLICIT_ADD, producer, 1)).isEqualTo(Errors.NONE);
+        assertThat(lastStableOffset()).isZero();
+
+        // when
+        var response = end(5, producer, true);
+
+        // then
+        assertThat(response.producerEpoch()).isEqualTo((short) (producer.epoch() + 1));
+        assertThat(lastStableOffset()).isEqualTo(3); // Two records and the marker.
+    }
+
+    @Test
+    void aFencedProducerWritesNothingMore() {
+        // given
+        var producer = begin();
+        send(IMPLICIT_ADD, producer, 0);
+        begin();
+
+        // when
+        var late = send(IMPLICIT_ADD, producer, 1);
+        var end = end(5, producer, true);
+
+        // then
+        assertThat(late).isEqualTo(Errors.INVALID_PRODUCER_EPOCH);
+        assertThat(error(end.errorCode())).isEqualTo(Errors.PRODUCER_FENCED);
+        assertThat(lastStableOffset()).isEqualTo(2); // One record and the abort marker.
+    }
+
+    @Test
+    void anOlderClientMustAddPartitionsToEachTransaction() {
+        // given
+        var producer = begin();
+
+        // when
+        var beforeAdd = send(EXPLICIT_ADD, producer, 0);
+        var added = addPartition(producer);
+        var sent = send(EXPLICIT_ADD, producer, 0);
+        end(3, producer, true);
+        var afterwards = send(EXPLICIT_ADD, producer, 1);
+        addPartition(producer);
+        var next = send(EXPLICIT_ADD, producer, 1);
+
+        // then
+        assertThat(List.of(beforeAdd, afterwards)).containsOnly(Errors.TRANSACTION_ABORTABLE);
+        assertThat(List.of(added, sent, next)).containsOnly(Errors.NONE);
+        assertThat(lastStableOffset()).isEqualTo(2);
+    }
+
+    @Test
+    void aCommitThatIsSentAheadOfItsBatchesCanBeRetried() {
+        var producer = begin();
+
+        var early = end(5, producer, true);
+
+        assertThat(error(early.errorCode())).isEqualTo(Errors.CONCURRENT_TRANSACTIONS);
+        assertThat(send(IMPLICIT_ADD, producer, 0)).isEqualTo(Errors.NONE);
+        assertThat(error(end(5, producer, true).errorCode())).isEqualTo(Errors.NONE);
+        assertThat(lastStableOffset()).isEqualTo(2);
+    }
+
+    @Test
+    void theFirstBatchOfAnUnknownProducerMustHaveSequenceZeroInVersionTwo() {
+        var producer = begin();
+
+        var second = send(IMPLICIT_ADD, producer, 1);
+
+        assertThat(second).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+        assertThat(send(IMPLICIT_ADD, producer, 0)).isEqualTo(Errors.NONE);
+        assertThat(send(IMPLICIT_ADD, producer, 1)).isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void theFirstBatchOfAnUnknownProducerMayHaveAnySequenceInVersionOne() {
+        var producer = begin();
+        addPartition(producer);
+
+        assertThat(send(EXPLICIT_ADD, producer, 7)).isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void offsetsOfAnOpenTransactionAreNotStable() {
+        // given
+        var producer = begin();
+
+        // when
+        var error = commitOffset(5, producer, 42, -1);
+        var whileOpen = committed(true);
+        var withoutRequireStable = committed(false);
+        end(5, producer, true);
+
+        // then
+        assertThat(error).isEqualTo(Errors.NONE);
+        assertThat(error(whileOpen.errorCode())).isEqualTo(Errors.UNSTABLE_OFFSET_COMMIT);
+        assertThat(withoutRequireStable.committedOffset()).isEqualTo(-1);
+        assertThat(committed(true).committedOffset()).isEqualTo(42);
+    }
+
+    @Test
+    void aMemberOfAnotherGenerationCommitsNothing() {
+        // given
+        var producer = begin();
+
+        // when
+        var error = commitOffset(5, producer, 42, 7);
+
+        // then
+        assertThat(error).isEqualTo(Errors.ILLEGAL_GENERATION);
+        assertThat(committed(true).committedOffset()).isEqualTo(-1);
+    }
+
+    @Test
+    void anOlderClientMustAddItsGroupToTheTransaction() {
+        // given
+        var producer = begin();
+        var request =
+                new AddOffsetsToTxnRequestData()
+                        .setTransactionalId(ID)
+                        .setProducerId(producer.producerId())
+                        .setProducerEpoch(producer.epoch())
+                        .setGroupId("g");
+
+        // when
+        var beforeAdd = commitOffset(4, producer, 42, -1);
+        var added = call(new AddOffsetsToTxnHandler(fixture.transactions), 3, request);
+        var committed = commitOffset(4, producer, 42, -1);
+        end(3, producer, true);
+
+        // then
+        assertThat(beforeAdd).isEqualTo(Errors.TRANSACTION_ABORTABLE);
+        assertThat(error(added.errorCode())).isEqualTo(Errors.NONE);
+        assertThat(committed).isEqualTo(Errors.NONE);
+        assertThat(committed(true).committedOffset()).isEqualTo(42);
+    }
+
+    @Test
+    void aTransactionIsDescribedWithItsPartitions() {
+        // given
+        var producer = begin();
+        send(IMPLICIT_ADD, producer, 0);
+        var handler = new DescribeTransactionsHandler(fixture.transactions, metadata);
+        var request =
+                new DescribeTransactionsRequestData().setTransactionalIds(List.of(ID, "nobody"));
+
+        // when
+        var states = call(handler, 0, request).transactionStates();
+
+        // then
+        assertThat(states.getFirst().transactionState()).isEqualTo("Ongoing");
+        assertThat(states.getFirst().topics().find("t").partitions()).containsExactly(0);
+        assertThat(error(states.getLast().errorCode()))
+                .isEqualTo(Errors.TRANSACTIONAL_ID_NOT_FOUND);
+    }
+
+    @Test
+    void aRejectedOffsetCommitOpensTheTransactionAsInKafka() {
+        // given
+        var producer = begin();
+
+        // when
+        commitOffset(5, producer, 42, 7);
+
+        // then
+        assertThat(error(end(5, producer, true).errorCode())).isEqualTo(Errors.NONE);
+        assertThat(committed(true).committedOffset()).isEqualTo(-1);
+    }
+
+    @Test
+    void aProduceRequestForAnUnknownTopicOpensNoTransaction() {
+        // given
+        var producer = begin();
+
+        // when
+        var error = send(IMPLICIT_ADD, producer, 0, "unknown");
+
+        // then
+        assertThat(error).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        assertThat(error(end(5, producer, true).errorCode()))
+                .isEqualTo(Errors.CONCURRENT_TRANSACTIONS);
+        assertThat(error(end(5, producer, true).errorCode())).isEqualTo(Errors.INVALID_TXN_STATE);
+    }
+
+    @Test
+    void initProducerIdWithAnotherProducerIdIsFenced() {
+        // given
+        var producer = begin();
+        var handler =
+                new InitProducerIdHandler(
+                        new ProducerIdManager(TransactionFixture.NODE, metadata), fixture.transactions);
+        var request =
+                new InitProducerIdRequestData()
+                        .setTransactionalId(ID)
+                        .setTransactionTimeoutMs(60_000)
+                        .setProducerId(producer.producerId() + 1)
+                        .setProducerEpoch(producer.epoch());
+
+        // when
+        var response = call(handler, 5, request);
+
+        // then
+        assertThat(error(response.errorCode())).isEqualTo(Errors.PRODUCER_FENCED);
+    }
+
+    /// `kafka-transactions abort` names one partition, but the abort must apply to all.
+    @Test
+    void anOperatorAbortsATransactionAsAWhole() {
+        // given
+        var producer = begin();
+        send(IMPLICIT_ADD, producer, 0);
+
+        // when
+        var error = abortInFirstPartition(producer);
+
+        // then
+        assertThat(error).isEqualTo(Errors.NONE);
+        assertThat(lastStableOffset()).isEqualTo(2);
+        assertThat(send(IMPLICIT_ADD, producer, 1)).isEqualTo(Errors.INVALID_PRODUCER_EPOCH);
+    }
+
+    @Test
+    void anOperatorAbortsAHangingTransaction() {
+        // given
+        var unknownProducer = new ProducerEpoch(4711, (short) 3);
+        onLog(log -> log.append(record(unknownProducer, 0).buffer(), AppendMode.TRANSACTION, 0, 1));
+        assertThat(lastStableOffset()).isZero();
+
+        // when
+        var error = abortInFirstPartition(unknownProducer);
+
+        // then
+        assertThat(error).isEqualTo(Errors.NONE);
+        short open = onLog(log -> log.transactions().openEpochOf(4711));
+        assertThat(open).isEqualTo((short) -1);
+    }
+
+    /// This happens if a log was imported, or lost its marker in a disk failure.
+    @Test
+    void aHangingTransactionIsAbortedAutomatically() {
+        // given
+        var producer = begin();
+        send(IMPLICIT_ADD, producer, 0);
+        var unknownProducer = new ProducerEpoch(4711, (short) 3);
+        onLog(log -> log.append(record(unknownProducer, 0).buffer(), AppendMode.TRANSACTION, 0, 1));
+
+        // when
+        fixture.transactions.start();
+
+        // then
+        await().until(() -> onLog(log -> log.transactions().openEpochOf(4711) < 0));
+        short stillOpenEpoch = onLog(log -> log.transactions().openEpochOf(producer.producerId()));
+        assertThat(stillOpenEpoch).isEqualTo(producer.epoch());
+    }
+
+    private Errors abortInFirstPartition(ProducerEpoch producer) {
+        var topics =
+                List.of(new WritableTxnMarkerTopic().setName("t").setPartitionIndexes(List.of(0)));
+        var marker =
+                new WritableTxnMarker()
+                        .setProducerId(producer.producerId())
+                        .setProducerEpoch(producer.epoch())
+                        .setTransactionResult(false)
+                        .setTopics(topics);
+        var response =
+                call(
+                        new WriteTxnMarkersHandler(fixture.partitions, fixture.transactions),
+                        1,
+                        new WriteTxnMarkersRequestData().setMarkers(List.of(marker)));
+        var topic = response.markers().getFirst().topics().getFirst();
+        return error(topic.partitions().getFirst().errorCode());
+    }
+
+    @Test
+    void aTransactionIsAbortedAfterItsTimeout() {
+        // given
+        fixture.store.apply(
+                CreateTopic.withAutomaticPlacement("__transaction_state", Uuid.randomUuid(), 1, 1, Map.of(), 1));
+        var producer = begin();
+        send(IMPLICIT_ADD, producer, 0);
+        long nowMs = Clock.system().wallMs();
+
+        // when
+        fixture.abortTimedOut(nowMs + 50_000);
+        long early = lastStableOffset();
+        fixture.abortTimedOut(nowMs + 70_000);
+
+        // then
+        assertThat(early).isZero();
+        assertThat(lastStableOffset()).isEqualTo(2);
+        assertThat(send(IMPLICIT_ADD, producer, 1)).isEqualTo(Errors.INVALID_PRODUCER_EPOCH);
+    }
+
+    /// A cluster whose nodes all run one version finalizes its feature level as soon as they have
+    /// registered. During an upgrade, an operator finalizes it.
+    @Test
+    void initProducerIdIsRetriableOnANewClusterButNotDuringAnUpgrade() {
+        try (var fresh = new TransactionFixture(directory.resolve("fresh"), 1)) {
+            // given
+            var ids = new ProducerIdManager(TransactionFixture.NODE, HandlerFixture.metadata(fresh.store));
+            var handler = new InitProducerIdHandler(ids, fresh.transactions);
+            var request =
+                    new InitProducerIdRequestData()
+                            .setTransactionalId(ID)
+                            .setTransactionTimeoutMs(60_000);
+            assertThat(error(call(handler, 5, request).errorCode()))
+                    .isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
+
+            // when
+            fresh.store.apply(
+                    new RegisterNode(
+                            2,
+                            Uuid.randomUuid(),
+                            Uuid.randomUuid(),
+                            List.of(),
+                            new NodeAddress("older", 9094),
+                            null,
+                            1,
+                            -1,
+                            true));
+
+            // then
+            assertThat(error(call(handler, 5, request).errorCode()))
+                    .isEqualTo(Errors.UNSUPPORTED_VERSION);
+        }
+    }
+
+    /// Commits a transaction that writes to the topics, and writes to them in the next one.
+    private ProducerEpoch inSecondTransaction(String... topics) {
+        var first = begin();
+        Stream.of(topics).forEach(topic -> send(IMPLICIT_ADD, first, 0, topic));
+        var response = end(5, first, true);
+        var second = new ProducerEpoch(response.producerId(), response.producerEpoch());
+        for (var topic : topics) {
+            assertThat(send(IMPLICIT_ADD, second, 0, topic)).isEqualTo(Errors.NONE);
+        }
+        return second;
+    }
+
+    /// Here `__transaction_state` does not exist, so the id has no coordinator.
+    @Test
+    void aSecondTransactionIsListedFromItsFirstRecordOn() {
+        // given
+        inSecondTransaction("t");
+        var handler = new ListTransactionsHandler(fixture.transactions, metadata, Clock.system());
+
+        // when
+        var listed = call(handler, 1, new ListTransactionsRequestData()).transactionStates();
+
+        // then
+        assertThat(listed)
+                .extracting(state -> state.transactionalId() + " " + state.transactionState())
+                .containsExactly(ID + " Ongoing");
+    }
+
+    @Test
+    void aSecondTransactionTimesOutAfterOneOfItsTopicsIsDeleted() {
+        // given
+        var other = fixture.store.withTopic("u", 1);
+        inSecondTransaction("t", "u");
+        fixture.store.apply(new DeleteTopic(other));
+
+        // when
+        fixture.abortTimedOut(Clock.system().wallMs() + 70_000);
+
+        // then
+        assertThat(lastStableOffset()).isEqualTo(4); // Two records, each with its marker.
+    }
+
+    @Test
+    void aSecondTransactionCommitsAfterItsOnlyTopicIsDeleted() {
+        // given
+        var only = fixture.store.withTopic("u", 1);
+        var producer = inSecondTransaction("u");
+        fixture.store.apply(new DeleteTopic(only));
+
+        // when
+        var response = end(5, producer, true);
+
+        // then
+        assertThat(error(response.errorCode())).isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void aGroupThatHasOnlyPendingOffsetsIsListedAndCanBeDeleted() {
+        // given
+        var producer = begin();
+        commitOffset(5, producer, 10, -1);
+        var listed = groups.list().join();
+
+        // when
+        var error = groups.delete("g").join();
+        end(5, producer, true);
+
+        // then
+        assertThat(listed).extracting(group -> group.groupId()).containsExactly("g");
+        assertThat(error).isEqualTo(Errors.NONE);
+        assertThat(committed(true).committedOffset()).isEqualTo(-1);
+    }
+}

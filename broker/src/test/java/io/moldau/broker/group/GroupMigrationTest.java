@@ -1,0 +1,547 @@
+package io.moldau.broker.group;
+
+import static io.moldau.broker.group.ClassicGroupClient.resultOf;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import io.moldau.broker.group.GroupResponse.HeartbeatResult;
+import io.moldau.broker.group.GroupResponse.JoinGroupResult;
+import io.moldau.broker.group.GroupResponse.LeaveGroupResult;
+import io.moldau.broker.group.GroupResponse.SyncGroupResult;
+import io.moldau.broker.group.consumer.Assignors;
+import io.moldau.broker.group.consumer.ConsumerGroupSettings;
+import io.moldau.broker.group.consumer.ConsumerHeartbeat;
+import io.moldau.broker.group.consumer.ConsumerHeartbeatResult;
+import io.moldau.broker.group.consumer.MigrationPolicy;
+import io.moldau.broker.group.history.RebalanceReason;
+import io.moldau.broker.group.history.RebalanceReason.Kind;
+import io.moldau.broker.shard.Shards;
+import io.moldau.env.Clock;
+import io.moldau.metadata.Outcome;
+import io.moldau.metadata.PartitionId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ConsumerProtocolAssignment;
+import org.apache.kafka.common.message.ConsumerProtocolSubscription;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.MessageUtil;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Online migration between the protocols, during which a group has members of both.
+class GroupMigrationTest {
+    private final Shards shards = Shards.start(2, "test-migration", Clock.system());
+    private final InMemoryMetadataStore store = new InMemoryMetadataStore();
+    private final GroupCoordinator first = coordinator(1);
+    private final GroupCoordinator second = coordinator(2);
+    private GroupCoordinator groups = first;
+    private Uuid topicId;
+
+    private GroupCoordinator coordinator(int node) {
+        var coordinator = new GroupCoordinator(node, shards, store, settings(), Clock.system());
+        store.onPublished(coordinator);
+        return coordinator;
+    }
+
+    private static GroupCoordinatorSettings settings() {
+        return settings(MigrationPolicy.BIDIRECTIONAL);
+    }
+
+    private static GroupCoordinatorSettings settings(MigrationPolicy policy) {
+        var consumers =
+                new ConsumerGroupSettings(
+                        45_000, 5_000, 0, Integer.MAX_VALUE, policy, Assignors.ALL);
+        return GroupCoordinatorSettings.defaults().withInitialRebalanceDelayMs(0).withConsumers(consumers);
+    }
+
+    @BeforeEach
+    void start() {
+        store.withNode(2).withOffsetsTopic(1, 2);
+        topicId = store.withTopic("t", 4);
+        first.start();
+        second.start();
+    }
+
+    @AfterEach
+    void close() {
+        first.close();
+        second.close();
+        shards.close();
+    }
+
+    private void setPolicy(MigrationPolicy policy) {
+        groups.reconfigure(settings(policy));
+        shards.all().forEach(shard -> resultOf(CompletableFuture.runAsync(() -> {}, shard)));
+    }
+
+    private String type() {
+        return resultOf(groups.describe("orders")).orElseThrow().type();
+    }
+
+    private ConsumerHeartbeatResult heartbeat(String id, int epoch, Integer... owned) {
+        return heartbeat(id, epoch, "t", owned);
+    }
+
+    private ConsumerHeartbeatResult heartbeat(String id, int epoch, String topic, Integer... owned) {
+        var partitions =
+                List.of(owned).stream()
+                        .map(number -> new PartitionId(topicId, number))
+                        .collect(Collectors.toUnmodifiableSet());
+        return resultOf(
+                groups.heartbeat(
+                        "orders",
+                        new ConsumerHeartbeat(
+                                id,
+                                epoch,
+                                Optional.empty(),
+                                Optional.empty(),
+                                60_000,
+                                Optional.of(List.of(topic)),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.of(partitions),
+                                "client",
+                                "/127.0.0.1")));
+    }
+
+    private static Set<Integer> assignedPartitions(ConsumerHeartbeatResult response) {
+        return response.assignment().orElseThrow().stream()
+                .map(PartitionId::partition)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /// A member that uses the classic protocol.
+    private final class ClassicClient {
+        final Optional<String> instance;
+        String id = "";
+        int generation;
+        JoinGroupResult joined;
+
+        ClassicClient(String instance) {
+            this.instance = Optional.ofNullable(instance);
+        }
+
+        ClassicClient joins(Integer... owned) {
+            var subscription = new ConsumerProtocolSubscription().setTopics(List.of("t"));
+            subscription
+                    .ownedPartitions()
+                    .add(
+                            new ConsumerProtocolSubscription.TopicPartition()
+                                    .setTopic("t")
+                                    .setPartitions(List.of(owned)));
+            var metadata = MessageUtil.toVersionPrefixedByteBuffer((short) 3, subscription);
+            joined =
+                    resultOf(
+                            groups.handleClassicRequest(
+                                    "orders",
+                                    JoinGroupResult.class,
+                                    caller ->
+                                            new GroupEvent.Join(
+                                                    caller,
+                                                    id,
+                                                    "c-" + UUID.randomUUID(),
+                                                    instance,
+                                                    "c",
+                                                    "/127.0.0.1",
+                                                    10_000,
+                                                    30_000,
+                                                    "consumer",
+                                                    List.of(
+                                                            new GroupEvent.Protocol(
+                                                                    "range",
+                                                                    ByteString.copyFrom(metadata))),
+                                                    false,
+                                                    true,
+                                                    "")));
+            id = joined.memberId();
+            generation = joined.generation();
+            return this;
+        }
+
+        /// @param all the partitions that it assigns to itself if it is the leader and only member
+        SyncGroupResult syncs(Integer... all) {
+            var assignment = new ConsumerProtocolAssignment();
+            assignment
+                    .assignedPartitions()
+                    .add(
+                            new ConsumerProtocolAssignment.TopicPartition()
+                                    .setTopic("t")
+                                    .setPartitions(List.of(all)));
+            var bytes = MessageUtil.toVersionPrefixedByteBuffer((short) 3, assignment);
+            return resultOf(
+                    groups.handleClassicRequest(
+                            "orders",
+                            SyncGroupResult.class,
+                            caller ->
+                                    new GroupEvent.Sync(
+                                            caller,
+                                            id,
+                                            instance,
+                                            generation,
+                                            Optional.of("consumer"),
+                                            Optional.of("range"),
+                                            Map.of(id, ByteString.copyFrom(bytes)))));
+        }
+
+        Set<Integer> partitionsOf(SyncGroupResult synced) {
+            assertThat(synced.error()).isEqualTo(Errors.NONE);
+            return ClassicAssignments.read(synced.assignment()).stream()
+                    .flatMap(topic -> topic.partitions().stream())
+                    .collect(Collectors.toCollection(TreeSet::new));
+        }
+
+        Errors heartbeats() {
+            return resultOf(groups.handleClassicRequest(
+                            "orders",
+                            HeartbeatResult.class,
+                            caller -> new GroupEvent.Heartbeat(caller, id, instance, generation)))
+                    .error();
+        }
+
+        Errors leaves() {
+            var leaving = new GroupEvent.LeavingMember(id, instance, "");
+            return resultOf(groups.handleClassicRequest(
+                            "orders",
+                            LeaveGroupResult.class,
+                            caller -> new GroupEvent.Leave(caller, List.of(leaving))))
+                    .members()
+                    .getFirst()
+                    .error();
+        }
+    }
+
+    private ClassicClient classicClient() {
+        return new ClassicClient(null);
+    }
+
+    /// Creates a stable classic group with one member that owns all partitions.
+    private ClassicClient stableClassicMember() {
+        var classic = classicClient().joins();
+        classic.syncs(0, 1, 2, 3);
+        return classic;
+    }
+
+    /// Adds a consumer protocol member and reconciles until each of the two members owns half of
+    /// the partitions.
+    private int addConsumerMember(ClassicClient classic) {
+        int epoch = heartbeat("anne", 0).memberEpoch();
+        classic.joins();
+        classic.syncs();
+        assertThat(assignedPartitions(heartbeat("anne", epoch))).hasSize(2);
+        return epoch;
+    }
+
+    @Test
+    void theFirstConsumerProtocolMemberUpgradesTheGroup() {
+        var classic = stableClassicMember();
+
+        var joined = heartbeat("anne", 0);
+
+        assertThat(joined.error()).isEqualTo(Errors.NONE);
+        assertThat(joined.memberEpoch()).isGreaterThan(classic.generation);
+        assertThat(assignedPartitions(joined)).isEmpty(); // The classic member still owns all partitions.
+        assertThat(type()).isEqualTo("consumer");
+        assertThat(store.image().group("orders")).isNull();
+        assertThat(store.image().consumerGroup("orders").members())
+                .containsOnlyKeys("anne", classic.id);
+    }
+
+    @Test
+    void aClassicMemberCanCommitUntilItRejoins() {
+        var classic = stableClassicMember();
+        heartbeat("anne", 0);
+        var client = new ClassicGroupClient(groups, Clock.system(), topicId);
+
+        var committed = client.commit("orders", 5, 0, classic.id, classic.generation);
+
+        assertThat(resultOf(committed)).isInstanceOf(Outcome.Accepted.class);
+        assertThat(classic.heartbeats()).isEqualTo(Errors.REBALANCE_IN_PROGRESS);
+        assertThat(classic.syncs().error()).isEqualTo(Errors.REBALANCE_IN_PROGRESS);
+    }
+
+    @Test
+    void bothProtocolsShareTheTopic() {
+        // given
+        var classic = stableClassicMember();
+        int epoch = heartbeat("anne", 0).memberEpoch();
+
+        // when
+        classic.joins(); // It has revoked all partitions before the join.
+        var ofClassic = classic.partitionsOf(classic.syncs());
+        var ofAnne = assignedPartitions(heartbeat("anne", epoch));
+
+        // then
+        assertThat(ofClassic).hasSize(2).doesNotContainAnyElementsOf(ofAnne);
+        assertThat(ofAnne).hasSize(2);
+        assertThat(classic.heartbeats()).isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void aCooperativeClassicMemberMustRevokePartitionsFirst() {
+        // given
+        var classic = stableClassicMember();
+        int epoch = heartbeat("anne", 0).memberEpoch();
+
+        // when
+        classic.joins(0, 1, 2, 3);
+        var kept = classic.partitionsOf(classic.syncs());
+        var early = assignedPartitions(heartbeat("anne", epoch));
+        var heartbeatError = classic.heartbeats();
+        classic.joins(kept.toArray(Integer[]::new));
+        classic.syncs();
+
+        // then
+        assertThat(kept).hasSize(2);
+        assertThat(early).isEmpty();
+        assertThat(heartbeatError).isEqualTo(Errors.REBALANCE_IN_PROGRESS);
+        assertThat(assignedPartitions(heartbeat("anne", epoch))).hasSize(2).doesNotContainAnyElementsOf(kept);
+    }
+
+    @Test
+    void aClassicMemberWithAnUnchangedAssignmentDoesNotRejoin() {
+        // given
+        store.withTopic("u", 1);
+        var classic = stableClassicMember();
+        addConsumerMember(classic);
+
+        // when
+        int epoch = heartbeat("bert", 0, "u").memberEpoch();
+
+        // then
+        assertThat(epoch).isGreaterThan(classic.generation);
+        assertThat(classic.heartbeats()).isEqualTo(Errors.NONE);
+        assertThat(resultOf(groups.describeConsumerGroup("orders")).orElseThrow().state())
+                .isEqualTo("Reconciling"); // "anne" has not sent a heartbeat yet.
+        heartbeat("anne", epoch - 1, 2, 3);
+        assertThat(resultOf(groups.describeConsumerGroup("orders")).orElseThrow().state())
+                .isEqualTo("Stable");
+    }
+
+    /// Found by the simulation: the member was accepted again and kept consuming partitions that
+    /// another member owned by then.
+    @Test
+    void aRemovedClassicMemberCannotRejoinWithOwnedPartitions() {
+        // given
+        var classic = stableClassicMember();
+        addConsumerMember(classic);
+        classic.leaves(); // Removed by an admin client, unknown to the member.
+
+        // when
+        var joined = classic.joins(0, 1).joined;
+
+        // then
+        assertThat(joined.error()).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
+        assertThat(classic.joins().joined.error()).isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void theGroupIsDowngradedWhenTheLastConsumerProtocolMemberLeaves() {
+        // given
+        var classic = stableClassicMember();
+        addConsumerMember(classic);
+
+        // when
+        var left = heartbeat("anne", ConsumerHeartbeat.LEAVING);
+
+        // then
+        assertThat(left.error()).isEqualTo(Errors.NONE);
+        assertThat(type()).isEqualTo("classic");
+        assertThat(store.image().consumerGroups()).isEmpty();
+        assertThat(classic.heartbeats()).isEqualTo(Errors.REBALANCE_IN_PROGRESS);
+        assertThat(classic.joins().joined.leaderId()).isEqualTo(classic.id);
+        assertThat(classic.partitionsOf(classic.syncs(0, 1, 2, 3))).hasSize(4);
+    }
+
+    /// Kafka fences such members, which then consume the same records again.
+    @Test
+    void aMemberWithAnOlderEpochCanCommitAfterADowngrade() {
+        // given
+        var classic = stableClassicMember();
+        heartbeat("anne", 0);
+        var client = new ClassicGroupClient(groups, Clock.system(), topicId);
+
+        // when
+        heartbeat("anne", ConsumerHeartbeat.LEAVING);
+
+        // then
+        assertThat(type()).isEqualTo("classic");
+        assertThat(classic.heartbeats()).isEqualTo(Errors.REBALANCE_IN_PROGRESS);
+        assertThat(resultOf(client.commit("orders", 5, 0, classic.id, classic.generation)))
+                .isInstanceOf(Outcome.Accepted.class);
+    }
+
+    @Test
+    void aDowngradeContinuesAtTheNewCoordinator() {
+        var classic = stableClassicMember();
+        addConsumerMember(classic);
+        heartbeat("anne", ConsumerHeartbeat.LEAVING);
+
+        store.fence(1);
+        groups = second;
+
+        assertThat(classic.heartbeats()).isNotEqualTo(Errors.NONE);
+        assertThat(classic.joins().joined.leaderId()).isEqualTo(classic.id);
+    }
+
+    @Test
+    void aMixedGroupContinuesAtTheNewCoordinator() {
+        var classic = stableClassicMember();
+        int epoch = addConsumerMember(classic);
+
+        store.fence(1);
+        groups = second;
+
+        assertThat(classic.heartbeats()).isEqualTo(Errors.NONE);
+        assertThat(heartbeat("anne", epoch).memberEpoch()).isEqualTo(epoch);
+    }
+
+    @Test
+    void aStaticMemberKeepsItsPartitionsWhenItRestartsWithTheConsumerProtocol() {
+        // given
+        var classic = new ClassicClient("one").joins();
+        classic.syncs(0, 1, 2, 3);
+
+        // when
+        var replacement =
+                resultOf(
+                        groups.heartbeat(
+                                "orders",
+                                new ConsumerHeartbeat(
+                                        "anne",
+                                        ConsumerHeartbeat.JOINING,
+                                        Optional.of("one"),
+                                        Optional.empty(),
+                                        60_000,
+                                        Optional.of(List.of("t")),
+                                        Optional.empty(),
+                                        Optional.empty(),
+                                        Optional.of(Set.of()),
+                                        "client",
+                                        "/127.0.0.1")));
+
+        // then
+        assertThat(assignedPartitions(replacement)).hasSize(4);
+        assertThat(classic.heartbeats()).isEqualTo(Errors.FENCED_INSTANCE_ID);
+    }
+
+    @Test
+    void aClassicMemberCanLeaveAMixedGroup() {
+        var classic = stableClassicMember();
+        int epoch = addConsumerMember(classic);
+
+        assertThat(classic.leaves()).isEqualTo(Errors.NONE);
+
+        var next = heartbeat("anne", epoch, 0, 1);
+        assertThat(heartbeat("anne", next.memberEpoch()).assignment().orElseThrow()).hasSize(4);
+        assertThat(classic.heartbeats()).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
+        assertThat(type()).isEqualTo("consumer");
+    }
+
+    @Test
+    void aRejectedJoinDoesNotUpgradeTheGroup() {
+        var classic = stableClassicMember();
+
+        var rejected =
+                resultOf(
+                        groups.heartbeat(
+                                "orders",
+                                new ConsumerHeartbeat(
+                                        "anne",
+                                        ConsumerHeartbeat.JOINING,
+                                        Optional.empty(),
+                                        Optional.empty(),
+                                        60_000,
+                                        Optional.of(List.of("t")),
+                                        Optional.empty(),
+                                        Optional.of("nonsense"),
+                                        Optional.of(Set.of()),
+                                        "client",
+                                        "/127.0.0.1")));
+
+        assertThat(rejected.error()).isEqualTo(Errors.UNSUPPORTED_ASSIGNOR);
+        assertThat(type()).isEqualTo("classic");
+        assertThat(classic.heartbeats()).isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void theRebalanceHistoryRecordsUpgradeAndDowngrade() {
+        var classic = stableClassicMember();
+        addConsumerMember(classic);
+        heartbeat("anne", ConsumerHeartbeat.LEAVING);
+        classic.joins();
+        classic.syncs(0, 1, 2, 3);
+
+        var migrations =
+                resultOf(groups.rebalanceHistory("orders")).stream()
+                        .flatMap(event -> event.reasons().stream())
+                        .filter(reason -> reason.kind() == Kind.PROTOCOL)
+                        .map(RebalanceReason::text)
+                        .toList();
+
+        assertThat(migrations)
+                .containsExactly(
+                        "upgraded to a consumer group: the first consumer protocol member joined",
+                        "downgraded to a classic group: the last consumer protocol member left");
+    }
+
+    /// Found by the simulation: the group changed its type before its empty state was saved, was
+    /// unloaded, and was reloaded with the members that had left.
+    @Test
+    void aTypeChangeDoesNotRestoreMembersThatLeft() {
+        // given
+        int epoch = heartbeat("anne", 0).memberEpoch();
+        store.hold();
+        groups.heartbeat("orders", leaveHeartbeat("anne")).exceptionally(_ -> null);
+        var late = classicClient();
+        late.id = "c-unknown";
+
+        // when
+        var tooEarly = late.joins().joined;
+        store.release();
+
+        // then
+        assertThat(tooEarly.error()).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
+        assertThat(heartbeat("anne", epoch).error()).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
+        await().until(() -> classicClient().joins().joined.error() == Errors.NONE);
+        assertThat(type()).isEqualTo("classic");
+    }
+
+    private static ConsumerHeartbeat leaveHeartbeat(String id) {
+        return new ConsumerHeartbeat(
+                id,
+                ConsumerHeartbeat.LEAVING,
+                Optional.empty(),
+                Optional.empty(),
+                -1,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                "client",
+                "/127.0.0.1");
+    }
+
+    @Test
+    void theMigrationPolicyLimitsTheDirection() {
+        setPolicy(MigrationPolicy.DOWNGRADE);
+        var classic = stableClassicMember();
+        assertThat(heartbeat("anne", 0).error()).isEqualTo(Errors.GROUP_ID_NOT_FOUND);
+
+        setPolicy(MigrationPolicy.UPGRADE);
+        addConsumerMember(classic);
+        heartbeat("anne", ConsumerHeartbeat.LEAVING);
+        assertThat(type()).isEqualTo("consumer");
+
+        setPolicy(MigrationPolicy.DISABLED);
+        assertThat(classicClient().joins().joined.error()).isEqualTo(Errors.INCONSISTENT_GROUP_PROTOCOL);
+    }
+}

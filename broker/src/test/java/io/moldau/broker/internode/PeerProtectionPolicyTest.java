@@ -1,0 +1,169 @@
+package io.moldau.broker.internode;
+
+import static io.moldau.broker.internode.NodeSettings.internal;
+import static io.moldau.broker.internode.NodeSettings.plain;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.moldau.broker.config.InvalidSettingException;
+import io.moldau.broker.internode.PeerProtectionPolicy.Kind;
+import io.moldau.broker.internode.PeerProtectionPolicy.Severity;
+import io.moldau.peer.PeerAddress;
+import io.moldau.quorum.bootstrap.ClusterPeer;
+import io.moldau.quorum.bootstrap.InitialMembership;
+import io.moldau.quorum.bootstrap.StoredMembership;
+import io.moldau.quorum.bootstrap.StoredMembership.NodeMembership;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class PeerProtectionPolicyTest {
+    private static final String SASL_CLIENTS =
+            """
+            listeners=INTERNAL://:9092,OUTSIDE://:9095
+            listener.security.protocol.map=INTERNAL:PLAINTEXT,OUTSIDE:SASL_PLAINTEXT
+            """;
+    private static final String SASL_NODES =
+            internal("SASL_PLAINTEXT") + "\n" + plain("internal", "pw");
+
+    @TempDir Path data;
+
+    private PeerProtectionPolicy policy(String... lines) {
+        return NodeSettings.plan(data, lines).policy();
+    }
+
+    private void assertRejected(String cause, String... lines) {
+        assertThatThrownBy(() -> policy(lines))
+                .isInstanceOf(InvalidSettingException.class)
+                .hasMessageContainingAll(cause, "cluster.secret", "cluster.protection=none");
+    }
+
+    /// Writes the quorum directory of a cluster member.
+    private void becomeMember(PeerProtectionHistory history) {
+        var self = new ClusterPeer(1, Uuid.randomUuid(), new PeerAddress("a", 9094));
+        var initialMembership = new InitialMembership("cluster", List.of(self));
+        var membership = new NodeMembership(1, initialMembership, List.of(self), self.address());
+        var quorum = data.resolve("quorum");
+        new StoredMembership(self.directoryId(), Optional.of(membership)).write(quorum);
+        history.write(quorum);
+    }
+
+    @Test
+    void aClusterWithoutAuthenticationStaysOpenWithoutAnAlert() {
+        var policy = policy();
+
+        assertThat(policy.kind()).isEqualTo(Kind.OPEN);
+        assertThat(policy.expectsAuthentication()).isFalse();
+        assertThat(data).isEmptyDirectory();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "OUTSIDE:SASL_PLAINTEXT",
+                "OUTSIDE:SSL\nssl.client.auth=required",
+                "OUTSIDE:SSL\nlistener.name.outside.ssl.client.auth=requested"
+            })
+    void aNewClusterThatAuthenticatesClientsNeedsProtection(String outside) {
+        assertRejected("clients must authenticate", SASL_CLIENTS, internal("PLAINTEXT," + outside));
+    }
+
+    @Test
+    void theSuggestedSettingsAllowStartup() {
+        assertThat(policy(SASL_CLIENTS, "cluster.secret=0123456789abcdef").kind())
+                .isEqualTo(Kind.EXPLICIT);
+        assertThat(policy(SASL_CLIENTS, "cluster.listen=127.0.0.1:9094").kind())
+                .isEqualTo(Kind.OPEN);
+        var accepted = policy(SASL_CLIENTS, "cluster.protection=none");
+        assertThat(accepted.kind()).isEqualTo(Kind.OPEN);
+        assertThat(accepted.expectsAuthentication()).isTrue();
+    }
+
+    @Test
+    void aSingleNodeStartsWithThePortOnLoopbackOrClosed() {
+        assertThat(NodeSettings.plan(data, SASL_CLIENTS, "cluster.join", "cluster.listen"))
+                .matches(PeerProtectionPlan::movesToLoopback);
+        for (var join :
+                List.of("cluster.join", "cluster.listen=192.0.2.1:9094\ncluster.join=192.0.2.1")) {
+            var plan = NodeSettings.plan(data, SASL_CLIENTS, join);
+            assertThat(plan.policy().kind()).isEqualTo(Kind.CLOSED);
+            assertThat(plan.protection().acceptsUnauthenticated()).isFalse();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"GSSAPI", "OAUTHBEARER"})
+    void aMechanismWithoutAPasswordIsRejectedAndNamed(String mechanism) {
+        var setting = "sasl.mechanism.inter.broker.protocol";
+
+        assertRejected(setting + " is " + mechanism, SASL_NODES, setting + "=" + mechanism);
+    }
+
+    @Test
+    void missingCredentialsAreRejectedAndNamed() {
+        assertRejected("internal.plain.sasl.jaas.config", SASL_NODES, plain("internal", ""));
+        assertRejected("ssl.keystore.location", internal("SSL"));
+        assertRejected("no.Such", internal("SSL"), "ssl.engine.factory.class=no.Such");
+    }
+
+    @Test
+    void anExistingOpenClusterStaysOpenWithAnErrorAndAnAlert() {
+        becomeMember(PeerProtectionHistory.OPEN);
+
+        for (var settings : List.of(SASL_CLIENTS, SASL_NODES, internal("SSL"))) {
+            var policy = policy(settings);
+            assertThat(policy.kind()).isEqualTo(Kind.OPEN);
+            assertThat(policy.severity()).isEqualTo(Severity.ERROR);
+            assertThat(policy.expectsAuthentication()).isTrue();
+            assertThat(policy.description()).contains("restart each node with");
+        }
+    }
+
+    @Test
+    void aProtectedClusterNeverFallsBack() {
+        becomeMember(policy(SASL_NODES).history());
+
+        assertThat(policy(SASL_NODES).kind()).isEqualTo(Kind.LISTENER);
+        assertRejected("protected at the last start");
+        assertRejected("protected at the last start", "cluster.join");
+        assertRejected("sasl.jaas.config", SASL_NODES, plain("internal", ""));
+    }
+
+    @Test
+    void aCorruptHistoryCountsAsProtected() throws Exception {
+        becomeMember(PeerProtectionHistory.CONFINED);
+        Files.writeString(data.resolve("quorum/port-protection"), "");
+
+        assertRejected("protected at the last start");
+    }
+
+    @Test
+    void aClosedPortDoesNotOpenAtARestart() {
+        becomeMember(policy(SASL_CLIENTS, "cluster.join").history());
+
+        assertThat(policy(SASL_CLIENTS, "cluster.join").kind()).isEqualTo(Kind.CLOSED);
+    }
+
+    @Test
+    void aSecretCanBeRemovedInTwoRollingRestarts() {
+        var secret = "cluster.secret=0123456789abcdef";
+        becomeMember(policy(secret).history());
+        policy(secret, "cluster.secret.required=false").history().write(data.resolve("quorum"));
+
+        assertThat(policy().kind()).isEqualTo(Kind.OPEN);
+    }
+
+    @Test
+    void anExplicitSecretWinsAndReportsTheMissingEncryption() {
+        var policy = policy(internal("SSL"), "cluster.secret=0123456789abcdef");
+
+        assertThat(policy.kind()).isEqualTo(Kind.EXPLICIT);
+        assertThat(policy.description()).contains("not encrypted", "cluster.tls.*");
+    }
+}

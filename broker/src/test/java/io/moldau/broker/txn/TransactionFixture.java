@@ -1,0 +1,93 @@
+package io.moldau.broker.txn;
+
+import io.moldau.broker.disk.DataDir;
+import io.moldau.broker.group.InMemoryMetadataStore;
+import io.moldau.broker.partition.PartitionLookup;
+import io.moldau.broker.partition.ReplicaManager;
+import io.moldau.broker.shard.Shards;
+import io.moldau.broker.storage.LogManager;
+import io.moldau.env.Clock;
+import io.moldau.log.AppendMode;
+import io.moldau.log.LogConfig;
+import io.moldau.log.LogDirectory;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
+import io.moldau.metadata.MetadataCommand.SetClusterId;
+import io.moldau.metadata.PartitionId;
+import io.moldau.metadata.ProducerEpoch;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+
+/// A transaction coordinator on node 1, with real partitions and the real metadata state machine.
+public final class TransactionFixture implements AutoCloseable {
+    public static final int NODE = 1;
+    private static final String CLUSTER = "transactions";
+    private static final TransactionLimits LIMITS =
+            new TransactionLimits(900_000, 1_000_000, 1_000_000, 1_000_000);
+
+    private final Shards shards = Shards.start(2, "test-shard", Clock.system());
+    private final LogManager logs;
+    public final InMemoryMetadataStore store = new InMemoryMetadataStore();
+    public final ReplicaManager partitions;
+    public final TransactionCoordinator transactions;
+
+    /// Runs when a new image is readable in the store but the partitions have not processed it yet.
+    public Runnable beforePartitions = () -> {};
+
+    public TransactionFixture(Path directory) {
+        this(directory, ClusterImage.FEATURE_LEVEL);
+    }
+
+    /// @param level the cluster's feature level
+    public TransactionFixture(Path directory, int level) {
+        logs = new LogManager(List.of(DataDir.of(LogDirectory.open(directory, Clock.system(), 64))));
+        partitions =
+                new ReplicaManager(
+                        NODE, shards, logs, Clock.system(), _ -> LogConfig.defaults(), (_, _) -> 1);
+        store.apply(new SetClusterId(CLUSTER));
+        store.apply(new RaiseFeatureLevel(CLUSTER, level));
+        partitions.start(store.image());
+        store.onPublished((before, after) -> {
+            beforePartitions.run();
+            partitions.onPublished(before, after);
+        });
+        transactions =
+                new TransactionCoordinator(
+                        store, partitions, () -> LIMITS, shards.all().getFirst(), Clock.system());
+        store.onPublished(transactions);
+    }
+
+    /// Aborts the transactions that have timed out at `nowMs`.
+    public void abortTimedOut(long nowMs) {
+        transactions.abortTimedOut(nowMs);
+    }
+
+    /// Appends the first record of a transaction without a command, as a leader of the previous
+    /// release does in an expected partition.
+    public void appendWithoutCommand(ProducerEpoch producer, PartitionId to) {
+        var records =
+                MemoryRecords.withTransactionalRecords(
+                        Compression.NONE,
+                        producer.producerId(),
+                        producer.epoch(),
+                        0,
+                        new SimpleRecord("record".getBytes(StandardCharsets.UTF_8)));
+        var partition =
+                ((PartitionLookup.Found) partitions.findLeader(to.topicId(), to.partition(), -1)).partition();
+        CompletableFuture.supplyAsync(
+                        () -> partition.replica().append(records.buffer(), AppendMode.TRANSACTION),
+                        partition.shard())
+                .join();
+    }
+
+    @Override
+    public void close() {
+        shards.close();
+        logs.close();
+    }
+}

@@ -1,0 +1,58 @@
+package io.moldau.cli.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.cli.MonitoredNodeFixture;
+import io.moldau.cli.admin.NodeSecurityStatus.Certificate;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ClusterInfoTest {
+    @Test
+    void reportsCertificateExpiry(@TempDir Path directory) throws Exception {
+        try (var node = new MonitoredNodeFixture(directory)) {
+            // when
+            var text = node.run("cluster", "info");
+            var json = node.run("cluster", "info", "--format", "json");
+
+            // then
+            assertThat(text)
+                    .contains(
+                            "Days until the first certificate expires: 1 (node 1, listener SSL).\n");
+            assertThat(json)
+                    .contains("\"certificateDaysLeft\":1")
+                    .contains("\"nodesWithoutAccessRules\":[]");
+        }
+    }
+
+    @Test
+    void reportsNodesWithDifferentAuthorizers() {
+        var authorizers =
+                Map.of(
+                        1, "kafka.security.authorizer.AclAuthorizer",
+                        2, "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                        3, "example.Authorizer");
+
+        assertThat(new NodeSecurityStatus(new TreeMap<>(authorizers), List.of()).notices())
+                .singleElement()
+                .asString()
+                .contains("built-in on node 1, 2; example.Authorizer on node 3");
+    }
+
+    @Test
+    void reportsExpiredCertificatesAndNodesWithoutAnAuthorizer() {
+        var security =
+                new NodeSecurityStatus(
+                        Map.of(1, "kafka.security.authorizer.AclAuthorizer", 2, ""),
+                        List.of(new Certificate(1, "listener SSL", -3)));
+
+        assertThat(security.notices())
+                .containsExactly(
+                        "The certificate of node 1 for listener SSL has expired.",
+                        "ACLs are not enforced on node 2: set authorizer.class.name as on node 1.");
+    }
+}

@@ -1,0 +1,90 @@
+package io.moldau.cli.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.moldau.cli.MonitoredNodeFixture;
+import io.moldau.env.Clock;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class GroupHistoryCommandTest {
+    private static final Pattern RESET_TARGET = Pattern.compile("was@\\S+Z");
+
+    private static final TopicPartition ZERO = new TopicPartition("orders", 0);
+
+    @TempDir Path directory;
+
+    private final AtomicLong aheadMs = new AtomicLong();
+
+    private MonitoredNodeFixture node() throws Exception {
+        var clock =
+                new Clock() {
+                    @Override
+                    public long wallMs() {
+                        return Clock.system().wallMs() + aheadMs.get();
+                    }
+
+                    @Override
+                    public long monotonicNanos() {
+                        return Clock.system().monotonicNanos();
+                    }
+                };
+        return new MonitoredNodeFixture(directory, clock, Map.of());
+    }
+
+    @Test
+    void resetsOffsetsToAHistoryEntry() throws Exception {
+        try (var node = node()) {
+            node.run("topics", "create", "orders", "-p", "1");
+            node.produce("orders", 0, false);
+            // A new cluster keeps no history for a short time after it starts.
+            await().untilAsserted(() -> node.run("groups", "history", "billing"));
+            node.commit("billing", "orders", 4);
+            aheadMs.addAndGet(TimeUnit.MINUTES.toMillis(2));
+            node.commit("billing", "orders", 9);
+
+            var history = node.run("groups", "history", "billing");
+            var entry = RESET_TARGET.matcher(history);
+            assertThat(entry.find()).as(history).isTrue();
+            assertThat(history).containsPattern("orders +1 +5\\b");
+            assertThat(node.run("groups", "history", "billing", "--partitions"))
+                    .containsPattern("orders +0 +4\\b");
+
+            node.run("groups", "reset-offsets", "billing", "--to", entry.group(), "--execute");
+
+            assertThat(node.run("groups", "describe", "billing"))
+                    .containsPattern("orders +0 +4\\b");
+        }
+    }
+
+    private static SortedMap<TopicPartition, Long> entry(long offset) {
+        var entry =
+                new TreeMap<TopicPartition, Long>(Comparator.comparing(TopicPartition::toString));
+        entry.put(ZERO, offset);
+        return entry;
+    }
+
+    @Test
+    void aTimestampSelectsTheLatestEntryAtOrBeforeIt() {
+        var one = new TopicPartition("orders", 1);
+        var history = new GroupOffsetHistory(new TreeMap<>(Map.of(1_000L, entry(10), 2_000L, entry(20))));
+
+        assertThat(history.at(1_999, List.of())).isEqualTo(Map.of(ZERO, 10L));
+        assertThat(history.at(2_000, List.of())).isEqualTo(Map.of(ZERO, 20L));
+        assertThat(history.at(2_000, List.of(one))).isEmpty();
+        assertThatThrownBy(() -> history.at(999, List.of()))
+                .hasMessageContaining("the oldest entry is was@1970-01-01T00:00:01Z");
+    }
+}

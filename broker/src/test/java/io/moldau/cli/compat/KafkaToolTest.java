@@ -1,0 +1,147 @@
+package io.moldau.cli.compat;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.moldau.cli.CliFixture;
+import io.moldau.cli.Main;
+import io.moldau.cli.common.CliSession;
+import io.moldau.cli.common.ExitStatus;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.consumer.CloseOptions;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `moldau kafka-…` against a transcript of Kafka's own tools.
+class KafkaToolTest {
+    private static final String SORTED = " | sort";
+
+    private final List<KafkaConsumer<?, ?>> members = new ArrayList<>();
+    private CliFixture node;
+
+    @BeforeEach
+    void start(@TempDir Path directory) {
+        node = new CliFixture(directory);
+    }
+
+    @AfterEach
+    void stop() {
+        members.forEach(member -> member.close(CloseOptions.timeout(Duration.ZERO)));
+        node.close();
+    }
+
+    @Test
+    void matchesTheOutputOfKafkasTools() throws IOException {
+        var softly = new SoftAssertions();
+        for (var step : transcript().split("(?m)^(?=[$%] )", -1)) {
+            var lines = step.lines().toList();
+            var command = lines.getFirst().substring(2);
+            if (step.startsWith("%")) {
+                join(command.split(" ", -1));
+            } else if (step.startsWith("$")) {
+                var input =
+                        lines.stream()
+                                .filter(line -> line.startsWith("< "))
+                                .map(line -> line.substring(2) + "\n")
+                                .collect(Collectors.joining());
+                var expected =
+                        lines.stream().skip(1).filter(line -> !line.startsWith("< ")).toList();
+                softly.assertThat(run(command, input)).as(command).isEqualTo(expected);
+            }
+        }
+        softly.assertAll();
+    }
+
+    @Test
+    void theConsoleConsumerEndsAfterItsTimeoutIfNoTopicMatches() {
+        assertThat(run("kafka-console-consumer --include none.* --timeout-ms 100", "")).isEmpty();
+    }
+
+    @Test
+    void rejectsAnUnknownOptionBeforeItChangesAnything() {
+        assertThat(run("kafka-topics --create --topic t --partition 3", ""))
+                .containsExactly("status 2");
+        assertThat(run("kafka-topics --exclude-internal --list", "")).containsExactly("||");
+    }
+
+    private static String transcript() throws IOException {
+        try (var in = KafkaToolTest.class.getResourceAsStream("/io/moldau/cli/kafka-tools.golden")) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    /// @param words `join GROUP PROTOCOL TOPICS [INSTANCE_ID]`
+    private void join(String... words) {
+        var settings =
+                new HashMap<String, Object>(
+                        Map.of(
+                                "bootstrap.servers",
+                                node.address(),
+                                "client.id",
+                                "app",
+                                "enable.auto.commit",
+                                "false"));
+        settings.put("group.id", words[1]);
+        settings.put("group.protocol", words[2]);
+        if (words.length > 4) {
+            settings.put("group.instance.id", words[4]);
+        }
+        var member =
+                new KafkaConsumer<>(
+                        settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        members.add(member);
+        member.subscribe(List.of(words[3].split(",", -1)));
+        await().pollInSameThread()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> {
+                    member.poll(Duration.ofMillis(50));
+                    return !member.assignment().isEmpty();
+                });
+    }
+
+    private List<String> run(String command, String input) {
+        var out = new ByteArrayOutputStream();
+        var session =
+                new CliSession(
+                        new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)),
+                        CliFixture.printingTo(out),
+                        CliFixture.printingTo(new ByteArrayOutputStream()),
+                        false);
+        var arguments = command.replace(SORTED, "") + " --bootstrap-server " + node.address();
+        int status = Main.run(session, arguments.split(" ", -1));
+        var lines = new ArrayList<String>();
+        out.toString(StandardCharsets.UTF_8)
+                .lines()
+                .forEach(line -> lines.add("|" + withoutGeneratedValues(line) + "|"));
+        if (command.endsWith(SORTED)) {
+            lines.sort(null);
+        }
+        if (status != ExitStatus.OK) {
+            lines.add("status " + status);
+        }
+        return lines;
+    }
+
+    private static String withoutGeneratedValues(String line) {
+        return line.replaceAll("TopicId: \\S+", "TopicId: ID")
+                .replaceAll("app-[0-9a-f-]{36}", "M".repeat(40))
+                .replaceAll("(?<= )[\\w-]{22}(?= (one |/127))", "M".repeat(22))
+                .replaceAll("127.0.0.1:\\d+ +\\(1\\) +", "BROKER (1) ")
+                .replaceAll("\\d(?= +orders:0,1)", "E");
+    }
+}

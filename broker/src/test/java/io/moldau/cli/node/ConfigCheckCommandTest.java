@@ -1,0 +1,117 @@
+package io.moldau.cli.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.moldau.cli.CliFixture;
+import io.moldau.cli.Main;
+import io.moldau.cli.common.CliSession;
+import io.moldau.cli.common.ExitStatus;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ConfigCheckCommandTest {
+    private static final String KRAFT_WITH_SASL =
+            """
+            node.id=1
+            process.roles=broker,controller
+            controller.quorum.voters=1@127.0.0.1:9093,2@127.0.0.2:9093,3@127.0.0.3:9093
+            controller.listener.names=CONTROLLER
+            listeners=CLIENT://:9092,LOCAL://127.0.0.1:9091,CONTROLLER://:9093
+            listener.security.protocol.map=CLIENT:SASL_PLAINTEXT,LOCAL:PLAINTEXT,CONTROLLER:SASL_PLAINTEXT
+            inter.broker.listener.name=CLIENT
+            sasl.enabled.mechanisms=SCRAM-SHA-512
+            sasl.mechanism.controller.protocol=PLAIN
+            listener.name.controller.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="node" password="hunter2";
+            authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+            num.replica.fetchers=4
+            vendor.api.key=hunter2
+            """;
+
+    @TempDir Path directory;
+    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+
+    private Path data() {
+        return directory.resolve("data");
+    }
+
+    private int check(String settings, String... more) throws IOException {
+        var file = Files.writeString(directory.resolve("server.properties"), settings);
+        var session =
+                new CliSession(
+                        InputStream.nullInputStream(),
+                        CliFixture.printingTo(out),
+                        CliFixture.printingTo(err),
+                        false);
+        var args =
+                Stream.concat(
+                        Stream.of("check", "--config=" + file, "--data=" + data()),
+                        Stream.of(more));
+        int status = Main.run(session, args.toArray(String[]::new));
+        session.out().flush();
+        session.err().flush();
+        return status;
+    }
+
+    private static String text(ByteArrayOutputStream stream) {
+        return stream.toString(StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void showsSettingsPortsAndClusterWithoutWritingOrRevealingPasswords() throws IOException {
+        assertThat(check(KRAFT_WITH_SASL)).isZero();
+
+        assertThat(text(out))
+                .containsPattern("node.id +honored +1\n")
+                .containsPattern("num.replica.fetchers +ignored +has no effect: leaders push")
+                .containsPattern(
+                        "CLIENT +:9092 +the network +SASL SCRAM-SHA-512; not encrypted; ACLs")
+                .containsPattern("LOCAL +127.0.0.1:9091 +this machine +anyone, as User:ANONYMOUS")
+                .containsPattern(
+                        "cluster +:9093 +the network .*requires this node's PLAIN password")
+                .contains("Joins the cluster at 127.0.0.1:9093, 127.0.0.2:9093, 127.0.0.3:9093")
+                .doesNotContain("hunter2");
+        assertThat(data()).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "cordoned.log.dirs=/a | ignored.settings=cordoned.log.dirs",
+                "sasl.server.callback.handler.class=a.B | listener.name.LISTENER.MECHANISM",
+                "create.topic.policy.class.name=a.Missing | a.Missing",
+                "principal.builder.class=a.Missing | a.Missing",
+                "listeners=SSL://:9092 | ssl.keystore.location",
+                "zookeeper.connect=zk:2181;offsets.topic.replication.factor=3 | MOLDAU_JOIN",
+                "listeners=SASL_PLAINTEXT://:9092;cluster.join=127.0.0.2 | cluster.secret"
+            })
+    void rejectsTheSettingsThatStartRejects(String lines, String message) throws IOException {
+        assertThat(check(lines.replace(';', '\n'))).isEqualTo(ExitStatus.BAD_SETTING);
+
+        assertThat(text(err)).contains(message);
+        assertThat(text(out)).contains(lines.substring(0, lines.indexOf('=')));
+    }
+
+    @Test
+    void reportsAKafkaDirectoryInJson() throws IOException {
+        Files.createDirectories(data().resolve("__cluster_metadata-0"));
+
+        assertThat(check("num.partitions=3", "--format=json")).isEqualTo(5);
+
+        var json = new ObjectMapper().readTree(text(out));
+        assertThat(json.get("error").asText()).contains("is a directory of Apache Kafka");
+        assertThat(json.get("settings").findValuesAsText("setting")).contains("num.partitions");
+        assertThat(json.at("/ports/0/reachableFrom").asText()).isEqualTo("the network");
+    }
+}

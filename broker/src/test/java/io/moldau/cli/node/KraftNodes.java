@@ -1,0 +1,136 @@
+package io.moldau.cli.node;
+
+import io.moldau.broker.app.BrokerNode;
+import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.SettingSources;
+import io.moldau.env.Clock;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/// Nodes in this process with Kafka's KRaft settings, each on its own loopback address.
+final class KraftNodes implements AutoCloseable {
+    static final String CLUSTER_ID = "MkU3OEVBNTcwNTJENDM2Qk";
+
+    private final Path directory;
+    private final int clientPort = freePort(20_000);
+    private final int controllerPort = freePort(21_000);
+    private final int adminPort = freePort(22_000);
+    private final Map<Integer, Map<String, String>> settings = new HashMap<>();
+    private final Map<Integer, BrokerNode> running = new ConcurrentHashMap<>();
+
+    KraftNodes(Path directory) {
+        this.directory = directory;
+    }
+
+    /// Below the ephemeral range, so that no connection takes the port during a restart.
+    private static int freePort(int from) {
+        IOException last = new IOException("no free port");
+        for (int attempt = 0; attempt < 100; attempt++) {
+            try (var socket = new ServerSocket(from + ThreadLocalRandom.current().nextInt(1_000))) {
+                return socket.getLocalPort();
+            } catch (IOException taken) {
+                last = taken;
+            }
+        }
+        throw new UncheckedIOException(last);
+    }
+
+    static String host(int id) {
+        return "127.0.12." + (100 + id);
+    }
+
+    String clientAddress(int id) {
+        return host(id) + ":" + clientPort;
+    }
+
+    String controllerAddress(int id) {
+        return host(id) + ":" + controllerPort;
+    }
+
+    String adminAddress(int id) {
+        return host(id) + ":" + adminPort;
+    }
+
+    String voters(int... ids) {
+        return "controller.quorum.voters="
+                + IntStream.of(ids)
+                        .mapToObj(id -> id + "@" + controllerAddress(id))
+                        .collect(Collectors.joining(","));
+    }
+
+    String bootstrapServers(int... ids) {
+        return "controller.quorum.bootstrap.servers="
+                + IntStream.of(ids)
+                        .mapToObj(this::controllerAddress)
+                        .collect(Collectors.joining(","));
+    }
+
+    /// @param lines further settings, as `key=value`
+    void configure(int id, String roles, String... lines) {
+        var client = "PLAINTEXT://" + clientAddress(id);
+        var controller = "CONTROLLER://" + controllerAddress(id);
+        var nodeSettings = new HashMap<String, String>();
+        nodeSettings.put("node.id", Integer.toString(id));
+        nodeSettings.put("moldau.cluster.id", CLUSTER_ID);
+        nodeSettings.put("process.roles", roles);
+        nodeSettings.put("controller.listener.names", "CONTROLLER");
+        nodeSettings.put(
+                "listeners",
+                switch (roles) {
+                    case "broker" -> client;
+                    case "controller" -> controller;
+                    default -> client + "," + controller;
+                });
+        nodeSettings.put("log.dirs", directory.resolve("node" + id).toString());
+        nodeSettings.put("admin.listen", adminAddress(id));
+        nodeSettings.put("offsets.topic.num.partitions", "2");
+        for (var line : lines) {
+            var parts = line.split("=", 2);
+            nodeSettings.put(parts[0], parts[1]);
+        }
+        settings.put(id, nodeSettings);
+    }
+
+    /// Starts the nodes concurrently and returns when all of them are ready.
+    void start(int... ids) {
+        var starts =
+                IntStream.of(ids)
+                        .mapToObj(id ->
+                                CompletableFuture.runAsync(
+                                        () -> startOne(id), Thread::startVirtualThread))
+                        .toArray(CompletableFuture<?>[]::new);
+        CompletableFuture.allOf(starts).orTimeout(120, TimeUnit.SECONDS).join();
+    }
+
+    private void startOne(int id) {
+        var config = BrokerConfig.load(SettingSources.of(settings.get(id)));
+        running.put(id, BrokerNode.start(config, Clock.system()));
+    }
+
+    BrokerNode node(int id) {
+        return running.get(id);
+    }
+
+    void stop(int id) {
+        running.remove(id).close();
+    }
+
+    void kill(int id) {
+        running.remove(id).closeAbruptly();
+    }
+
+    @Override
+    public void close() {
+        running.values().parallelStream().forEach(BrokerNode::closeAbruptly);
+    }
+}

@@ -1,0 +1,99 @@
+package io.moldau.cli.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Runs the unit's command lines as a user other than root, with `echo` as the executable.
+class SystemdUnitTest {
+    private static final Path UNIT = Path.of("..", "deploy", "systemd", "moldau.service");
+
+    @TempDir Path etc;
+    private Path directory;
+
+    private record Result(int status, List<String> output) {}
+
+    @BeforeEach
+    void createDirectory() throws Exception {
+        directory = Files.createDirectory(etc.resolve("moldau"));
+        chmod(etc, "rwxr-xr-x");
+        chmod(directory, "rwxr-xr-x");
+    }
+
+    private static void chmod(Path path, String mode) throws Exception {
+        Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(mode));
+    }
+
+    private Result run(String directive) throws Exception {
+        var line =
+                Files.readAllLines(UNIT).stream()
+                        .filter(text -> text.startsWith(directive + "="))
+                        .findFirst()
+                        .orElseThrow();
+        var script =
+                line.substring(line.indexOf('\'') + 1, line.lastIndexOf('\''))
+                        .replace("%E", etc.toString())
+                        .replace("$$", "$")
+                        .replace("/usr/local/bin/moldau", "echo");
+        var command = new ArrayList<String>();
+        if (Files.getAttribute(etc, "unix:uid").equals(0)) {
+            command.addAll(List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"));
+        }
+        command.addAll(List.of("/bin/sh", "-c", script));
+        var process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        var output = process.inputReader().lines().toList();
+        return new Result(process.waitFor(), output);
+    }
+
+    /// `moldau start` fails on a settings file that it cannot read.
+    private void assertNeitherFileIsSkipped() throws Exception {
+        assertThat(run("ExecStart").output())
+                .containsExactly("start --config " + directory.resolve("server.properties"));
+        assertThat(run("ExecStartPre").status()).isNotZero();
+    }
+
+    @Test
+    void absentFilesAreOptional() throws Exception {
+        assertThat(run("ExecStartPre").status()).isZero();
+        assertThat(run("ExecStart").output()).containsExactly("start");
+    }
+
+    @Test
+    void aReadableEnvironmentFileIsAcceptedAndNotLogged() throws Exception {
+        chmod(Files.writeString(directory.resolve("environment"), "SECRET=1\n"), "rw-r--r--");
+
+        assertThat(run("ExecStartPre")).isEqualTo(new Result(0, List.of()));
+    }
+
+    @Test
+    void unreadableFilesAreNotSkipped() throws Exception {
+        for (var name : List.of("server.properties", "environment")) {
+            chmod(Files.createFile(directory.resolve(name)), "---------");
+        }
+
+        assertNeitherFileIsSkipped();
+    }
+
+    @Test
+    void danglingLinksAreNotSkipped() throws Exception {
+        for (var name : List.of("server.properties", "environment")) {
+            Files.createSymbolicLink(directory.resolve(name), etc.resolve("unmounted"));
+        }
+
+        assertNeitherFileIsSkipped();
+    }
+
+    @Test
+    void anUnreadableDirectoryIsNotSkipped() throws Exception {
+        chmod(directory, "---------");
+
+        assertNeitherFileIsSkipped();
+    }
+}

@@ -1,0 +1,142 @@
+package io.moldau.chaos.fault;
+
+import io.moldau.chaos.run.ManagedCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Set;
+
+/// Injects faults into the disk of one node, in most cases while the node is stopped.
+///
+/// The broker guarantees that records survive as long as a majority of their replicas do. A disk
+/// fault therefore affects only one node and has three preconditions: all replicas are in sync, the
+/// quorum has all its voters, and earlier corruption on other nodes has been detected. The last one
+/// is needed because a replica with undetected corruption is still in the ISR. The [FaultSchedule] ensures
+/// that no other process is down at the same time.
+final class DiskFaultInjector {
+    private static final Duration IN_SYNC_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration SCRUB_TIMEOUT = Duration.ofSeconds(40);
+    private static final long POLL_INTERVAL_MS = 100;
+
+    private DiskFaultInjector() {}
+
+    /// Modifies the data directory of a stopped node and returns a description of the change.
+    @FunctionalInterface
+    interface Corruption {
+        String apply(Path data, ActiveFault fault) throws IOException;
+    }
+
+    private static void awaitPreconditions(ActiveFault fault) throws IOException, InterruptedException {
+        awaitScrubbed(fault);
+        if (!fault.context().monitor().awaitInSync(IN_SYNC_TIMEOUT)) {
+            throw new FaultSkippedException("not all replicas were in sync");
+        }
+        if (!AdminFaultInjector.hasAllVoters(fault.context())) {
+            throw new FaultSkippedException("the metadata quorum was missing voters");
+        }
+    }
+
+    private static void awaitScrubbed(ActiveFault fault) throws IOException, InterruptedException {
+        var cluster = fault.context().managedCluster();
+        long deadlineNanos = System.nanoTime() + SCRUB_TIMEOUT.toNanos();
+        for (int id : cluster.ids()) {
+            while (!LogCorruptor.isScrubbed(cluster.data(id))) {
+                if (fault.context().isStopped() || System.nanoTime() - deadlineNanos > 0) {
+                    throw new FaultSkippedException("earlier corruption may still be undetected");
+                }
+                fault.context().sleep(POLL_INTERVAL_MS);
+            }
+        }
+    }
+
+    private interface NodeAction {
+        void run(ManagedCluster cluster, int id) throws Exception;
+    }
+
+    private static void onOneNode(ActiveFault fault, NodeAction action) throws Exception {
+        var context = fault.context();
+        var cluster = context.managedCluster();
+        var ids = context.reserve(context.resolveTarget(fault.planned().target(), fault.random()));
+        if (ids.isEmpty()) {
+            throw new FaultSkippedException("the node is in use by another fault");
+        }
+        try {
+            awaitPreconditions(fault);
+            fault.start(ActiveFault.describeNodes(ids));
+            action.run(cluster, ids.iterator().next());
+        } finally {
+            context.release(ids);
+        }
+    }
+
+    /// Stops a node, cleanly or with SIGKILL, corrupts its data directory and restarts it.
+    static void corrupt(ActiveFault fault, boolean forceKill, Corruption corruption) throws Exception {
+        onOneNode(fault, (cluster, id) -> corrupt(fault, cluster, id, forceKill, corruption));
+    }
+
+    private static void corrupt(ActiveFault fault, ManagedCluster cluster, int id, boolean forceKill, Corruption corruption)
+            throws Exception {
+        try {
+            if (forceKill || fault.random().nextBoolean()) {
+                cluster.kill(id);
+            } else {
+                cluster.stop(id);
+                fault.addDetail("clean shutdown");
+            }
+            fault.addDetail(corruption.apply(cluster.data(id), fault));
+            LogCorruptor.resetScrubCheckpoint(cluster.data(id));
+            fault.awaitDuration();
+        } finally {
+            cluster.start(id);
+        }
+    }
+
+    /// Copies the logs of a node, lets the node run for a while, and then replaces its logs with
+    /// the stale copy.
+    static void staleLog(ActiveFault fault) throws Exception {
+        onOneNode(
+                fault,
+                (cluster, id) -> {
+                    var copies = Files.createTempDirectory("moldau-chaos-copy");
+                    try {
+                        try {
+                            cluster.kill(id);
+                            LogCorruptor.copyPartitions(cluster.data(id), copies);
+                        } finally {
+                            cluster.start(id);
+                        }
+                        awaitPreconditions(fault);
+                        fault.awaitDuration();
+                        corrupt(
+                                fault,
+                                cluster,
+                                id,
+                                true,
+                                (data, _) -> LogCorruptor.restoreCopies(copies, data, fault.random()));
+                    } finally {
+                        ManagedCluster.delete(copies);
+                    }
+                });
+    }
+
+    static void diskFull(ActiveFault fault) throws Exception {
+        var context = fault.context();
+        var cluster = context.managedCluster();
+        var disk = cluster.smallDisk().orElseThrow(() -> new FaultSkippedException("a size-limited file system is not available on this machine"));
+        int id = cluster.ids().getLast();
+        var ids = context.reserve(Set.of(id));
+        if (ids.isEmpty()) {
+            throw new FaultSkippedException("the node is in use by another fault");
+        }
+        try {
+            awaitPreconditions(fault);
+            fault.start(ActiveFault.describeNodes(ids));
+            disk.shrink();
+            fault.awaitDuration();
+        } finally {
+            disk.grow();
+            context.release(ids);
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package io.moldau.chaos.fault;
+
+/// Maps each [FaultKind] to its [FaultInjector].
+final class FaultInjectors {
+    private FaultInjectors() {}
+
+    static FaultInjector of(FaultKind kind) {
+        return switch (kind) {
+            case KILL, FAST_RESTART -> ProcessFaultInjector::kill;
+            case TERM -> ProcessFaultInjector::term;
+            case ROLLING -> ProcessFaultInjector::rollingRestart;
+            case PAUSE -> ProcessFaultInjector::pause;
+            case CLOCK -> ProcessFaultInjector::skewClock;
+            case CUT_ONE_WAY -> NetworkFaultInjector::partitionOneWay;
+            case CUT -> NetworkFaultInjector::partition;
+            case ISOLATE -> NetworkFaultInjector::isolate;
+            case DELAY -> NetworkFaultInjector::delay;
+            case THROTTLE -> NetworkFaultInjector::throttle;
+            case SWALLOW -> NetworkFaultInjector::blackhole;
+            case RESET -> NetworkFaultInjector::reset;
+            case VOTERS -> AdminFaultInjector::voters;
+            case REASSIGN -> AdminFaultInjector::reassign;
+            case ELECT -> AdminFaultInjector::elect;
+            case CLIENT_CRASH -> FaultInjectors::crashClient;
+            case TRUNCATE ->
+                    fault ->
+                            DiskFaultInjector.corrupt(
+                                    fault, false, (data, active) -> LogCorruptor.truncate(data, active.random()));
+            case FLIP_BITS ->
+                    fault ->
+                            DiskFaultInjector.corrupt(
+                                    fault, false, (data, active) -> LogCorruptor.flipBits(data, active.random()));
+            case OLD_PIECE -> DiskFaultInjector::staleLog;
+            case DELETE_INDEX ->
+                    fault ->
+                            DiskFaultInjector.corrupt(
+                                    fault,
+                                    false,
+                                    (data, active) -> LogCorruptor.deleteIndexes(data, active.random()));
+            case POWER_LOSS ->
+                    fault ->
+                            DiskFaultInjector.corrupt(
+                                    fault,
+                                    true,
+                                    (data, active) -> LogCorruptor.loseUnsynced(data, active.random()));
+            case DISK_LOSS ->
+                    fault -> DiskFaultInjector.corrupt(fault, true, (data, _) -> LogCorruptor.deleteAll(data));
+            case DISK_FULL -> DiskFaultInjector::diskFull;
+        };
+    }
+
+    private static void crashClient(ActiveFault fault) {
+        var clientName = fault.context().clients().crashOne(fault.planned().seed());
+        if (clientName.isEmpty()) {
+            throw new FaultSkippedException("there is no client to crash");
+        }
+        fault.start(clientName);
+    }
+}

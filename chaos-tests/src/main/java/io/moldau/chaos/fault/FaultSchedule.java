@@ -1,0 +1,151 @@
+package io.moldau.chaos.fault;
+
+import io.moldau.chaos.fault.FaultKind.Family;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Generates an unbounded sequence of episodes. The same seed and fault kinds produce the same
+/// sequence.
+///
+/// An episode has one or two major faults, which make processes or replicas unavailable, and
+/// several minor faults that overlap with them and with the recovery. The kinds in each category
+/// are drawn in shuffled rounds, each once per round, so that even a short run covers most of them.
+/// Not thread-safe.
+public final class FaultSchedule {
+    private static final double TWO_MAJOR_FAULTS_PROBABILITY = 0.4;
+    private static final int MINOR_FAULTS_MAX = 4;
+    private static final int STAGGER_MS = 3_000;
+    private static final int QUIET_MS_MIN = 800;
+    private static final int QUIET_MS_MAX = 2_000;
+    private static final double ALL_NODES_PROBABILITY = 0.08;
+
+    private final Random random;
+    private final Round majorFaults;
+    private final Round minorFaults;
+    private int episodes;
+
+    /// Draws fault kinds in shuffled rounds, so that each kind is used once before any is repeated.
+    private final class Round {
+        private final List<FaultKind> kinds;
+        private final Deque<FaultKind> remaining = new ArrayDeque<>();
+
+        private Round(List<FaultKind> kinds) {
+            this.kinds = kinds;
+        }
+
+        /// Adds up to `count` of the round's remaining kinds to `selected`, in order. Kinds that
+        /// are incompatible with those in `selected` are left for later.
+        private void draw(int count, List<FaultKind> selected) {
+            for (int i = 0; i < count && !kinds.isEmpty(); i++) {
+                if (remaining.isEmpty()) {
+                    var all = new ArrayList<>(kinds);
+                    Collections.shuffle(all, random);
+                    remaining.addAll(all);
+                }
+                remaining.stream()
+                        .filter(kind ->
+                                selected.stream().allMatch(other -> areCompatible(kind, other)))
+                        .findFirst()
+                        .ifPresent(kind -> {
+                            remaining.remove(kind);
+                            selected.add(kind);
+                        });
+            }
+        }
+    }
+
+    private FaultSchedule(long seed, Set<FaultKind> kinds) {
+        this.random = new Random(seed);
+        var categories =
+                EnumSet.copyOf(kinds).stream()
+                        .collect(Collectors.partitioningBy(FaultKind::removesReplicas));
+        this.majorFaults = new Round(categories.get(true));
+        this.minorFaults = new Round(categories.get(false));
+    }
+
+    /// @param kinds must not be empty
+    public static FaultSchedule of(long seed, Set<FaultKind> kinds) {
+        return new FaultSchedule(seed, kinds);
+    }
+
+    public FaultEpisode next() {
+        var selected = new ArrayList<FaultKind>();
+        majorFaults.draw(random.nextDouble() < TWO_MAJOR_FAULTS_PROBABILITY ? 2 : 1, selected);
+        minorFaults.draw(1 + random.nextInt(MINOR_FAULTS_MAX), selected);
+        // Network faults start before process faults as often as after them, to test that a
+        // follower that lags when its leader stops is not elected. Only a fault that needs a
+        // healthy cluster always starts first.
+        Collections.shuffle(selected, random);
+        selected.sort((one, other) ->
+                Boolean.compare(other.requiresAllProcesses(), one.requiresAllProcesses()));
+        var faults = new ArrayList<PlannedFault>();
+        long startDelayMs = 0;
+        for (var kind : selected) {
+            faults.add(fault(kind, startDelayMs));
+            startDelayMs += 500 + random.nextInt(STAGGER_MS);
+        }
+        long quietMs = (long) QUIET_MS_MIN + random.nextInt(QUIET_MS_MAX - QUIET_MS_MIN);
+        return new FaultEpisode(++episodes, faults, quietMs);
+    }
+
+    static boolean areCompatible(FaultKind one, FaultKind other) {
+        if (one == other) {
+            return false;
+        }
+        return !(one.requiresAllProcesses() && other.removesReplicas())
+                && !(other.requiresAllProcesses() && one.removesReplicas());
+    }
+
+    private PlannedFault fault(FaultKind kind, long startDelayMs) {
+        long spread = kind.durationMsMax() - kind.durationMsMin();
+        long durationMs = kind.durationMsMin() + (spread == 0 ? 0 : random.nextLong(spread));
+        return new PlannedFault(kind, chooseTarget(kind), startDelayMs, durationMs, random.nextLong());
+    }
+
+    private FaultTarget chooseTarget(FaultKind kind) {
+        var targets =
+                switch (kind) {
+                    case KILL, FAST_RESTART, TERM, PAUSE ->
+                            List.of(
+                                    FaultTarget.ONE,
+                                    FaultTarget.MINORITY,
+                                    FaultTarget.MAJORITY,
+                                    FaultTarget.LEADER,
+                                    FaultTarget.LEADER,
+                                    FaultTarget.CONTROLLER,
+                                    FaultTarget.CONTROLLER);
+                    case ISOLATE, DELAY, THROTTLE, SWALLOW, RESET ->
+                            List.of(
+                                    FaultTarget.ONE,
+                                    FaultTarget.MINORITY,
+                                    FaultTarget.MAJORITY,
+                                    FaultTarget.LEADER,
+                                    FaultTarget.CONTROLLER);
+                    case CUT_ONE_WAY,
+                            CUT,
+                            CLOCK,
+                            VOTERS,
+                            TRUNCATE,
+                            FLIP_BITS,
+                            OLD_PIECE,
+                            DELETE_INDEX,
+                            POWER_LOSS,
+                            DISK_LOSS ->
+                            List.of(FaultTarget.ONE, FaultTarget.LEADER, FaultTarget.CONTROLLER);
+                    case ROLLING -> List.of(FaultTarget.ALL);
+                    case REASSIGN, ELECT, CLIENT_CRASH, DISK_FULL -> List.of(FaultTarget.ONE);
+                };
+        boolean allNodes =
+                kind.family() == Family.PROCESS
+                        && targets.contains(FaultTarget.MAJORITY)
+                        && random.nextDouble() < ALL_NODES_PROBABILITY;
+        return allNodes ? FaultTarget.ALL : targets.get(random.nextInt(targets.size()));
+    }
+}

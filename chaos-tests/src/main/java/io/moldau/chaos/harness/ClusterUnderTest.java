@@ -1,0 +1,175 @@
+package io.moldau.chaos.harness;
+
+import io.moldau.chaos.fault.FaultKind;
+import io.moldau.chaos.fault.FaultKind.Family;
+import io.moldau.chaos.run.ClusterControl;
+import io.moldau.chaos.run.ClusterMonitor;
+import io.moldau.chaos.run.ExternalCluster;
+import io.moldau.chaos.run.ExternalCluster.Action;
+import io.moldau.chaos.run.ManagedCluster;
+import io.moldau.chaos.timeline.RunClock;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.Node;
+
+/// The cluster of a run: either one that the harness starts, or an external one.
+final class ClusterUnderTest implements AutoCloseable {
+    private static final int SMALL_DISK_MB_MIN = 512;
+    private static final int RECORD_BYTES = 400;
+
+    /// With these settings, segment rolls, log scrubbing and ISR shrinks are frequent enough to
+    /// occur in a run of a few minutes.
+    private static final List<String> SETTINGS =
+            List.of(
+                    "replica.lag.time.max.ms=4000",
+                    "log.segment.bytes=4194304",
+                    "log.scrub.interval.ms=5000",
+                    "log.scrub.bytes.per.second=33554432",
+                    "auto.create.topics.enable=false",
+                    "default.replication.factor=3",
+                    "min.insync.replicas=2",
+                    "group.initial.rebalance.delay.ms=200");
+
+    private final ClusterControl nodes;
+    private final String name;
+    private final Path baseDirectory;
+    private final Optional<RunSecurity> security;
+
+    private ClusterUnderTest(ClusterControl nodes, String name, Path baseDirectory, Optional<RunSecurity> security) {
+        this.security = security;
+        this.nodes = nodes;
+        this.name = name;
+        this.baseDirectory = baseDirectory;
+    }
+
+    static ClusterUnderTest start(ChaosRunConfig config) throws IOException {
+        return config.target().isPresent() ? connectExternal(config.target().get(), config) : startManaged(config);
+    }
+
+    private static ClusterUnderTest startManaged(ChaosRunConfig config) throws IOException {
+        var baseDirectory = config.outputDirectory().resolve("nodes");
+        ManagedCluster.delete(baseDirectory);
+        var security =
+                config.secure() ? Optional.of(new RunSecurity(baseDirectory)) : Optional.<RunSecurity>empty();
+        var settings = new ArrayList<>(SETTINGS);
+        settings.addAll(config.overrides());
+        boolean needsSmallDisk = config.faults().contains(FaultKind.DISK_FULL);
+        var nodes =
+                ManagedCluster.start(
+                        new ManagedCluster.Setup(
+                                config.executable(),
+                                baseDirectory,
+                                config.nodes(),
+                                settings,
+                                needsSmallDisk ? diskMb(config) : 0,
+                                security.map(RunSecurity::nodeArguments).orElse(List.of())));
+        return new ClusterUnderTest(nodes, "Moldau " + moldauVersion(), baseDirectory, security);
+    }
+
+    /// Returns twice the expected size of all records of the run.
+    private static int diskMb(ChaosRunConfig config) {
+        long bytes = 2L * config.recordsPerSecond() * config.duration().toSeconds() * RECORD_BYTES;
+        return (int) Math.max(SMALL_DISK_MB_MIN, bytes >> 20);
+    }
+
+    private static String moldauVersion() {
+        var version = ManagedCluster.class.getPackage().getImplementationVersion();
+        return version == null ? "(development)" : version;
+    }
+
+    private static ClusterUnderTest connectExternal(ChaosRunConfig.Target target, ChaosRunConfig config) {
+        try (var monitor = new ClusterMonitor(target.bootstrap(), List.of(), RunClock.start())) {
+            var ids =
+                    ClusterMonitor.awaitResult(monitor.admin().describeCluster().nodes())
+                            .orElseThrow(() ->
+                                    new IllegalStateException(
+                                            "no broker responds at " + target.bootstrap()))
+                            .stream()
+                            .map(Node::id)
+                            .toList();
+            return new ClusterUnderTest(
+                    new ExternalCluster(target.bootstrap(), ids, target.commands()),
+                    target.name(),
+                    config.outputDirectory(),
+                    Optional.empty());
+        }
+    }
+
+    Optional<RunSecurity> security() {
+        return security;
+    }
+
+    ClusterControl nodes() {
+        return nodes;
+    }
+
+    String name() {
+        return name;
+    }
+
+    /// Returns the fault kinds in `kinds` that these nodes support.
+    static Set<FaultKind> supportedFaults(Set<FaultKind> kinds, ClusterControl nodes) {
+        var supported = EnumSet.copyOf(kinds);
+        switch (nodes) {
+            case ExternalCluster external -> supported.removeIf(kind -> !supports(external, kind));
+            case ManagedCluster managed -> {
+                if (managed.smallDisk().isEmpty()) {
+                    supported.remove(FaultKind.DISK_FULL);
+                }
+            }
+            default -> throw new IllegalArgumentException("unknown cluster type: " + nodes);
+        }
+        if (supported.isEmpty()) {
+            throw new IllegalStateException("this cluster supports none of the requested faults");
+        }
+        return supported;
+    }
+
+    private static boolean supports(ExternalCluster nodes, FaultKind kind) {
+        if (!kind.supportsExternalCluster()) {
+            return false;
+        }
+        return switch (kind) {
+            case KILL, FAST_RESTART -> nodes.supports(Action.KILL) && nodes.supports(Action.START);
+            case TERM, ROLLING -> nodes.supports(Action.STOP) && nodes.supports(Action.START);
+            case PAUSE -> nodes.supports(Action.PAUSE) && nodes.supports(Action.RESUME);
+            default -> kind.family() == Family.ADMIN || kind.family() == Family.CLIENT;
+        };
+    }
+
+    /// Describes the requested faults that this cluster does not support, with the reason.
+    List<String> skipped(Set<FaultKind> requested) {
+        var messages = new ArrayList<String>();
+        if (nodes instanceof ManagedCluster managed) {
+            messages.addAll(managed.skipped());
+        } else {
+            var unsupported = EnumSet.copyOf(requested);
+            unsupported.removeAll(supportedFaults(requested, nodes));
+            if (!unsupported.isEmpty()) {
+                messages.add(
+                        unsupported.stream().map(FaultKind::label).collect(Collectors.joining(", "))
+                                + ": not supported on an external cluster");
+            }
+        }
+        return messages;
+    }
+
+    /// Deletes the data of a cluster that the harness started. The history and the report are kept.
+    void deleteData() {
+        if (nodes instanceof ManagedCluster managed) {
+            managed.close();
+            ManagedCluster.delete(baseDirectory);
+        }
+    }
+
+    @Override
+    public void close() {
+        nodes.close();
+    }
+}

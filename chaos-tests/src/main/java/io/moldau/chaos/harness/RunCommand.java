@@ -1,0 +1,345 @@
+package io.moldau.chaos.harness;
+
+import io.moldau.chaos.fault.FaultKind;
+import io.moldau.chaos.report.ReportText;
+import io.moldau.chaos.run.ExternalCluster.Action;
+import io.moldau.chaos.workload.WorkloadKind;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.Spec;
+
+/// `moldau chaos run`: injects faults into a cluster of real processes and checks the history of
+/// its clients.
+@Command(
+        name = "run",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Starts a cluster of real processes, injects faults under load, and checks the clients' history for anomalies.",
+            "",
+            "Exits with 0 if no anomaly was found and the run completed as planned."
+        })
+public final class RunCommand implements Callable<Integer> {
+    private static final int FAILED = 1;
+    private static final int SEED_BITS = 40;
+    private static final long STOP_TIMEOUT_S = 300;
+
+    @Spec private CommandSpec spec;
+
+    @Option(
+            names = "--nodes",
+            defaultValue = "3",
+            paramLabel = "N",
+            description = "Number of nodes to start, at least 3 (default: ${DEFAULT-VALUE}).")
+    private int nodes;
+
+    @Option(
+            names = "--minutes",
+            defaultValue = "10",
+            paramLabel = "M",
+            description = "Minutes of fault injection (default: ${DEFAULT-VALUE}).")
+    private double minutes;
+
+    @Option(
+            names = "--rate",
+            defaultValue = "500",
+            paramLabel = "R",
+            description = "Maximum records per second of all producers combined (default: ${DEFAULT-VALUE}).")
+    private int rate;
+
+    @Option(
+            names = "--seed",
+            paramLabel = "S",
+            description = "Seed of the fault schedule: the kinds, targets and times of all faults.")
+    private Long seed;
+
+    @Option(
+            names = "--faults",
+            split = ",",
+            paramLabel = "FAULT",
+            description = {
+                "Inject only these faults, by name or by family (processes, links, admin, clients, disks):",
+                "kill, fast-restart, term, rolling, pause, clock, cut-one-way, cut, isolate, delay,"
+                        + " throttle, swallow, reset, voters, reassign, elect, client-crash,"
+                        + " truncate, flip-bits, old-piece, delete-index, power-loss, disk-loss,"
+                        + " disk-full."
+            })
+    private List<String> faults = List.of();
+
+    @Option(
+            names = "--workload",
+            split = ",",
+            paramLabel = "WORKLOAD",
+            description =
+                    "Run only these workloads: assign, group, txn, metadata, librdkafka, kafka-python (default: all except txn).")
+    private List<String> workloads = List.of();
+
+    @Option(
+            names = "--topics",
+            defaultValue = "2",
+            paramLabel = "N",
+            description = "Number of topics to produce to (default: ${DEFAULT-VALUE}).")
+    private int topics;
+
+    @Option(
+            names = "--partitions",
+            defaultValue = "6",
+            paramLabel = "N",
+            description = "Number of partitions per topic (default: ${DEFAULT-VALUE}).")
+    private int partitions;
+
+    @Option(
+            names = "--out",
+            paramLabel = "DIR",
+            description = "Directory for the history, the report and the nodes' data (default: ./chaos-SEED).")
+    private Path out;
+
+    @Option(names = "--keep", description = "Keep the nodes' directories even if the run passes.")
+    private boolean keep;
+
+    @Option(
+            names = "--secure",
+            description = "Clients use TLS and SCRAM, and the nodes enforce ACLs.")
+    private boolean secure;
+
+    @Option(
+            names = "--executable",
+            paramLabel = "FILE",
+            description = "The moldau executable to test (default: this one).")
+    private Path executable;
+
+    @Option(
+            names = "--override",
+            paramLabel = "KEY=VALUE",
+            description = "Override a setting on every node, as in moldau start.")
+    private List<String> overrides = List.of();
+
+    @Option(
+            names = "--format",
+            defaultValue = "text",
+            paramLabel = "FORMAT",
+            description = "Output format: text, or json for a single result line without progress output.")
+    private Format format;
+
+    @ArgGroup(exclusive = false, heading = "%nTo test an external cluster:%n")
+    private ExternalClusterOptions external;
+
+    private enum Format {
+        TEXT,
+        JSON
+    }
+
+    /// The address of an external cluster and the commands that control its nodes.
+    private static final class ExternalClusterOptions {
+        @Option(
+                names = "--target",
+                required = true,
+                paramLabel = "HOST:PORT",
+                description = "Bootstrap address of the cluster.")
+        private String bootstrap;
+
+        @Option(
+                names = "--target-name",
+                defaultValue = "another cluster",
+                paramLabel = "NAME",
+                description = "Name of the cluster in the report.")
+        private String name;
+
+        @Option(
+                names = "--kill-cmd",
+                paramLabel = "LINE",
+                description = "Shell command that sends SIGKILL to a node. In all commands, {id} is replaced with the node id.")
+        private String kill;
+
+        @Option(names = "--stop-cmd", paramLabel = "LINE", description = "Shell command that sends SIGTERM to a node and waits until it exits.")
+        private String stop;
+
+        @Option(
+                names = "--start-cmd",
+                paramLabel = "LINE",
+                description = "Shell command that starts a node on its existing data. It may wait until the node is ready.")
+        private String start;
+
+        @Option(names = "--pause-cmd", paramLabel = "LINE", description = "Shell command that sends SIGSTOP to a node.")
+        private String pause;
+
+        @Option(names = "--resume-cmd", paramLabel = "LINE", description = "Shell command that sends SIGCONT to a node.")
+        private String resume;
+
+        private ChaosRunConfig.Target target() {
+            var commands = new EnumMap<Action, String>(Action.class);
+            put(commands, Action.KILL, kill);
+            put(commands, Action.STOP, stop);
+            put(commands, Action.START, start);
+            put(commands, Action.PAUSE, pause);
+            put(commands, Action.RESUME, resume);
+            return new ChaosRunConfig.Target(name, bootstrap, commands);
+        }
+
+        private static void put(Map<Action, String> commands, Action action, String line) {
+            if (line != null) {
+                commands.put(action, line);
+            }
+        }
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        var config = config();
+        Files.createDirectories(config.outputDirectory());
+        var stdout = spec.commandLine().getOut();
+        boolean isText = format == Format.TEXT;
+        var chaosRun = new ChaosRun(config, isText ? stdout : new PrintWriter(Writer.nullWriter()));
+        var finished = new CountDownLatch(1);
+        var hook = new Thread(() -> stopAndWait(chaosRun, finished), "chaos-stop");
+        Runtime.getRuntime().addShutdownHook(hook);
+        try {
+            var result = chaosRun.run();
+            if (isText) {
+                printResult(result, config, stdout);
+            } else {
+                stdout.println(ChaosRunJson.of(result));
+            }
+            stdout.flush();
+            return result.report().passed() ? 0 : FAILED;
+        } finally {
+            finished.countDown();
+            removeShutdownHook(hook);
+        }
+    }
+
+    /// Handles Ctrl-C: delays the exit until active faults are reverted and the history is checked.
+    private static void stopAndWait(ChaosRun chaosRun, CountDownLatch finished) {
+        chaosRun.stop();
+        try {
+            var _ = finished.await(STOP_TIMEOUT_S, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static void removeShutdownHook(Thread hook) {
+        try {
+            Runtime.getRuntime().removeShutdownHook(hook);
+        } catch (IllegalStateException alreadyShuttingDown) {
+            hook.setName("chaos-stop, under way");
+        }
+    }
+
+    private static void printResult(ChaosRun.Result result, ChaosRunConfig config, PrintWriter stdout) {
+        var report = result.report();
+        stdout.println();
+        stdout.println(ReportText.of(report).strip());
+        stdout.println(result.recoveries());
+        stdout.printf(
+                Locale.ROOT,
+                "longest read_committed stall %.1f s%n",
+                result.longestStallNanos() / 1e9);
+        stdout.println("report: " + config.outputDirectory().resolve("report.html"));
+        stdout.println(report.passed() ? "chaos: passed" : "chaos: FAILED");
+        if (!report.passed()) {
+            stdout.println("replay: " + config.replay());
+        }
+    }
+
+    private ChaosRunConfig config() {
+        if (nodes < 3 && external == null) {
+            throw usageError("--nodes must be at least 3: a smaller cluster cannot tolerate the loss of a node.");
+        }
+        if (secure && external != null) {
+            throw usageError("--secure cannot be combined with --target.");
+        }
+        long effectiveSeed = seed != null ? seed : ThreadLocalRandom.current().nextLong(1L << SEED_BITS);
+        var directory = out != null ? out : Path.of("chaos-" + effectiveSeed);
+        return new ChaosRunConfig(
+                nodes,
+                Duration.ofMillis((long) (minutes * 60_000)),
+                rate,
+                topics,
+                partitions,
+                effectiveSeed,
+                faults(),
+                workloads(),
+                directory.toAbsolutePath().normalize(),
+                keep,
+                executable(),
+                overrides,
+                Optional.ofNullable(external).map(ExternalClusterOptions::target),
+                replay(spec.commandLine().getParseResult(), effectiveSeed),
+                secure);
+    }
+
+    private ParameterException usageError(String message) {
+        return new ParameterException(spec.commandLine(), message);
+    }
+
+    private Set<FaultKind> faults() {
+        try {
+            return faults.isEmpty() ? EnumSet.allOf(FaultKind.class) : FaultKind.of(faults);
+        } catch (IllegalArgumentException e) {
+            throw usageError(e.getMessage());
+        }
+    }
+
+    private Set<WorkloadKind> workloads() {
+        try {
+            return workloads.isEmpty() ? WorkloadKind.defaults() : WorkloadKind.of(workloads);
+        } catch (IllegalArgumentException e) {
+            throw usageError(e.getMessage());
+        }
+    }
+
+    /// Returns the `--executable` option, or else the executable that started this process.
+    private Path executable() {
+        if (executable != null) {
+            return executable.toAbsolutePath();
+        }
+        var current = System.getProperty("moldau.executable");
+        if (current == null && external == null) {
+            throw usageError("Cannot determine the moldau executable. Specify it with --executable FILE.");
+        }
+        return Path.of(current == null ? "moldau" : current).toAbsolutePath();
+    }
+
+    /// Returns the command line of this run, with `--seed` added if it was not given.
+    static String replay(ParseResult parsed, long effectiveSeed) {
+        var line = new ArrayList<>(List.of("moldau", "chaos", "run"));
+        for (var option : new LinkedHashSet<>(parsed.matchedOptions())) {
+            if (option.arity().max() == 0) {
+                line.add(option.longestName());
+                continue;
+            }
+            for (var value : option.originalStringValues()) {
+                line.add(option.longestName());
+                line.add(value.contains(" ") ? "'" + value + "'" : value);
+            }
+        }
+        if (!parsed.hasMatchedOption("--seed")) {
+            line.addAll(List.of("--seed", Long.toString(effectiveSeed)));
+        }
+        return String.join(" ", line);
+    }
+}

@@ -1,0 +1,316 @@
+package io.moldau.chaos.run;
+
+import io.moldau.chaos.proxy.FreePorts;
+import io.moldau.chaos.proxy.ProxyNetwork;
+import io.moldau.chaos.run.BrokerProcess.Launch;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// A cluster that the harness starts. Each node is a process with its own directory, and all
+/// inter-node traffic passes through a [ProxyNetwork] that can inject faults.
+///
+/// The last node may have its data on a [SmallDisk] for disk-full faults.
+public final class ManagedCluster implements ClusterControl {
+    private static final int PORTS_FROM = 22_000;
+    private static final int PORTS_TO = 29_000;
+    private static final int PORT_BLOCK_SIZE = 40;
+    private static final int PEER_PORT_OFFSET = 10;
+    private static final int ADMIN_PORT_OFFSET = 20;
+    private static final int SECURE_PORT_OFFSET = 30;
+    private static final String JVM_OPTIONS = "MOLDAU_JVM_OPTS";
+    private static final String HEAP_OPTIONS = "KAFKA_HEAP_OPTS";
+
+    /// The heap is small because several brokers share the machine with their clients.
+    private static final String SMALL_HEAP = "-Xms24m -Xmx384m";
+
+    /// Runs each node in its own session, so that Ctrl-C in a terminal reaches only the harness.
+    private static final Path SETSID = Path.of("/usr/bin/setsid");
+
+    private final Path hostsDirectory = newHostsDirectory();
+    private final ProxyNetwork network;
+    private final List<String> secureAddresses = new ArrayList<>();
+    private final Map<Integer, BrokerProcess> nodes = new TreeMap<>();
+    private final Map<Integer, Boolean> expectedRunning = new ConcurrentHashMap<>();
+    private final Optional<SmallDisk> smallDisk;
+    private final List<String> skipped = new ArrayList<>();
+
+    /// The parameters for starting a cluster.
+    ///
+    /// @param executable the `moldau` executable, or a program that accepts the same command line
+    /// @param home the parent of the node directories `node-1`, `node-2` and so on
+    /// @param count the number of nodes
+    /// @param overrides the settings of every node, as `key=value`
+    /// @param smallDiskMb the size of the last node's separate disk, or 0 for none
+    /// @param securityArguments the security options of every node; if there are any, clients use a
+    ///     SASL_SSL listener, and the plaintext listener serves only the startup probe
+    public record Setup(
+            Path executable,
+            Path home,
+            int count,
+            List<String> overrides,
+            int smallDiskMb,
+            List<String> securityArguments) {
+        public Setup {
+            overrides = List.copyOf(overrides);
+        }
+    }
+
+    private ManagedCluster(Setup setup) {
+        int base = freePorts();
+        var ids = IntStream.rangeClosed(1, setup.count()).boxed().toList();
+        network =
+                ProxyNetwork.between(
+                        ids.stream()
+                                .collect(Collectors.toMap(id -> id, id -> base + PEER_PORT_OFFSET + id)));
+        smallDisk = setup.smallDiskMb() > 0 ? smallDisk(setup, ids.getLast()) : Optional.empty();
+        ids.forEach(id -> nodes.put(id, BrokerProcess.of(launch(setup, id, base))));
+    }
+
+    /// Starts all nodes and waits until they serve requests.
+    ///
+    /// @throws UncheckedIOException if the proxy addresses cannot be bound
+    /// @throws IllegalStateException if a node fails to start
+    public static ManagedCluster start(Setup setup) {
+        var cluster = new ManagedCluster(setup);
+        try {
+            cluster.nodes.forEach((id, node) -> node.launch(cluster.jvmEnvironment(id, "")));
+            cluster.nodes.values().forEach(BrokerProcess::awaitServing);
+            cluster.ids().forEach(id -> cluster.expectedRunning.put(id, true));
+            return cluster;
+        } catch (IllegalStateException e) {
+            cluster.close();
+            throw e;
+        }
+    }
+
+    /// Finds a block of free ports below the ephemeral range, so that no connection takes the port
+    /// of a stopped node.
+    private static int freePorts() {
+        for (int base = PORTS_FROM; base < PORTS_TO; base += PORT_BLOCK_SIZE) {
+            if (IntStream.range(base, base + PORT_BLOCK_SIZE).allMatch(FreePorts::isFree)) {
+                return base;
+            }
+        }
+        throw new IllegalStateException(
+                "no %s free ports between %s and %s".formatted(PORT_BLOCK_SIZE, PORTS_FROM, PORTS_TO));
+    }
+
+    private Optional<SmallDisk> smallDisk(Setup setup, int id) {
+        var data = home(setup, id).resolve("data");
+        return SmallDisk.mount(data, setup.smallDiskMb(), skipped);
+    }
+
+    private static Path home(Setup setup, int id) {
+        return setup.home().resolve("node-" + id).toAbsolutePath();
+    }
+
+    private Launch launch(Setup setup, int id, int base) {
+        var home = home(setup, id);
+        network.writeHosts(id, hostsDirectory.resolve("node-" + id));
+        var all =
+                IntStream.rangeClosed(1, setup.count())
+                        .mapToObj(network::address)
+                        .collect(Collectors.joining(","));
+        var prefix = new ArrayList<String>();
+        if (Files.isExecutable(SETSID)) {
+            prefix.add(SETSID.toString());
+        }
+        onSmallDisk(id, setup.count()).ifPresent(disk -> prefix.addAll(List.of(disk.prefix())));
+        return launchWithListeners(setup, home, base + id)
+                .withArguments("--join", all)
+                .withOverrides(
+                        "node.id=" + id,
+                        "cluster.listen=" + network.address(id),
+                        "admin.listen=127.0.0.1:" + (base + ADMIN_PORT_OFFSET + id))
+                .withOverrides(setup.overrides().toArray(String[]::new))
+                .withEnvironment(
+                        Map.of(
+                                HEAP_OPTIONS,
+                                System.getenv().getOrDefault(HEAP_OPTIONS, SMALL_HEAP)))
+                .withPrefix(prefix.toArray(String[]::new));
+    }
+
+    private Launch launchWithListeners(Setup setup, Path home, int port) {
+        var executable = setup.executable().toAbsolutePath();
+        if (setup.securityArguments().isEmpty()) {
+            return Launch.of(executable, home, port);
+        }
+        var secure = "127.0.0.1:" + (port + SECURE_PORT_OFFSET);
+        secureAddresses.add(secure);
+        return Launch.bare(executable, home, port, Map.of())
+                .withArguments("--data", home.resolve("data").toString())
+                .withOverrides(
+                        "listeners=PLAINTEXT://127.0.0.1:%s,SASL_SSL://%s".formatted(port, secure))
+                .withArguments(setup.securityArguments().toArray(String[]::new));
+    }
+
+    /// The launcher splits the JVM options at spaces, so the path of the hosts file must not
+    /// contain any.
+    private Map<String, String> jvmEnvironment(int id, String extraOptions) {
+        var hostsOption = "-Djdk.net.hosts.file=" + hostsDirectory.resolve("node-" + id);
+        return Map.of(
+                JVM_OPTIONS,
+                Stream.of(System.getenv(JVM_OPTIONS), hostsOption, extraOptions)
+                        .filter(options -> options != null && !options.isBlank())
+                        .collect(Collectors.joining(" ")));
+    }
+
+    private static Path newHostsDirectory() {
+        try {
+            return Files.createTempDirectory("moldau-hosts-");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private Optional<SmallDisk> onSmallDisk(int id, int last) {
+        return id == last ? smallDisk : Optional.empty();
+    }
+
+    /// Returns the size-limited disk of the last node, if it has one.
+    public Optional<SmallDisk> smallDisk() {
+        return smallDisk;
+    }
+
+    /// Returns the features that are unavailable on this machine, each with its reason.
+    public List<String> skipped() {
+        return List.copyOf(skipped);
+    }
+
+    public ProxyNetwork network() {
+        return network;
+    }
+
+    @Override
+    public List<Integer> ids() {
+        return List.copyOf(nodes.keySet());
+    }
+
+    @Override
+    public String bootstrap() {
+        if (!secureAddresses.isEmpty()) {
+            return String.join(",", secureAddresses);
+        }
+        return nodes.values().stream()
+                .map(BrokerProcess::bootstrap)
+                .collect(Collectors.joining(","));
+    }
+
+    /// Returns the data directory of a node.
+    public Path data(int id) {
+        return onSmallDisk(id, ids().getLast())
+                .map(disk -> disk.hostPath(""))
+                .orElseGet(() -> nodes.get(id).data());
+    }
+
+    @Override
+    public void kill(int id) {
+        var node = nodes.get(id);
+        synchronized (node) {
+            expectedRunning.put(id, false);
+            node.kill();
+        }
+    }
+
+    @Override
+    public void stop(int id) {
+        var node = nodes.get(id);
+        synchronized (node) {
+            expectedRunning.put(id, false);
+            int status = node.stop();
+            if (status != 0) {
+                throw new IllegalStateException(
+                        "node %s exited with status %s after SIGTERM".formatted(id, status));
+            }
+        }
+    }
+
+    @Override
+    public void start(int id) {
+        start(id, "");
+    }
+
+    /// Starts a node. The additional JVM options apply to this start only.
+    public void start(int id, String moreJvmOptions) {
+        var node = nodes.get(id);
+        synchronized (node) {
+            node.launch(jvmEnvironment(id, moreJvmOptions));
+            node.awaitServing(); // Throws if the node fails to start.
+            expectedRunning.put(id, true);
+        }
+    }
+
+    @Override
+    public void pause(int id) {
+        var node = nodes.get(id);
+        synchronized (node) {
+            node.pause();
+        }
+    }
+
+    @Override
+    public void resume(int id) {
+        var node = nodes.get(id);
+        synchronized (node) {
+            node.resume();
+        }
+    }
+
+    /// Restarts all nodes that are not running.
+    ///
+    /// @return a message for each node that exited unexpectedly
+    public List<String> restartExitedNodes() {
+        var messages = new ArrayList<String>();
+        var dead = ids().stream().filter(id -> !nodes.get(id).isAlive()).toList();
+        for (int id : dead) {
+            var node = nodes.get(id);
+            if (expectedRunning.getOrDefault(id, false)) {
+                messages.add(
+                        "node %s exited unexpectedly with status %s, see %s"
+                                .formatted(id, node.exitStatus(), node.log()));
+            }
+        }
+        ParallelTasks.forEach(dead, this::start);
+        return messages;
+    }
+
+    @Override
+    public void close() {
+        for (int id : ids()) {
+            try {
+                nodes.get(id).close();
+            } catch (IllegalStateException e) {
+                skipped.add("node %s did not stop at the end of the run and was killed".formatted(id));
+            }
+        }
+        smallDisk.ifPresent(SmallDisk::close);
+        network.close();
+        delete(hostsDirectory);
+    }
+
+    /// Deletes a directory recursively.
+    public static void delete(Path directory) {
+        if (!Files.exists(directory)) {
+            return;
+        }
+        try (var files = Files.walk(directory)) {
+            for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot delete " + directory, e);
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package io.moldau.chaos.run;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+
+/// The resource usage of a process, from `/proc`.
+///
+/// @param residentBytes the resident set size, including shared pages
+/// @param peakResidentBytes the peak resident set size
+/// @param threads the number of native threads
+/// @param openFiles the number of file descriptors, including sockets
+public record ProcessStats(
+        long residentBytes, long peakResidentBytes, int threads, int openFiles) {
+    public static ProcessStats of(long pid) {
+        var proc = Path.of("/proc", Long.toString(pid));
+        try (var descriptors = Files.list(proc.resolve("fd"))) {
+            int openFiles = Math.toIntExact(descriptors.count());
+            var status = Files.readString(proc.resolve("status"));
+            return new ProcessStats(
+                    field(status, "VmRSS:") * 1024,
+                    field(status, "VmHWM:") * 1024,
+                    Math.toIntExact(field(status, "Threads:")),
+                    openFiles);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read the statistics of process " + pid, e);
+        }
+    }
+
+    private static long field(String status, String name) {
+        return status.lines()
+                .filter(line -> line.startsWith(name))
+                .map(line -> line.substring(name.length()).replace("kB", "").strip())
+                .mapToLong(Long::parseLong)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Override
+    public String toString() {
+        return String.format(
+                Locale.ROOT,
+                "rss %s MiB (peak %s), %s threads, %s open files",
+                residentBytes >> 20,
+                peakResidentBytes >> 20,
+                threads,
+                openFiles);
+    }
+}

@@ -1,0 +1,16 @@
+package io.moldau.chaos.sim;
+
+import io.moldau.chaos.sim.world.Scenario;
+
+/// A workload that only some scenarios have, in addition to producers and standalone consumers.
+public enum OptionalWorkload {
+    GROUPS,
+    TRANSACTIONS;
+
+    boolean isIn(Scenario scenario) {
+        return switch (this) {
+            case GROUPS -> scenario.groups() > 0;
+            case TRANSACTIONS -> scenario.transactionalProducers() > 0;
+        };
+    }
+}

@@ -1,0 +1,31 @@
+package io.moldau.chaos.sim;
+
+import io.moldau.chaos.sim.world.Scenario;
+import io.moldau.chaos.sim.world.SimFault;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The result of one seed.
+///
+/// @param failure the violation message, or null if no invariant was violated
+/// @param traceHash a hash of all events, which is identical for the same seed on the same commit
+/// @param acknowledgedCommits the number of acknowledged offset commits
+/// @param takeovers how many times a node became the coordinator of a group
+/// @param faultCounts how many times each fault was injected
+/// @param trace one line per event; empty unless tracing is enabled
+public record SeedResult(
+        Scenario scenario,
+        @Nullable String failure,
+        long traceHash,
+        long events,
+        int acknowledgedRecords,
+        long acknowledgedCommits,
+        long takeovers,
+        int leaderEpochs,
+        long virtualMs,
+        Map<SimFault, Long> faultCounts,
+        String trace) {
+    public boolean failed() {
+        return failure != null;
+    }
+}

@@ -1,0 +1,169 @@
+package io.moldau.chaos.sim.client;
+
+import io.moldau.chaos.sim.cluster.SimCluster;
+import io.moldau.chaos.sim.disk.SimBatches;
+import io.moldau.chaos.sim.world.InvariantViolation;
+import io.moldau.log.PartitionLog;
+import io.moldau.log.batch.BatchLayout;
+import io.moldau.log.batch.TxnEndMarker;
+import io.moldau.log.segment.AbortedTransaction;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Tracks the records of each transaction. At the end of the run, it reads the logs as a
+/// `read_committed` consumer does, and checks that either all or none of a transaction's records
+/// are visible.
+public final class TransactionAtomicityChecker {
+    private static final int READ_BYTES = 100_000;
+
+    private enum State {
+        /// The producer has not requested a commit.
+        OPEN,
+        /// The producer has requested a commit, and the outcome is unknown.
+        IN_DOUBT,
+        COMMITTED,
+        ABORTED
+    }
+
+    private record SentRecord(int transaction, int partition, long record) {}
+
+    private final SimCluster cluster;
+    private final List<State> states = new ArrayList<>();
+    private final List<SentRecord> sent = new ArrayList<>();
+
+    public TransactionAtomicityChecker(SimCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /// Registers a new transaction and returns its number.
+    int onBegin() {
+        states.add(State.OPEN);
+        return states.size() - 1;
+    }
+
+    void onSent(int transaction, int partition, long record) {
+        sent.add(new SentRecord(transaction, partition, record));
+    }
+
+    void onAbandoned(int transaction) {
+        states.set(transaction, State.ABORTED);
+    }
+
+    void onEndRequested(int transaction, boolean commits) {
+        states.set(transaction, commits ? State.IN_DOUBT : State.ABORTED);
+    }
+
+    void onEnded(int transaction, boolean commits) {
+        states.set(transaction, commits ? State.COMMITTED : State.ABORTED);
+    }
+
+    boolean mayBeCommitted(int transaction) {
+        var state = states.get(transaction);
+        return state == State.IN_DOUBT || state == State.COMMITTED;
+    }
+
+    /// Describes a transaction that is open or lacks markers, or returns null if there is none.
+    public @Nullable String unmetCondition() {
+        var transactions = cluster.metadata().latestImage().transactions();
+        if (!transactions.decided().isEmpty()) {
+            return "transaction markers are missing: " + transactions.decided().iterator().next();
+        }
+        for (int partition = 0; partition < cluster.scenario().partitions(); partition++) {
+            var log = logOf(partition);
+            if (log == null || log.lastStableOffset(log.logEndOffset()) < log.logEndOffset()) {
+                return "a transaction is open in partition " + partition;
+            }
+        }
+        return null;
+    }
+
+    private @Nullable PartitionLog logOf(int partition) {
+        return cluster.node(cluster.partition(partition).leader()).replica(partition).log();
+    }
+
+    /// Checks all transactions. Must be called after the cluster has recovered.
+    public void check() {
+        var visible = new ArrayList<Set<Long>>();
+        for (int partition = 0; partition < cluster.scenario().partitions(); partition++) {
+            visible.add(readCommitted(logOf(partition)));
+        }
+        var withVisibleRecords = new HashSet<Integer>();
+        var withMissingRecords = new HashSet<Integer>();
+        for (var sentRecord : sent) {
+            boolean isVisible = visible.get(sentRecord.partition()).contains(sentRecord.record());
+            (isVisible ? withVisibleRecords : withMissingRecords).add(sentRecord.transaction());
+        }
+        for (int transaction = 0; transaction < states.size(); transaction++) {
+            var state = states.get(transaction);
+            if (state == State.COMMITTED && withMissingRecords.contains(transaction)) {
+                throw new InvariantViolation(
+                        "transaction %s was committed, but some of its records are missing"
+                                .formatted(transaction));
+            }
+            if ((state == State.ABORTED || state == State.OPEN) && withVisibleRecords.contains(transaction)) {
+                throw new InvariantViolation(
+                        "transaction %s was never committed, but its records are visible".formatted(transaction));
+            }
+            if (withVisibleRecords.contains(transaction) && withMissingRecords.contains(transaction)) {
+                throw new InvariantViolation("transaction %s is only partially visible".formatted(transaction));
+            }
+        }
+    }
+
+    /// Returns the visible records. Like a consumer, it skips the batches of each transaction that
+    /// the broker lists as aborted, up to the abort marker.
+    private static Set<Long> readCommitted(PartitionLog log) {
+        var visible = new HashSet<Long>();
+        long end = log.lastStableOffset(log.logEndOffset());
+        long at = log.logStartOffset();
+        while (at < end) {
+            var read = log.read(at, end, READ_BYTES, true);
+            var aborted =
+                    new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
+            aborted.addAll(log.transactions().abortedIn(read, end));
+            var bytes = ByteBuffer.allocate(read.slice().length());
+            read.slice().readFully(bytes);
+            read.slice().release();
+            at = addCommitted(bytes.flip(), aborted, visible, at);
+        }
+        return visible;
+    }
+
+    private static long addCommitted(
+            ByteBuffer bytes,
+            PriorityQueue<AbortedTransaction> aborted,
+            Set<Long> visible,
+            long from) {
+        var abortedProducerIds = new HashSet<Long>();
+        long next = from;
+        for (int at = 0; at + BatchLayout.HEADER_BYTES <= bytes.limit(); ) {
+            long size = BatchLayout.sizeBytes(bytes, at);
+            if (at + size > bytes.limit()) {
+                break;
+            }
+            long producerId = BatchLayout.producerId(bytes, at);
+            long base = BatchLayout.baseOffset(bytes, at);
+            next = base + SimBatches.count(bytes, at);
+            while (!aborted.isEmpty() && aborted.peek().firstOffset() < next) {
+                abortedProducerIds.add(aborted.poll().producerId());
+            }
+            if (BatchLayout.isControl(bytes, at)) {
+                if (!TxnEndMarker.read(bytes, at).orElseThrow().isCommit()) {
+                    abortedProducerIds.remove(producerId);
+                }
+            } else if (!BatchLayout.isTransactional(bytes, at) || !abortedProducerIds.contains(producerId)) {
+                for (int i = 0; i < SimBatches.count(bytes, at); i++) {
+                    visible.add(SimBatches.record(bytes, at, i));
+                }
+            }
+            at += (int) size;
+        }
+        return next;
+    }
+}

@@ -1,0 +1,31 @@
+package io.moldau.chaos.sim.cluster;
+
+import io.moldau.chaos.sim.metadata.SimMetadataQuorum;
+import io.moldau.metadata.CommittedOffsets;
+import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.decision.MetadataState;
+import java.util.List;
+
+/// One node's view of the committed offsets. Commands are replayed lazily, when the offsets are
+/// read.
+final class NodeCommittedOffsets {
+    private final SimMetadataQuorum metadata;
+    private final MetadataState state = new MetadataState();
+    private int applied;
+
+    /// @param bootstrapCommands the commands that created the initial metadata
+    NodeCommittedOffsets(SimMetadataQuorum metadata, List<MetadataCommand> bootstrapCommands) {
+        this.metadata = metadata;
+        bootstrapCommands.forEach(state::apply);
+        state.advanceTo(0);
+    }
+
+    /// @param index the node's applied index in the metadata log
+    CommittedOffsets at(int index) {
+        for (; applied < index; applied++) {
+            state.apply(metadata.command(applied + 1));
+            state.advanceTo(applied + 1L);
+        }
+        return state.offsets();
+    }
+}

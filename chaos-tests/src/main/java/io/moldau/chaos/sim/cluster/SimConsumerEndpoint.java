@@ -1,0 +1,155 @@
+package io.moldau.chaos.sim.cluster;
+
+import io.moldau.broker.api.ClientConnection;
+import io.moldau.broker.api.MetadataAccess;
+import io.moldau.broker.api.MetadataPropagation;
+import io.moldau.broker.api.NodeAddresses;
+import io.moldau.broker.api.ReadableTopics;
+import io.moldau.broker.api.RecordPayload;
+import io.moldau.broker.api.RequestContext;
+import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.api.records.FetchHandler;
+import io.moldau.broker.api.records.ListOffsetsHandler;
+import io.moldau.broker.fetch.FetchSessionCache;
+import io.moldau.broker.fetch.ReadReplicaSelector;
+import io.moldau.broker.partition.FetchJob;
+import io.moldau.broker.partition.ReplicaManager;
+import io.moldau.chaos.sim.world.MutationHooks;
+import io.moldau.env.Clock;
+import io.moldau.metadata.MetadataStore;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.MessageUtil;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+
+/// Serves consumer requests for one incarnation of a node, by calling the production handlers as a
+/// client connection does.
+public final class SimConsumerEndpoint {
+    private static final int SESSIONS_MAX = 1_000;
+    private static final int RESPONSE_BYTES_MAX = 55 << 20;
+    private static final InetSocketAddress ADDRESS =
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 9092);
+
+    private final RequestHandler<FetchRequestData, FetchResponseData> fetchHandler;
+    private final ListOffsetsHandler listOffsetsHandler;
+    private final ClientConnection connection;
+
+    /// @param scheduler schedules tasks on the node's local clock
+    SimConsumerEndpoint(
+            ReplicaManager partitions,
+            Clock clock,
+            FetchJob.Scheduler scheduler,
+            MetadataStore metadata,
+            MutationHooks hooks) {
+        var production =
+                new FetchHandler(
+                        partitions,
+                        new MetadataAccess(metadata, MetadataPropagation.singleNode()),
+                        new FetchSessionCache(SESSIONS_MAX, clock),
+                        NodeAddresses.advertised(partitions.nodeId()),
+                        RESPONSE_BYTES_MAX,
+                        ReadReplicaSelector.SAME_RACK,
+                        ReadableTopics.ALL);
+        fetchHandler = hooks.fetchHandler(production);
+        listOffsetsHandler = new ListOffsetsHandler(partitions);
+        connection = new OpenConnection(scheduler);
+    }
+
+    /// @param reply receives a response whose records are copied to memory, as they would be after
+    ///     a network transfer
+    public void fetch(FetchRequestData request, short version, Consumer<FetchResponseData> reply) {
+        // Serialization drops the fields that the version lacks, such as topic names from version
+        // 13.
+        var serialized = MessageUtil.toByteBufferAccessor(request, version);
+        handle(
+                fetchHandler,
+                new FetchRequestData(serialized, version),
+                version,
+                response -> reply.accept(withCopiedRecords(response)));
+    }
+
+    public void listOffsets(
+            ListOffsetsRequestData request,
+            short version,
+            Consumer<ListOffsetsResponseData> reply) {
+        handle(listOffsetsHandler, request, version, reply);
+    }
+
+    private <Q extends ApiMessage, S extends ApiMessage> void handle(
+            RequestHandler<Q, S> handler, Q request, short version, Consumer<S> reply) {
+        var context = new RequestContext(handler.key(), version, 1, "simulated", connection);
+        var _ =
+                handler.handle(context, request)
+                        .exceptionally(failure ->
+                                handler.errorResponse(
+                                        request, Errors.UNKNOWN_SERVER_ERROR, failure.toString()))
+                        .thenAccept(reply);
+    }
+
+    private static FetchResponseData withCopiedRecords(FetchResponseData response) {
+        for (var topic : response.responses()) {
+            for (var partition : topic.partitions()) {
+                if (partition.records() instanceof RecordPayload payload) {
+                    var bytes = ByteBuffer.allocate(payload.sizeInBytes());
+                    payload.readFully(bytes);
+                    payload.release();
+                    partition.setRecords(MemoryRecords.readableRecords(bytes.flip()));
+                }
+            }
+        }
+        return response;
+    }
+
+    /// A connection that never closes. A client ignores the response to a request that has timed
+    /// out.
+    private record OpenConnection(FetchJob.Scheduler scheduler) implements ClientConnection {
+        @Override
+        public String listener() {
+            return "PLAINTEXT";
+        }
+
+        @Override
+        public InetSocketAddress clientAddress() {
+            return ADDRESS;
+        }
+
+        @Override
+        public InetSocketAddress localAddress() {
+            return ADDRESS;
+        }
+
+        @Override
+        public Executor eventLoop() {
+            return Runnable::run;
+        }
+
+        @Override
+        public Runnable schedule(long delayMs, Runnable task) {
+            return scheduler.schedule(delayMs, task);
+        }
+
+        @Override
+        public void clientSoftware(String name, String version) {
+            // Not used in the simulation.
+        }
+
+        @Override
+        public Runnable onEnd(Runnable task) {
+            return () -> {};
+        }
+
+        @Override
+        public void close() {
+            throw new IllegalStateException("a handler must not close the simulated connection");
+        }
+    }
+}

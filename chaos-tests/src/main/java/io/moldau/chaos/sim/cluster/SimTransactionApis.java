@@ -1,0 +1,215 @@
+package io.moldau.chaos.sim.cluster;
+
+import io.moldau.broker.partition.AppendJob;
+import io.moldau.broker.partition.PartitionLookup;
+import io.moldau.broker.partition.ReplicaManager;
+import io.moldau.broker.shard.Shard;
+import io.moldau.broker.txn.TransactionCoordinator;
+import io.moldau.broker.txn.TransactionLimits;
+import io.moldau.broker.txn.TxnPartitionVerifier;
+import io.moldau.chaos.sim.world.Scenario;
+import io.moldau.env.Clock;
+import io.moldau.log.AppendMode;
+import io.moldau.log.AppendResult;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.MetadataCommand.CommitOffsets;
+import io.moldau.metadata.MetadataCommand.PartitionCommit;
+import io.moldau.metadata.MetadataCommand.TopicCommits;
+import io.moldau.metadata.MetadataCommand.TxnOffsetCommit;
+import io.moldau.metadata.MetadataStore;
+import io.moldau.metadata.OffsetBlock;
+import io.moldau.metadata.Outcome;
+import io.moldau.metadata.PartitionId;
+import io.moldau.metadata.ProducerEpoch;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// Serves the requests of transactional producers on one node, using the production
+/// [TransactionCoordinator] and [TxnPartitionVerifier] over simulated partitions and metadata.
+public final class SimTransactionApis {
+    private final ReplicaManager partitions;
+    private final MetadataStore metadata;
+    private final Clock clock;
+    private final TransactionCoordinator coordinator;
+    private final TxnPartitionVerifier verifier;
+    private final LongSupplier appliedIndex;
+    private final Runnable drive;
+
+    /// @param appliedIndex supplies the node's applied index in the metadata log
+    /// @param drive runs the node's due tasks
+    SimTransactionApis(
+            ReplicaManager partitions,
+            MetadataStore metadata,
+            TransactionLimits limits,
+            Shard shard,
+            Clock clock,
+            LongSupplier appliedIndex,
+            Runnable drive) {
+        this.appliedIndex = appliedIndex;
+        this.partitions = partitions;
+        this.metadata = metadata;
+        this.clock = clock;
+        this.drive = drive;
+        coordinator = new TransactionCoordinator(metadata, partitions, () -> limits, shard, clock);
+        verifier = new TxnPartitionVerifier(coordinator);
+        coordinator.start();
+    }
+
+    void onPublished(ClusterImage before, ClusterImage after) {
+        coordinator.onImageChanged(before, after);
+    }
+
+    public void initProducerId(String transactionalId, int timeoutMs, Consumer<@Nullable Outcome> reply) {
+        respond(coordinator.initProducer(transactionalId, timeoutMs, null), reply);
+    }
+
+    /// Returns whether this node's `ListTransactions` response shows an open transaction for the
+    /// ID.
+    public boolean listsAsOpen(String transactionalId) {
+        return coordinator.ownedTransactions().stream()
+                .anyMatch(transaction ->
+                        transaction.transactionalId().equals(transactionalId) && transaction.open() != null);
+    }
+
+    public void endTransaction(
+            String transactionalId,
+            ProducerEpoch producer,
+            boolean isCommit,
+            Consumer<@Nullable Outcome> reply) {
+        respond(coordinator.end(transactionalId, producer, isCommit, true), reply);
+    }
+
+    /// Adds an offset for every partition of the topic to the transaction, as the `TxnOffsetCommit`
+    /// handler does for a group without members.
+    public void commitOffsets(
+            String transactionalId,
+            ProducerEpoch producer,
+            String group,
+            long offset,
+            Consumer<@Nullable Outcome> reply) {
+        long nowMs = clock.wallMs();
+        var topic = partitions.image().topic(Scenario.TOPIC);
+        var commits =
+                IntStream.range(0, topic.partitions().size())
+                        .mapToObj(partition -> new PartitionCommit(partition, offset, -1, ""))
+                        .toList();
+        var commit =
+                new CommitOffsets(
+                        group,
+                        nowMs,
+                        -1,
+                        List.of(new TopicCommits(topic.id(), Scenario.TOPIC, commits)),
+                        MetadataCommand.ANY_COORDINATOR);
+        respond(
+                coordinator
+                        .whenMayBegin(transactionalId, producer)
+                        .thenCompose(_ ->
+                                metadata.submit(
+                                        new TxnOffsetCommit(
+                                                transactionalId,
+                                                producer,
+                                                true,
+                                                OffsetBlock.of(commit),
+                                                nowMs))),
+                reply);
+    }
+
+    /// The committed offsets of a group.
+    ///
+    /// @param offsets the offset of each partition, or -1 if it has none
+    /// @param unstable whether an open transaction has pending offsets for the group
+    /// @param index the node's applied index in the metadata log
+    public record FetchedOffsets(List<Long> offsets, boolean unstable, long index) {}
+
+    /// Fetches a group's offsets as the `OffsetFetch` handler does.
+    public void fetchOffsets(String group, Consumer<FetchedOffsets> reply) {
+        var _ =
+                metadata.barrier()
+                        .thenAccept(_ -> {
+                            var image = metadata.image();
+                            var committedOffsets = metadata.offsets();
+                            int count = image.topic(Scenario.TOPIC).partitions().size();
+                            var offsets =
+                                    IntStream.range(0, count)
+                                            .mapToObj(index -> committedOffsets.get(group, Scenario.TOPIC, index))
+                                            .map(committed -> committed == null ? -1L : committed.offset())
+                                            .toList();
+                            boolean unstable = !image.transactions().unstablePartitions(group).isEmpty();
+                            reply.accept(new FetchedOffsets(offsets, unstable, appliedIndex.getAsLong()));
+                        });
+        drive.run();
+    }
+
+    /// Replies with the outcome, or with null if it is unknown.
+    private void respond(CompletableFuture<Outcome> future, Consumer<@Nullable Outcome> reply) {
+        var _ = future.whenComplete((outcome, _) -> reply.accept(outcome));
+        drive.run();
+    }
+
+    /// Appends a batch as the `Produce` handler does for clients of Kafka 4.0 and later.
+    public void append(
+            String transactionalId,
+            ProducerEpoch producer,
+            PartitionId id,
+            ByteBuffer batch,
+            int timeoutMs,
+            Consumer<Errors> reply) {
+        var lookup = partitions.findLeader(id.topicId(), id.partition(), -1);
+        if (lookup instanceof PartitionLookup.Unavailable(var error, _, _)) {
+            reply.accept(error);
+            return;
+        }
+        var _ =
+                verifier.verify(
+                                transactionalId,
+                                producer,
+                                List.of(id),
+                                true,
+                                error ->
+                                        error == Errors.NONE
+                                                ? append(
+                                                        new AppendJob.Item(lookup, batch),
+                                                        timeoutMs)
+                                                : CompletableFuture.completedFuture(error))
+                        .thenAccept(reply);
+        drive.run();
+    }
+
+    /// Appends the first batch of a transaction without a command if the partition is expected, as
+    /// the release of feature level 4 does. There is no response.
+    public void appendAsLevel4(ProducerEpoch producer, PartitionId id, ByteBuffer batch) {
+        var image = partitions.image();
+        if (image.featureLevel() == 4
+                && image.transactions().expects(producer, id)
+                && partitions.findLeader(id.topicId(), id.partition(), -1)
+                        instanceof PartitionLookup.Found(var partition)
+                && partition.replica().isLeader()) {
+            var _ =
+                    partition.<@Nullable AppendResult>query(
+                            log ->
+                                    log.transactions().openEpochOf(producer.producerId()) < 0
+                                            ? partition
+                                                    .replica()
+                                                    .append(batch, AppendMode.TRANSACTION)
+                                            : null,
+                            null);
+            drive.run();
+        }
+    }
+
+    private static CompletableFuture<Errors> append(AppendJob.Item item, int timeoutMs) {
+        return new AppendJob(List.of(item), true, timeoutMs)
+                .start()
+                .thenApply(items ->
+                        items.getFirst().result() instanceof AppendResult.Rejected rejected
+                                ? rejected.error()
+                                : Errors.NONE);
+    }
+}

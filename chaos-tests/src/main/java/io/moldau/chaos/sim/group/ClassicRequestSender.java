@@ -1,0 +1,148 @@
+package io.moldau.chaos.sim.group;
+
+import com.google.protobuf.ByteString;
+import io.moldau.broker.group.Caller;
+import io.moldau.broker.group.GroupEvent;
+import io.moldau.broker.group.GroupEvent.LeavingMember;
+import io.moldau.broker.group.GroupResponse;
+import io.moldau.broker.group.GroupResponse.HeartbeatResult;
+import io.moldau.broker.group.GroupResponse.JoinGroupResult;
+import io.moldau.broker.group.GroupResponse.LeaveGroupResult;
+import io.moldau.broker.group.GroupResponse.SyncGroupResult;
+import io.moldau.chaos.sim.group.SimGroupCoordinator.EpochState;
+import io.moldau.chaos.sim.world.InvariantViolation;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Sends the `JoinGroup`, `SyncGroup`, `ConsumerHeartbeat` and `LeaveGroup` requests of a classic protocol
+/// member.
+final class ClassicRequestSender {
+    static final String PROTOCOL = "range";
+    private static final String PROTOCOL_TYPE = "consumer";
+    private static final long TIMEOUT_MS = CoordinatorConnector.TIMEOUT_MS;
+
+    private final SimGroup<?> group;
+    private final SimGroupMember member;
+    private int memberIdCounter;
+
+    ClassicRequestSender(SimGroup<?> group, SimGroupMember member) {
+        this.group = group;
+        this.member = member;
+    }
+
+    InvariantViolation unexpected(Errors error) {
+        return group.unexpected(member.processName(), error);
+    }
+
+    void join(List<GroupEvent.Protocol> protocols, Consumer<JoinGroupResult> callback) {
+        var id = member.processName() + "-" + ++memberIdCounter;
+        var memberId = member.memberId();
+        send(
+                new ClassicRequestInfo<>(
+                        JoinGroupResult.class, memberId, -1, group.timeouts().rebalanceTimeoutMs() + TIMEOUT_MS),
+                caller ->
+                        group.cluster()
+                                .hooks()
+                                .join(
+                                        new GroupEvent.Join(
+                                                caller,
+                                                memberId,
+                                                id,
+                                                member.instanceId(),
+                                                "client",
+                                                "/127.0.0.1",
+                                                group.timeouts().sessionTimeoutMs(),
+                                                group.timeouts().rebalanceTimeoutMs(),
+                                                PROTOCOL_TYPE,
+                                                protocols,
+                                                true,
+                                                true,
+                                                "")),
+                error -> joinErrorResponse(error, memberId),
+                callback);
+    }
+
+    private static JoinGroupResult joinErrorResponse(Errors error, String memberId) {
+        return new JoinGroupResult(
+                error, memberId, -1, Optional.empty(), Optional.empty(), "", false, List.of());
+    }
+
+    void sync(Map<String, ByteString> assignments, Consumer<SyncGroupResult> callback) {
+        int generation = member.generation();
+        var memberId = member.memberId();
+        send(
+                new ClassicRequestInfo<>(
+                        SyncGroupResult.class,
+                        memberId,
+                        generation,
+                        group.timeouts().rebalanceTimeoutMs() + TIMEOUT_MS),
+                caller ->
+                        new GroupEvent.Sync(
+                                caller,
+                                memberId,
+                                member.instanceId(),
+                                generation,
+                                Optional.of(PROTOCOL_TYPE),
+                                Optional.of(PROTOCOL),
+                                assignments),
+                error -> new SyncGroupResult(error, Optional.empty(), Optional.empty(), ByteString.EMPTY),
+                callback);
+    }
+
+    void heartbeat(Consumer<Errors> callback) {
+        int generation = member.generation();
+        var memberId = member.memberId();
+        send(
+                new ClassicRequestInfo<>(HeartbeatResult.class, memberId, generation, TIMEOUT_MS),
+                caller -> new GroupEvent.Heartbeat(caller, memberId, member.instanceId(), generation),
+                HeartbeatResult::new,
+                result -> callback.accept(result.error()));
+    }
+
+    /// Sends a leave request and ignores the response.
+    void leave() {
+        var leavingMember = new LeavingMember(member.memberId(), member.instanceId(), "");
+        send(
+                new ClassicRequestInfo<>(LeaveGroupResult.class, member.memberId(), -1, TIMEOUT_MS),
+                caller -> new GroupEvent.Leave(caller, List.of(leavingMember)),
+                _ -> new LeaveGroupResult(List.of()),
+                _ -> {});
+    }
+
+    private <A extends GroupResponse> void send(
+            ClassicRequestInfo<A> requestInfo,
+            Function<Caller, GroupEvent> event,
+            Function<Errors, A> errorResponse,
+            Consumer<A> callback) {
+        var connection = member.connector.connection();
+        if (connection == null) {
+            return;
+        }
+        var pending = member.connector.trackRequest(connection, requestInfo.timeoutMs());
+        connection.sendRequest(() -> {
+            var coordinator = group.coordinator(connection.node());
+            BiConsumer<A, EpochState> respond =
+                    (response, epochState) -> {
+                        group.onClassicResponse(coordinator, epochState, member, requestInfo, response);
+                        member.connector.deliverResponse(connection, pending, () -> callback.accept(response));
+                    };
+            group.onClassicRequest(coordinator, requestInfo.type());
+            coordinator.<A>call(
+                    group.name(),
+                    groupCoordinator -> groupCoordinator.handleClassicRequest(group.name(), requestInfo.type(), event),
+                    respond,
+                    failure -> respond.accept(errorResponse.apply(error(failure)), null));
+        });
+    }
+
+    static Errors error(Throwable failure) {
+        return Errors.forException(
+                failure instanceof CompletionException ? failure.getCause() : failure);
+    }
+}

@@ -1,0 +1,105 @@
+package io.moldau.chaos.sim.group;
+
+import io.moldau.broker.group.consumer.ConsumerHeartbeat;
+import io.moldau.broker.group.consumer.ConsumerHeartbeatResult;
+import io.moldau.chaos.sim.group.SimGroupCoordinator.EpochState;
+import io.moldau.metadata.PartitionId;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// Sends the `ConsumerGroupHeartbeat` requests (KIP-848) of one member. Like Kafka's clients, it
+/// sends all fields in the first request and after an error, and otherwise only the fields that
+/// have changed.
+final class ConsumerHeartbeatSender {
+    private final SimGroup<?> group;
+    private final SimGroupMember member;
+
+    /// The owned partitions that were last sent, or null if the next request must contain all
+    /// fields.
+    private @Nullable Set<PartitionId> sentOwned;
+
+    ConsumerHeartbeatSender(SimGroup<?> group, SimGroupMember member) {
+        this.group = group;
+        this.member = member;
+    }
+
+    void resetSentFields() {
+        sentOwned = null;
+    }
+
+    void heartbeat(Set<PartitionId> owned, Consumer<ConsumerHeartbeatResult> callback) {
+        var ownedNow = Set.copyOf(owned);
+        boolean sendsAllFields = sentOwned == null;
+        boolean sendsOwned = sendsAllFields || !ownedNow.equals(sentOwned);
+        sentOwned = ownedNow;
+        send(
+                new ConsumerHeartbeat(
+                        member.memberId(),
+                        member.generation(),
+                        member.instanceId(),
+                        Optional.empty(),
+                        sendsAllFields ? group.timeouts().rebalanceTimeoutMs() : -1,
+                        sendsAllFields ? Optional.of(SimCooperativeAssignor.TOPICS) : Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        sendsOwned ? Optional.of(ownedNow) : Optional.empty(),
+                        "client",
+                        "/127.0.0.1"),
+                callback);
+    }
+
+    /// @param epoch the member epoch that indicates a permanent or a temporary leave
+    void leave(int epoch) {
+        send(
+                new ConsumerHeartbeat(
+                        member.memberId(),
+                        epoch,
+                        member.instanceId(),
+                        Optional.empty(),
+                        -1,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        "client",
+                        "/127.0.0.1"),
+                _ -> {});
+    }
+
+    private void send(ConsumerHeartbeat request, Consumer<ConsumerHeartbeatResult> callback) {
+        var connection = member.connector.connection();
+        if (connection == null) {
+            return;
+        }
+        var pending = member.connector.trackRequest(connection, CoordinatorConnector.TIMEOUT_MS);
+        connection.sendRequest(() -> {
+            var coordinator = group.coordinator(connection.node());
+            BiConsumer<ConsumerHeartbeatResult, EpochState> respond =
+                    (response, epochState) -> {
+                        if (request.memberEpoch() > 0) {
+                            group.onMemberResponse(
+                                    coordinator,
+                                    epochState,
+                                    request.memberId(),
+                                    request.memberEpoch(),
+                                    response.error());
+                        }
+                        member.connector.deliverResponse(connection, pending, () -> callback.accept(response));
+                    };
+            var received = group.cluster().hooks().heartbeat(request);
+            coordinator.<ConsumerHeartbeatResult>call(
+                    group.name(),
+                    groupCoordinator -> groupCoordinator.heartbeat(group.name(), received),
+                    respond,
+                    failure -> respond.accept(errorResponse(ClassicRequestSender.error(failure)), null));
+        });
+    }
+
+    private static ConsumerHeartbeatResult errorResponse(Errors error) {
+        return new ConsumerHeartbeatResult(error, "", "", 0, 0, Optional.empty());
+    }
+}

@@ -1,0 +1,103 @@
+package io.moldau.chaos.sim.group;
+
+import io.moldau.broker.coordinator.CoordinatorPartition;
+import io.moldau.chaos.sim.cluster.SimCluster;
+import io.moldau.chaos.sim.world.SimRandom;
+import org.jspecify.annotations.Nullable;
+
+/// Manages a member's single connection to its coordinator. A request timeout closes the
+/// connection.
+final class CoordinatorConnector {
+    static final long TIMEOUT_MS = 300;
+
+    private final String group;
+    private final Client member;
+    private final SimCluster cluster;
+    private final SimRandom random;
+    private @Nullable SimClientConnection connection;
+
+    CoordinatorConnector(String group, Client member, SimCluster cluster, SimRandom random) {
+        this.group = group;
+        this.member = member;
+        this.cluster = cluster;
+        this.random = random;
+    }
+
+    @Nullable SimClientConnection connection() {
+        return connection;
+    }
+
+    /// Returns true if the member is connected. If it is not, first connects to the coordinator
+    /// that a random node reports, which may be stale.
+    boolean ensureConnected() {
+        return (connection != null && connection.isOpen()) || connect();
+    }
+
+    private boolean connect() {
+        close();
+        var bootstrapNode = cluster.node(1 + random.below(cluster.scenario().nodes()));
+        if (!bootstrapNode.isAlive()) {
+            return false;
+        }
+        var coordinatorPartition = CoordinatorPartition.of(group, bootstrapNode.image()).orElseThrow();
+        if (coordinatorPartition.node() < 1 || !cluster.node(coordinatorPartition.node()).isAlive()) {
+            return false;
+        }
+        connection = new SimClientConnection(cluster, cluster.node(coordinatorPartition.node()));
+        return true;
+    }
+
+    void close() {
+        if (connection != null) {
+            connection.close();
+            connection = null;
+            member.onDisconnected();
+        }
+    }
+
+    /// Delivers a response to the member. If the member is paused and the connection closes before
+    /// it resumes, the response is lost.
+    void deliverResponse(SimClientConnection requestConnection, PendingRequest pending, Runnable action) {
+        requestConnection.sendResponse(() ->
+                member.runWhenResumed(() -> {
+                    if (requestConnection.isOpen()) {
+                        pending.complete(action);
+                    }
+                }));
+    }
+
+    PendingRequest trackRequest(SimClientConnection requestConnection, long timeoutMs) {
+        var pending = new PendingRequest();
+        cluster.scheduler().schedule(timeoutMs, () -> member.runWhenResumed(() -> onTimeout(requestConnection, pending)));
+        return pending;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Compares connection identity.
+    private void onTimeout(SimClientConnection requestConnection, PendingRequest pending) {
+        if (!pending.isDone && requestConnection == connection) {
+            close();
+        }
+    }
+
+    /// The member that owns the connection.
+    interface Client {
+        /// Runs the action as soon as the process is not paused. The action is dropped if the
+        /// process has stopped.
+        void runWhenResumed(Runnable action);
+
+        /// Called when the connection has closed. In-flight requests receive no response.
+        void onDisconnected();
+    }
+
+    /// An in-flight request.
+    static final class PendingRequest {
+        private boolean isDone;
+
+        private void complete(Runnable action) {
+            if (!isDone) {
+                isDone = true;
+                action.run();
+            }
+        }
+    }
+}

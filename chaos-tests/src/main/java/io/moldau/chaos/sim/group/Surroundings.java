@@ -1,8 +1,0 @@
-package io.moldau.chaos.sim.group;
-
-import io.moldau.chaos.sim.cluster.SimCluster;
-
-/// The group and cluster that a simulated member belongs to.
-///
-/// @param group the group ID
-record Surroundings(String group, SimCluster cluster, Pace pace) {}

@@ -1,0 +1,287 @@
+package io.moldau.chaos.sim.invariant;
+
+import static io.moldau.chaos.sim.world.InvariantViolation.require;
+
+import io.moldau.chaos.sim.disk.SimRecords;
+import io.moldau.chaos.sim.world.Scenario;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import org.apache.kafka.common.Uuid;
+
+/// Models one partition: all records that were ever committed, and the acknowledgements that
+/// clients received.
+final class CommittedRecordModel {
+    private final int partition;
+    private final Scenario scenario;
+    private final Map<Long, Long> acknowledged = new HashMap<>();
+    private final Map<ReplicaView, Long> checkedTo = new HashMap<>();
+    private long[] committed = new long[4096];
+    private int[] epochs = new int[4096];
+    private int committedEnd;
+    private long requestedDeletionEnd;
+    private long acknowledgedDeletionEnd;
+    private Uuid topicId;
+    private int uncleanEpoch;
+    private boolean awaitingUncleanLeader;
+
+    CommittedRecordModel(int partition, Scenario scenario, Uuid topicId) {
+        this.partition = partition;
+        this.scenario = scenario;
+        this.topicId = topicId;
+    }
+
+    Uuid topicId() {
+        return topicId;
+    }
+
+    int committedEnd() {
+        return committedEnd;
+    }
+
+    int acknowledgedRecords() {
+        return acknowledged.size();
+    }
+
+    /// Resets the model for a newly created topic.
+    void reset(Uuid newTopicId) {
+        topicId = newTopicId;
+        committedEnd = 0;
+        requestedDeletionEnd = 0;
+        acknowledgedDeletionEnd = 0;
+        uncleanEpoch = 0;
+        awaitingUncleanLeader = false;
+        acknowledged.clear();
+        checkedTo.clear();
+    }
+
+    /// Called after an unclean election. The new leader's log becomes authoritative once that
+    /// leader is active.
+    void onUncleanElection(int leaderEpoch) {
+        uncleanEpoch = leaderEpoch;
+        awaitingUncleanLeader = true;
+    }
+
+    /// Returns whether the records that survived an unclean election are still unknown.
+    boolean isAwaitingUncleanLeader() {
+        return awaitingUncleanLeader;
+    }
+
+    /// Returns false for a replica of a deleted topic, or in an epoch before the last unclean
+    /// election. The state of such a replica is not checked.
+    boolean isChecked(ReplicaView replica) {
+        return replica.hasCurrentTopicId() && !awaitingUncleanLeader && replica.leaderEpoch() >= uncleanEpoch;
+    }
+
+    /// Makes the next check cover the replica's whole log, because its data on disk may have
+    /// changed.
+    void resetCheckedOffset(ReplicaView replica) {
+        checkedTo.remove(replica);
+    }
+
+    /// Checks the replica's records below `offset`, and returns whether the committed end offset
+    /// advanced.
+    boolean commit(ReplicaView replica, long offset) {
+        long from = Math.max(replica.logStartOffset(), checkedTo.getOrDefault(replica, 0L));
+        for (long recordOffset = Math.min(from, offset); recordOffset < offset; recordOffset++) {
+            if (recordOffset >= replica.logStartOffset()) {
+                checkRecord(replica, (int) recordOffset);
+            }
+        }
+        checkedTo.put(replica, offset);
+        if (offset <= committedEnd) {
+            return false;
+        }
+        committedEnd = (int) offset;
+        return true;
+    }
+
+    void checkRecord(ReplicaView replica, int recordOffset) {
+        if (isUncheckable(recordOffset)) {
+            return;
+        }
+        long record = replica.record(recordOffset);
+        int epoch = replica.epoch(recordOffset);
+        if (record == LogContentCache.UNREADABLE && recordOffset < committedEnd && committed[recordOffset] != LogContentCache.UNREADABLE) {
+            return; // A reader detects the corruption and uses another replica.
+        }
+        if (recordOffset >= committedEnd || committed[recordOffset] == LogContentCache.UNREADABLE) {
+            if (recordOffset >= committed.length) {
+                committed = Arrays.copyOf(committed, recordOffset * 2);
+                epochs = Arrays.copyOf(epochs, recordOffset * 2);
+            }
+            committed[recordOffset] = record;
+            epochs[recordOffset] = epoch;
+            return;
+        }
+        require(
+                committed[recordOffset] == record && epochs[recordOffset] == epoch,
+                "committed offset %s of partition %s changed from record %x of epoch %s to %x of epoch %s on node %s",
+                recordOffset,
+                partition,
+                committed[recordOffset],
+                epochs[recordOffset],
+                record,
+                epoch,
+                replica.nodeId());
+    }
+
+    /// Returns true below the log start offset of an uncleanly elected leader, where its records
+    /// are unknown.
+    private boolean isUncheckable(long recordOffset) {
+        return uncleanEpoch > 0 && recordOffset < requestedDeletionEnd;
+    }
+
+    /// Returns whether truncating the replica to `recordOffset` would remove a committed record.
+    boolean hasCommitted(ReplicaView replica, long recordOffset) {
+        return recordOffset < Math.min(committedEnd, replica.logEndOffset())
+                && !isUncheckable(recordOffset)
+                && committed[(int) recordOffset] == replica.record(recordOffset)
+                && epochs[(int) recordOffset] == replica.epoch(recordOffset);
+    }
+
+    /// Called when a client or retention requests the deletion of the records below `offset`.
+    void onDeletion(long offset) {
+        requestedDeletionEnd = Math.max(requestedDeletionEnd, offset);
+    }
+
+    /// Called when the deletion of the records below `offset` has been acknowledged.
+    void onDeletionAcknowledged(long offset) {
+        acknowledgedDeletionEnd = Math.max(acknowledgedDeletionEnd, offset);
+    }
+
+    /// Makes the log of an uncleanly elected leader authoritative, and discards the committed
+    /// records that it lacks.
+    void adoptLeaderLog(ReplicaView leader) {
+        awaitingUncleanLeader = false;
+        int end = (int) Math.min(committedEnd, leader.logStartOffset());
+        while (end < Math.min(committedEnd, leader.logEndOffset()) && matchesCommitted(leader, end)) {
+            end++;
+        }
+        int kept = end;
+        committedEnd = kept;
+        requestedDeletionEnd = Math.max(requestedDeletionEnd, leader.logStartOffset());
+        acknowledgedDeletionEnd = 0;
+        acknowledged.values().removeIf(offset -> offset >= kept);
+        checkedTo.clear();
+    }
+
+    private boolean matchesCommitted(ReplicaView leader, int recordOffset) {
+        long record = leader.record(recordOffset);
+        return record == LogContentCache.UNREADABLE
+                || (record == committed[recordOffset] && leader.epoch(recordOffset) == epochs[recordOffset]);
+    }
+
+    /// Checks that a leader has all committed records, and none whose deletion was acknowledged.
+    void checkLeaderCompleteness(ReplicaView leader) {
+        require(
+                leader.logStartOffset() >= acknowledgedDeletionEnd,
+                "deleted records reappeared: node %s leads partition %s with log start offset %s, but a deletion up to %s was acknowledged",
+                leader.nodeId(),
+                partition,
+                leader.logStartOffset(),
+                acknowledgedDeletionEnd);
+        require(
+                leader.logStartOffset() <= requestedDeletionEnd,
+                "acknowledged record missing: node %s leads partition %s with log start offset %s, but records were deleted only up to %s",
+                leader.nodeId(),
+                partition,
+                leader.logStartOffset(),
+                requestedDeletionEnd);
+        require(
+                leader.logEndOffset() >= committedEnd,
+                "acknowledged record missing: node %s leads partition %s with log end offset %s, but records are committed up to %s",
+                leader.nodeId(),
+                partition,
+                leader.logEndOffset(),
+                committedEnd);
+        for (int recordOffset = (int) leader.logStartOffset(); recordOffset < committedEnd; recordOffset++) {
+            checkRecord(leader, recordOffset);
+        }
+    }
+
+    // ---- responses to clients ----
+
+    void onAcknowledged(Uuid responseTopicId, long record, long offset) {
+        boolean isCommitted = offset >= 0 && offset < committedEnd && committed[(int) offset] == record;
+        boolean isExempt = !responseTopicId.equals(topicId) || (!isCommitted && scenario.allowsUncleanElections());
+        if (isExempt) {
+            return;
+        }
+        require(
+                offset >= 0 && offset < committedEnd,
+                "record %x was acknowledged at offset %s, but records are committed only up to %s",
+                record,
+                offset,
+                committedEnd);
+        long expected = committed[(int) offset];
+        require(
+                expected == record || expected == LogContentCache.UNREADABLE,
+                "record %x was acknowledged at offset %s, which holds record %x",
+                record,
+                offset,
+                expected);
+        acknowledged.put(record, offset);
+    }
+
+    void onRead(Uuid responseTopicId, long offset, long record) {
+        if (!responseTopicId.equals(topicId) || scenario.allowsUncleanElections()) {
+            return;
+        }
+        require(
+                offset < committedEnd,
+                "record %x was fetched at offset %s of partition %s, but records are committed only up to %s",
+                record,
+                offset,
+                partition,
+                committedEnd);
+        long expected = committed[(int) offset];
+        require(
+                expected == record || expected == LogContentCache.UNREADABLE,
+                "record %x was fetched at offset %s of partition %s, which holds record %x",
+                record,
+                offset,
+                partition,
+                expected);
+    }
+
+    void onOutOfRange(Uuid responseTopicId, long offset) {
+        require(
+                !responseTopicId.equals(topicId)
+                        || scenario.allowsUncleanElections()
+                        || offset < requestedDeletionEnd
+                        || offset > committedEnd,
+                "a fetch at offset %s of partition %s was out of range, but offsets %s to %s exist",
+                offset,
+                partition,
+                requestedDeletionEnd,
+                committedEnd);
+    }
+
+    /// The final check: no idempotent record is duplicated, and each acknowledged record is at its
+    /// acknowledged offset.
+    void checkExactlyOnce() {
+        var seen = new HashMap<Long, Long>();
+        for (long recordOffset = 0; recordOffset < committedEnd; recordOffset++) {
+            long record = committed[(int) recordOffset];
+            var before = seen.put(record, recordOffset);
+            require(
+                    before == null || !mustBeUnique(record),
+                    "record %x is duplicated at offsets %s and %s of partition %s",
+                    record,
+                    before,
+                    recordOffset,
+                    partition);
+        }
+        acknowledged.forEach((record, offset) ->
+                require(
+                        committed[offset.intValue()] == record,
+                        "acknowledged record missing: %x at offset %s",
+                        record,
+                        offset));
+    }
+
+    private boolean mustBeUnique(long record) {
+        return SimRecords.isIdempotent(record) && !scenario.mayLoseProducerState();
+    }
+}

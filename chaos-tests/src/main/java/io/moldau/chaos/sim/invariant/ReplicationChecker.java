@@ -1,0 +1,313 @@
+package io.moldau.chaos.sim.invariant;
+
+import static io.moldau.chaos.sim.world.InvariantViolation.require;
+
+import io.moldau.chaos.sim.world.EventScheduler;
+import io.moldau.chaos.sim.world.Scenario;
+import io.moldau.chaos.sim.world.SimContext;
+import io.moldau.chaos.sim.world.SimLogLayout;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.MetadataCommand.AlterPartition;
+import io.moldau.metadata.NodeImage;
+import io.moldau.metadata.PartitionImage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+
+/// Tracks all committed records, and checks these invariants after each event:
+///
+/// - The record at a committed offset never changes, on any replica.
+/// - A new leader has all committed records, and so does every replica that is eligible for
+///   election.
+/// - No replica truncates committed records.
+/// - The ISR is a subset of the assigned replicas. Node epochs, leader epochs and partition epochs
+///   never decrease.
+/// - A record that was acknowledged to a producer is committed exactly once.
+public final class ReplicationChecker implements ReplicaView.Listener {
+    private final Scenario scenario;
+    private final EventScheduler scheduler;
+    private final SimLogLayout layout;
+    private final ReplicaLookup replicaLookup;
+    private final List<CommittedRecordModel> models = new ArrayList<>();
+    private Consumer<ClusterImage> listener = _ -> {};
+    private ClusterImage latestImage;
+
+    /// Looks up a replica on a node.
+    @FunctionalInterface
+    public interface ReplicaLookup {
+        /// Returns the replica, or null unless the node is running in the incarnation that is
+        /// registered in the metadata.
+        @Nullable ReplicaView of(NodeImage node, int partition);
+    }
+
+    public ReplicationChecker(SimContext context, SimLogLayout layout, ClusterImage initialImage, ReplicaLookup replicaLookup) {
+        scenario = context.scenario();
+        scheduler = context.scheduler();
+        this.layout = layout;
+        this.replicaLookup = replicaLookup;
+        latestImage = initialImage;
+        for (int i = 0; i < scenario.logCount(); i++) {
+            models.add(new CommittedRecordModel(i, scenario, initialImage.topic(layout.topicOf(i)).id()));
+        }
+    }
+
+    private CommittedRecordModel model(ReplicaView replica) {
+        return models.get(replica.partition());
+    }
+
+    // ---- replica events ----
+
+    @Override
+    public void onLogChanged(ReplicaView replica) {
+        model(replica).resetCheckedOffset(replica);
+    }
+
+    @Override
+    public void onCommitted(ReplicaView replica, long offset) {
+        int partition = replica.partition();
+        scheduler.recordEvent(
+                7,
+                replica.nodeId(),
+                partition,
+                offset,
+                () ->
+                        "node %s advances the high watermark of partition %s to %s"
+                                .formatted(replica.nodeId(), partition, offset));
+        require(
+                offset <= replica.logEndOffset(),
+                "node %s has high watermark %s, which exceeds its log end offset %s",
+                replica.nodeId(),
+                offset,
+                replica.logEndOffset());
+        var model = model(replica);
+        if (model.isChecked(replica) && model.commit(replica, offset)) {
+            checkElectable(latestImage);
+        }
+    }
+
+    @Override
+    public void onBecomeLeader(ReplicaView replica) {
+        var model = model(replica);
+        boolean isCurrentEpoch =
+                replica.hasCurrentTopicId()
+                        && replica.leaderEpoch()
+                                == layout.partition(latestImage, replica.partition()).leaderEpoch();
+        if (!isCurrentEpoch) {
+            return;
+        }
+        if (replica.mayHaveLostRecords() && scenario.allowsUncleanElections()) {
+            // No other replica could lead, so this one leads despite its data loss.
+            model.onUncleanElection(replica.leaderEpoch());
+        }
+        if (model.isAwaitingUncleanLeader()) {
+            model.adoptLeaderLog(replica);
+        }
+        model.checkLeaderCompleteness(replica);
+    }
+
+    /// Checks a truncation. It is harmless if the replica follows a deposed leader and is in
+    /// neither the ISR nor the ELR.
+    @Override
+    public void onTruncation(ReplicaView replica, long offset) {
+        var model = model(replica);
+        var current = layout.partition(latestImage, replica.partition());
+        int id = replica.nodeId();
+        boolean mustKeepCommitted =
+                model.isChecked(replica)
+                        && (replica.leaderEpoch() == current.leaderEpoch()
+                                || current.isr().contains(id)
+                                || current.elr().contains(id));
+        long at = Math.max(offset, replica.logStartOffset());
+        require(
+                !(mustKeepCommitted && model.hasCommitted(replica, at)),
+                "node %s truncated partition %s to offset %s, but records are committed up to %s",
+                id,
+                replica.partition(),
+                offset,
+                model.committedEnd());
+    }
+
+    /// Called when a client or retention requests the deletion of the records below `offset`.
+    public void onDeletion(ReplicaView replica, long offset) {
+        model(replica).onDeletion(offset);
+    }
+
+    /// Called when this leader has acknowledged the deletion of the records below `offset`.
+    public void onDeletionAcknowledged(ReplicaView replica, Uuid topic, long offset) {
+        var model = model(replica);
+        if (topic.equals(model.topicId()) && model.isChecked(replica)) {
+            model.onDeletionAcknowledged(offset);
+        }
+    }
+
+    // ---- metadata events ----
+
+    /// @param imageListener receives each new image after it has been checked
+    public void listen(Consumer<ClusterImage> imageListener) {
+        listener = imageListener;
+    }
+
+    public void onImage(ClusterImage image, MetadataCommand command) {
+        for (int partition = 0; partition < scenario.logCount(); partition++) {
+            onPartition(partition, image, command);
+        }
+        for (var node : image.nodes().values()) {
+            var before = latestImage.node(node.id());
+            require(
+                    before == null || before.nodeEpoch() <= node.nodeEpoch(),
+                    "the node epoch of node %s decreased",
+                    node.id());
+        }
+        latestImage = image;
+        checkElectable(image);
+        listener.accept(image);
+    }
+
+    private void onPartition(int logIndex, ClusterImage image, MetadataCommand command) {
+        var topic = image.topic(layout.topicOf(logIndex));
+        if (topic == null) {
+            return; // The topic is being recreated.
+        }
+        var model = models.get(logIndex);
+        var after = layout.partition(image, logIndex);
+        if (!topic.id().equals(model.topicId())) {
+            model.reset(topic.id());
+        } else {
+            var before = layout.partition(latestImage, logIndex);
+            require(
+                    after.leaderEpoch() >= before.leaderEpoch()
+                            && after.partitionEpoch() >= before.partitionEpoch(),
+                    "the leader epoch or partition epoch of partition %s decreased",
+                    logIndex);
+            onElection(logIndex, before, after, command);
+        }
+        require(
+                after.replicas().containsAll(after.isr()),
+                "ISR %s is not a subset of the replicas %s",
+                after.isr(),
+                after.replicas());
+    }
+
+    private void onElection(
+            int logIndex, PartitionImage before, PartitionImage after, MetadataCommand command) {
+        int leader = after.leader();
+        // A replica that the leader adds to the ISR may become the leader in the same command.
+        boolean addedToIsr =
+                command instanceof AlterPartition change
+                        && change.isr().stream().anyMatch(member -> member.nodeId() == leader);
+        // If no complete replica is left, the last known leader is the best candidate (KIP-966).
+        boolean isLastKnownLeader = before.lastKnownElr().contains(leader) && !scenario.allowsUncleanElections();
+        boolean unclean =
+                leader != PartitionImage.NO_LEADER
+                        && after.leaderEpoch() > before.leaderEpoch()
+                        && !addedToIsr
+                        && !isLastKnownLeader
+                        && !before.isr().contains(leader)
+                        && !before.elr().contains(leader);
+        if (unclean) {
+            require(
+                    scenario.allowsUncleanElections(),
+                    "node %s was elected leader of partition %s, but was in neither the ISR nor the ELR",
+                    leader,
+                    logIndex);
+            models.get(logIndex).onUncleanElection(after.leaderEpoch());
+        }
+    }
+
+    /// Checks that each ISR and ELR member has all committed records, if it is running in its
+    /// registered incarnation.
+    private void checkElectable(ClusterImage image) {
+        for (int logIndex = 0; logIndex < scenario.logCount(); logIndex++) {
+            if (image.topic(layout.topicOf(logIndex)) == null || models.get(logIndex).isAwaitingUncleanLeader()) {
+                continue;
+            }
+            var partition = layout.partition(image, logIndex);
+            for (int id : partition.isr()) {
+                checkElectable(image, id, logIndex);
+            }
+            for (int id : partition.elr()) {
+                checkElectable(image, id, logIndex);
+            }
+        }
+    }
+
+    private void checkElectable(ClusterImage image, int id, int partition) {
+        var nodeImage = image.node(id);
+        var model = models.get(partition);
+        int end = model.committedEnd();
+        var replica = nodeImage == null || end == 0 ? null : replicaLookup.of(nodeImage, partition);
+        if (replica == null || replica.isOffline()) {
+            return; // An offline replica does not lead, even if it is elected.
+        }
+        require(
+                replica.hasCurrentTopicId(),
+                "node %s is eligible to lead partition %s, but does not have the current topic",
+                id,
+                partition);
+        require(
+                replica.logEndOffset() >= end,
+                "node %s is eligible to lead partition %s with log end offset %s, but records are committed up to %s",
+                id,
+                partition,
+                replica.logEndOffset(),
+                end);
+        if (end > replica.logStartOffset()) {
+            model.checkRecord(replica, end - 1);
+        }
+    }
+
+    // ---- responses to clients ----
+
+    public void onAcknowledged(int partition, Uuid topic, long record, long offset) {
+        scheduler.recordEvent(
+                9,
+                partition,
+                record,
+                offset,
+                () ->
+                        String.format(
+                                Locale.ROOT,
+                                "record %x of partition %s is acknowledged at offset %s",
+                                record,
+                                partition,
+                                offset));
+        models.get(partition).onAcknowledged(topic, record, offset);
+    }
+
+    /// Called when a consumer has received a record.
+    public void onRead(int partition, Uuid topic, long offset, long record) {
+        models.get(partition).onRead(topic, offset, record);
+    }
+
+    /// Called when a consumer has received `OFFSET_OUT_OF_RANGE` for `offset`.
+    public void onOutOfRange(int partition, Uuid topic, long offset) {
+        models.get(partition).onOutOfRange(topic, offset);
+    }
+
+    public int acknowledgedRecords() {
+        return models.stream().mapToInt(CommittedRecordModel::acknowledgedRecords).sum();
+    }
+
+    // ---- final checks ----
+
+    /// Checks that no idempotent record is duplicated, and that each acknowledged record is at its
+    /// acknowledged offset.
+    public void checkExactlyOnce(int partition) {
+        models.get(partition).checkExactlyOnce();
+    }
+
+    /// Checks that the log on disk contains the records that were written to it.
+    public void checkDisk(ReplicaView replica) {
+        var mismatch = replica.diskMismatch();
+        require(
+                mismatch == null,
+                "node %s, partition %s: the log on disk differs: %s",
+                replica.nodeId(),
+                replica.partition(),
+                mismatch);
+    }
+}

@@ -1,0 +1,228 @@
+package io.moldau.chaos.sim.metadata;
+
+import io.moldau.chaos.sim.world.EventScheduler;
+import io.moldau.chaos.sim.world.FaultCounts;
+import io.moldau.chaos.sim.world.Scenario;
+import io.moldau.chaos.sim.world.SimContext;
+import io.moldau.chaos.sim.world.SimFault;
+import io.moldau.chaos.sim.world.SimRandom;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.MetadataCommand.ChangeConsumerGroup;
+import io.moldau.metadata.MetadataCommand.CommitBlock;
+import io.moldau.metadata.MetadataCommand.CommitOffsets;
+import io.moldau.metadata.MetadataCommand.DeleteGroup;
+import io.moldau.metadata.MetadataCommand.DeleteOffsets;
+import io.moldau.metadata.MetadataCommand.SaveGroup;
+import io.moldau.metadata.Outcome;
+import io.moldau.metadata.decision.MetadataMachine;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Simulates the metadata quorum. Commands have a total order and are applied as in production, but
+/// commands and responses may be lost, and a command may be duplicated.
+public final class SimMetadataQuorum {
+    private static final long TIMEOUT_MS = 400;
+
+    private final EventScheduler scheduler;
+    private final FaultCounts faultCounts;
+    private final SimRandom random;
+    private final Scenario scenario;
+    private final List<ClusterImage> images = new ArrayList<>();
+    private final List<MetadataCommand> commands = new ArrayList<>();
+
+    /// For each index, the latest index at or before it whose command affects replicas.
+    private final List<Integer> replicaChanges = new ArrayList<>();
+
+    private final List<MetadataFollower> followers = new ArrayList<>();
+    private BiConsumer<ClusterImage, MetadataCommand> imageChecker = (_, _) -> {};
+    private final List<CommandListener> listeners = new ArrayList<>();
+    private boolean healed;
+
+    /// Receives every committed command, whether it was accepted or rejected.
+    public interface CommandListener {
+        /// @param before the image to which the command was applied
+        void onCommandCommitted(MetadataCommand command, Outcome outcome, ClusterImage before);
+    }
+
+    public SimMetadataQuorum(SimContext context, ClusterImage initialImage) {
+        scheduler = context.scheduler();
+        faultCounts = context.faultCounts();
+        scenario = context.scenario();
+        random = new SimRandom(scenario.seed(), 3);
+        images.add(initialImage.at(0));
+        replicaChanges.add(0);
+    }
+
+    /// Adds a node that receives all later metadata updates.
+    public void addFollower(MetadataFollower follower) {
+        followers.add(follower);
+    }
+
+    /// @param checker receives each new image that affects replicas, with its command, before
+    ///     any node does
+    public void setImageChecker(BiConsumer<ClusterImage, MetadataCommand> checker) {
+        imageChecker = checker;
+    }
+
+    public void listen(CommandListener listener) {
+        listeners.add(listener);
+    }
+
+    public ClusterImage latestImage() {
+        return images.getLast();
+    }
+
+    public int latestIndex() {
+        return images.size() - 1;
+    }
+
+    public ClusterImage image(int index) {
+        return images.get(index);
+    }
+
+    /// Returns the command at `index`. The first command has index 1.
+    public MetadataCommand command(int index) {
+        return commands.get(index - 1);
+    }
+
+    /// Returns whether a command after `before`, up to and including `index`, affects replicas.
+    public boolean affectsReplicas(int before, int index) {
+        return replicaChanges.get(index) > before;
+    }
+
+    public void heal() {
+        healed = true;
+    }
+
+    /// Returns the additional delay of a command that is lost and resent, or 0 if it is not lost.
+    long retryDelayMs() {
+        return shouldInject(SimFault.COMMAND_LOSS, 0.1) ? random.between(20, 900) : 0;
+    }
+
+    boolean losesResponse() {
+        return shouldInject(SimFault.COMMAND_LOSS, 0.05);
+    }
+
+    private boolean shouldInject(SimFault fault, double probability) {
+        boolean injected = !healed && scenario.has(fault) && random.chance(probability);
+        if (injected) {
+            faultCounts.increment(fault);
+        }
+        return injected;
+    }
+
+    /// @param sender receives the response only after it has applied the command
+    /// @param reply receives null if the outcome of the command is unknown
+    public void submit(MetadataFollower sender, MetadataCommand command, Consumer<@Nullable Outcome> reply) {
+        long incarnation = sender.incarnation();
+        if (shouldInject(SimFault.COMMAND_LOSS, 0.15) || sender.isIsolated()) {
+            scheduler.schedule(TIMEOUT_MS, () -> sender.deliver(incarnation, () -> reply.accept(null)));
+            return;
+        }
+        scheduler.schedule(
+                random.below(3),
+                () -> {
+                    var outcome = commit(command);
+                    int index = latestIndex();
+                    respond(sender, incarnation, index, outcome, reply);
+                });
+        if (shouldInject(SimFault.COMMAND_AGAIN, 0.25)) {
+            scheduler.schedule(random.between(1, 1500), () -> commit(command));
+        }
+    }
+
+    /// Submits a command from outside the nodes, such as an admin request. It is never lost, and
+    /// has no response.
+    public void submit(MetadataCommand command) {
+        scheduler.schedule(random.below(3), () -> commit(command));
+    }
+
+    /// Commits the commands consecutively, or none of them if any would be rejected.
+    public void commitAllOrNone(List<MetadataCommand> commands) {
+        var image = latestImage();
+        for (var command : commands) {
+            var decision = MetadataMachine.decide(command, image);
+            if (!(decision.outcome() instanceof Outcome.Accepted)) {
+                return;
+            }
+            image = decision.image();
+        }
+        commands.forEach(this::commit);
+    }
+
+    private void respond(
+            MetadataFollower sender, long incarnation, int index, Outcome outcome, Consumer<Outcome> reply) {
+        if (shouldInject(SimFault.COMMAND_LOSS, 0.15)) {
+            scheduler.schedule(TIMEOUT_MS, () -> sender.deliver(incarnation, () -> reply.accept(null)));
+            return;
+        }
+        scheduler.schedule(
+                random.below(3),
+                () ->
+                        sender.deliver(
+                                incarnation,
+                                () -> {
+                                    sender.apply(index);
+                                    reply.accept(outcome);
+                                }));
+    }
+
+    public Outcome commit(MetadataCommand command) {
+        var before = latestImage();
+        var decision = MetadataMachine.decide(command, before);
+        scheduler.recordEvent(
+                1,
+                images.size(),
+                command.getClass().getSimpleName().hashCode(),
+                0,
+                () -> "committed %s: %s".formatted(command, decision.outcome()));
+        boolean affectsOnlyGroups =
+                decision.outcome() instanceof Outcome.Accepted
+                        && isGroupCommand(command)
+                        && decision.image().transactions().equals(before.transactions());
+        if (affectsOnlyGroups || decision.image().differsFrom(before)) {
+            commands.add(command);
+            images.add(decision.image().at(images.size()));
+            replicaChanges.add(affectsOnlyGroups ? replicaChanges.getLast() : latestIndex());
+            if (!affectsOnlyGroups) {
+                imageChecker.accept(latestImage(), command);
+            }
+            replicate(latestIndex());
+        }
+        listeners.forEach(listener -> listener.onCommandCommitted(command, decision.outcome(), before));
+        return decision.outcome();
+    }
+
+    private static boolean isGroupCommand(MetadataCommand command) {
+        return command instanceof CommitOffsets
+                || command instanceof CommitBlock
+                || command instanceof SaveGroup
+                || command instanceof ChangeConsumerGroup
+                || command instanceof DeleteOffsets
+                || command instanceof DeleteGroup;
+    }
+
+    private void replicate(int index) {
+        for (var node : followers) {
+            long incarnation = node.incarnation();
+            scheduler.schedule(lagMs(node), () -> applyOn(node, incarnation, index));
+        }
+    }
+
+    private long lagMs(MetadataFollower node) {
+        boolean late = shouldInject(SimFault.LAG, node.lagProbability());
+        return late ? random.between(5, 900) : random.below(5);
+    }
+
+    private void applyOn(MetadataFollower node, long incarnation, int index) {
+        if (node.isIsolated()) {
+            scheduler.schedule(25, () -> applyOn(node, incarnation, index));
+            return;
+        }
+        node.deliver(incarnation, () -> node.apply(index));
+    }
+}

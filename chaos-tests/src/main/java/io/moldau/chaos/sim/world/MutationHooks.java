@@ -1,0 +1,126 @@
+package io.moldau.chaos.sim.world;
+
+import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.api.records.FetchHandler;
+import io.moldau.broker.config.ConfigService;
+import io.moldau.broker.group.GroupEvent;
+import io.moldau.broker.group.consumer.ConsumerHeartbeat;
+import io.moldau.broker.replication.ReplicaStateMachineFactory;
+import io.moldau.env.Disk;
+import io.moldau.env.sim.SimDisk;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.ConsumerGroupImage;
+import io.moldau.metadata.GroupImage;
+import io.moldau.metadata.MetadataStore;
+import io.moldau.metadata.decision.PartitionRules;
+import java.nio.file.Path;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+
+/// The hooks through which tests inject bugs into simulated nodes. The default methods describe the
+/// correct production behavior, and a mutant overrides some of them.
+public interface MutationHooks extends ReplicaStateMachineFactory {
+    MutationHooks PRODUCTION = new MutationHooks() {};
+
+    /// Returns whether a flush completes before the disk has synced.
+    default boolean completesFlushBeforeSync() {
+        return false;
+    }
+
+    /// Returns whether a node acts on images that are older than its own registration.
+    default boolean actsBeforeRegistration() {
+        return false;
+    }
+
+    /// Returns whether a node that may have lost data reports an unclean shutdown when it
+    /// registers.
+    default boolean reportsUncleanShutdown() {
+        return true;
+    }
+
+    /// Returns whether a node clears its unclean shutdown flag before it has reported it to the
+    /// cluster.
+    default boolean clearsUncleanShutdownTooEarly() {
+        return false;
+    }
+
+    /// Returns whether the leader acknowledges a record as soon as it has appended it locally.
+    default boolean acknowledgesBeforeCommit() {
+        return false;
+    }
+
+    /// Returns whether the leader acknowledges `DeleteRecords` as soon as it has deleted the
+    /// records locally.
+    default boolean acknowledgesDeletionsEarly() {
+        return false;
+    }
+
+    /// Returns whether the broker deduplicates retried batches.
+    default boolean deduplicatesRetries() {
+        return true;
+    }
+
+    /// Returns the handler that serves consumer fetches.
+    default RequestHandler<FetchRequestData, FetchResponseData> fetchHandler(FetchHandler production) {
+        return production;
+    }
+
+    /// Returns the disk that the logs use.
+    default Disk disk(SimDisk disk) {
+        return disk;
+    }
+
+    /// Returns the metadata store that a node's group coordinator uses.
+    default MetadataStore groupStore(MetadataStore store) {
+        return store;
+    }
+
+    /// Returns the metadata store that a node's transaction coordinator uses.
+    default MetadataStore transactionStore(MetadataStore store) {
+        return store;
+    }
+
+    /// Returns the member ID and generation with which the coordinator validates a commit in a
+    /// classic group.
+    ///
+    /// @param saved the last saved state of the group, or null if there is none
+    default Committer committer(String memberId, int generation, GroupImage saved) {
+        return new Committer(memberId, generation);
+    }
+
+    /// Returns the member ID and epoch with which the coordinator validates a commit in a consumer
+    /// group (KIP-848).
+    default Committer committer(String memberId, int epoch, ConsumerGroupImage saved) {
+        return new Committer(memberId, epoch);
+    }
+
+    record Committer(String memberId, int generation) {}
+
+    /// Returns the consumer group heartbeat that the coordinator receives.
+    default ConsumerHeartbeat heartbeat(ConsumerHeartbeat heartbeat) {
+        return heartbeat;
+    }
+
+    /// Returns the classic join request that the coordinator receives.
+    default GroupEvent.Join join(GroupEvent.Join join) {
+        return join;
+    }
+
+    /// Called before the logs under `root` are opened.
+    default void beforeRecovery(SimDisk disk, Path root) {
+        // Production has nothing to do before recovery.
+    }
+
+    /// Returns the `min.insync.replicas` that a leader uses.
+    ///
+    /// @param image the image that determines the leader
+    /// @param settings the node's current settings
+    default int minIsr(String topic, ClusterImage image, ConfigService settings) {
+        return PartitionRules.of(topic, image).minIsr();
+    }
+
+    /// Returns whether the controller waits indefinitely for the response to a lost command.
+    default boolean waitsForLostResponses() {
+        return false;
+    }
+}

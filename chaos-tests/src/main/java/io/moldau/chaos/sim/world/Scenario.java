@@ -1,0 +1,230 @@
+package io.moldau.chaos.sim.world;
+
+import io.moldau.broker.replication.ReplicationSettings;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Set;
+
+/// The cluster configuration, workload and faults that are drawn from one seed.
+///
+/// @param flushesBeforeAck whether records are synced before they are acknowledged, in which case any number
+///     of machines may lose power
+/// @param standaloneConsumers the number of consumers without a group
+/// @param groups the number of consumer groups, which is also the partition count of the offsets
+///     topic
+/// @param scrubs whether nodes scrub their logs periodically
+/// @param faultPhaseMs the duration of the fault injection phase
+/// @param faultIntervalsMs the approximate interval of each enabled fault
+public record Scenario(
+        long seed,
+        int nodes,
+        int partitions,
+        int replicas,
+        int minIsr,
+        boolean flushesBeforeAck,
+        int producers,
+        int standaloneConsumers,
+        int groups,
+        boolean scrubs,
+        long faultPhaseMs,
+        ReplicationSettings settings,
+        Map<SimFault, Long> faultIntervalsMs) {
+    /// The data topic, which clients produce to and consume from.
+    public static final String TOPIC = "orders";
+
+    /// The topic of [SimFault#TOPIC_DELETION]. It has one replica, and its records are not checked.
+    public static final String SHORT_LIVED_TOPIC = "short-lived";
+
+    public static final String OFFSETS_TOPIC = "__consumer_offsets";
+
+    private static final long TICK_MS = 50;
+    private static final double GROUPS_PROBABILITY = 0.4;
+
+    /// The faults that require consumer groups.
+    private static final Set<SimFault> GROUP_FAULTS =
+            EnumSet.of(
+                    SimFault.MEMBER_CRASH, SimFault.MEMBER_PAUSE, SimFault.MEMBER_LEAVE, SimFault.COORDINATOR);
+
+    /// Draws the scenario of a seed, excluding the given faults.
+    public static Scenario of(long seed, Set<SimFault> excludedFaults) {
+        var random = new SimRandom(seed, 1);
+        int nodes = 3 + (random.chance(0.3) ? random.below(3) : 0);
+        int replicas = random.chance(0.9) ? 3 : 2;
+        int minIsr = random.chance(0.75) ? 2 : 1;
+        boolean flushesBeforeAck = random.chance(0.25);
+        var settings =
+                new ReplicationSettings(
+                        random.between(150, 1500),
+                        random.between(10, 80),
+                        random.between(200, 1500),
+                        ReplicationSettings.DEFAULT.leadershipWaitMs(),
+                        TICK_MS);
+        var groupRandom = new SimRandom(seed, 11);
+        int groups = groupRandom.chance(GROUPS_PROBABILITY) ? 1 + groupRandom.below(2) : 0;
+        return new Scenario(
+                seed,
+                nodes,
+                1 + random.below(2),
+                replicas,
+                minIsr,
+                flushesBeforeAck,
+                1 + random.below(3),
+                new SimRandom(seed, 13).below(3),
+                groups,
+                new SimRandom(seed, 12).chance(0.5),
+                random.between(1500, 5000),
+                settings,
+                faults(random, minIsr, flushesBeforeAck, groups, excludedFaults));
+    }
+
+    private static Map<SimFault, Long> faults(
+            SimRandom random, int minIsr, boolean flushesBeforeAck, int groups, Set<SimFault> excludedFaults) {
+        var faultIntervalsMs = new EnumMap<SimFault, Long>(SimFault.class);
+        double probability = random.chance(0.2) ? 0.8 : 0.35;
+        for (var fault : SimFault.values()) {
+            // These three faults relax the invariants that the checkers enforce, so they are drawn
+            // less often.
+            boolean keepsAllInvariants =
+                    fault != SimFault.UNCLEAN_ELECTION
+                            && fault != SimFault.RECREATION
+                            && fault != SimFault.RETENTION;
+            boolean drawn = random.chance(keepsAllInvariants ? probability : probability / 3);
+            long interval = random.between(100, 1200);
+            boolean toleratesDataLoss = minIsr > 1 || (flushesBeforeAck && fault == SimFault.POWER_LOSS);
+            boolean losesData =
+                    fault == SimFault.DAMAGE
+                            || fault == SimFault.DISK_LOSS
+                            || fault == SimFault.FAILED_SYNC
+                            || fault == SimFault.BIT_ROT;
+            boolean allowed = toleratesDataLoss || !(losesData || fault == SimFault.POWER_LOSS);
+            boolean isApplicable = groups > 0 || !GROUP_FAULTS.contains(fault);
+            if (drawn && allowed && isApplicable && !excludedFaults.contains(fault)) {
+                faultIntervalsMs.put(fault, interval);
+            }
+        }
+        if (flushesBeforeAck && faultIntervalsMs.containsKey(SimFault.POWER_LOSS)) {
+            // All machines may lose power at once, which leaves no tolerance for further data loss.
+            faultIntervalsMs.remove(SimFault.DAMAGE);
+            faultIntervalsMs.remove(SimFault.DISK_LOSS);
+            faultIntervalsMs.remove(SimFault.FAILED_SYNC);
+            faultIntervalsMs.remove(SimFault.BIT_ROT);
+        }
+        if (faultIntervalsMs.containsKey(SimFault.UNCLEAN_ELECTION)) {
+            // The last remaining copy may be elected, and its corrupt records could then not be
+            // repaired.
+            faultIntervalsMs.remove(SimFault.BIT_ROT);
+        }
+        return faultIntervalsMs;
+    }
+
+    /// Returns whether producer state may be lost together with records. A late retry is then
+    /// appended as a new batch, and the next batch is out of sequence.
+    public boolean mayLoseProducerState() {
+        return has(SimFault.DELETION)
+                || has(SimFault.RETENTION)
+                || has(SimFault.RECREATION)
+                || allowsUncleanElections();
+    }
+
+    /// Returns the number of transactional producers. It is 0 in scenarios that delete records,
+    /// because a partly deleted transaction would appear to violate atomicity.
+    public int transactionalProducers() {
+        var random = new SimRandom(seed, 14);
+        return mayLoseProducerState() || random.chance(0.2) ? 0 : 1 + random.below(3);
+    }
+
+    /// Returns whether the nodes first register as the release of feature level 4. Each node
+    /// restarts with the current level, and the cluster upgrades once all nodes have restarted.
+    public boolean startsAtLevel4() {
+        return transactionalProducers() > 0 && new SimRandom(seed, 31).chance(0.25);
+    }
+
+    /// Returns whether `__transaction_state` exists. It has one replica, so it is sometimes
+    /// leaderless.
+    public boolean hasTransactionsTopic() {
+        return transactionalProducers() > 0 && new SimRandom(seed, 32).chance(0.5);
+    }
+
+    /// Returns whether log maintenance runs about once a second. Otherwise it uses the default
+    /// interval, which is longer than a run, so that no deadline is met only because of frequent
+    /// maintenance.
+    public boolean maintainsLogsOften() {
+        return transactionalProducers() == 0 || new SimRandom(seed, 33).chance(0.3);
+    }
+
+    /// Returns whether the group uses the consumer protocol (KIP-848) instead of the classic
+    /// protocol.
+    public boolean usesConsumerProtocol(int group) {
+        return new SimRandom(seed, 17 + group).chance(0.5);
+    }
+
+    /// Returns whether members of both protocols join and leave the group. Classic members identify
+    /// topics by name, so this excludes topic recreation.
+    public boolean migratesProtocol(int group) {
+        return new SimRandom(seed, 21 + group).chance(0.3) && !has(SimFault.RECREATION);
+    }
+
+    /// Returns whether a group's offsets expire soon after its last member has left.
+    public boolean expiresOffsets() {
+        return groups > 0 && new SimRandom(seed, 12).chance(0.3);
+    }
+
+    /// Returns the number of partitions of the data topic and the offsets topic together. See
+    /// [SimLogLayout].
+    public int logCount() {
+        return partitions + groups;
+    }
+
+    /// Returns whether a node may lose data.
+    public boolean mayLoseData() {
+        return has(SimFault.DISK_LOSS)
+                || has(SimFault.DAMAGE)
+                || has(SimFault.POWER_LOSS)
+                || has(SimFault.FAILED_SYNC)
+                || has(SimFault.BIT_ROT);
+    }
+
+    public boolean allowsUncleanElections() {
+        return has(SimFault.UNCLEAN_ELECTION);
+    }
+
+    /// Returns whether the topic sets `unclean.leader.election.enable`. Otherwise only an operator
+    /// triggers unclean elections.
+    public boolean enablesUncleanElectionOnTopic() {
+        return allowsUncleanElections() && (seed & 1) == 0;
+    }
+
+    /// Returns whether the topic overrides `min.insync.replicas`. Otherwise it uses the
+    /// cluster-wide value.
+    public boolean setsMinIsrOnTopic() {
+        return (seed & 2) == 0;
+    }
+
+    public boolean has(SimFault fault) {
+        return faultIntervalsMs.containsKey(fault);
+    }
+
+    public Set<SimFault> faults() {
+        return faultIntervalsMs.isEmpty() ? EnumSet.noneOf(SimFault.class) : EnumSet.copyOf(faultIntervalsMs.keySet());
+    }
+
+    @Override
+    public String toString() {
+        return ("seed %s: %s nodes, %s partitions of %s replicas, min.insync.replicas %s, %s, %s producers, %s standalone consumers, %s groups, %s, lag time %s ms, %s ms of %s")
+                .formatted(
+                        seed,
+                        nodes,
+                        partitions,
+                        replicas,
+                        minIsr,
+                        flushesBeforeAck ? "synced" : "page cache",
+                        producers,
+                        standaloneConsumers,
+                        groups,
+                        scrubs ? "scrubs" : "no scrubs",
+                        settings.lagTimeMaxMs(),
+                        faultPhaseMs,
+                        faultIntervalsMs);
+    }
+}

@@ -1,0 +1,82 @@
+package io.moldau.chaos.sim.world;
+
+/// The faults that the simulation can inject. Each seed draws a subset, with a separate frequency
+/// for each fault.
+public enum SimFault {
+    /// A process is killed. Its written data survives.
+    KILL,
+    /// A machine loses power. Some or all unsynced data is lost.
+    POWER_LOSS,
+    /// A node restarts with its logs truncated at random positions.
+    DAMAGE,
+    /// A node restarts with an empty disk.
+    DISK_LOSS,
+    /// A node performs a controlled shutdown and restarts.
+    SHUTDOWN,
+    /// A process pauses and later resumes.
+    PAUSE,
+    /// The link between two nodes is cut in one or both directions.
+    CUT,
+    /// A node is isolated from the quorum. It can neither receive metadata nor reach the
+    /// controller.
+    ISOLATION,
+    /// A replication stream breaks. The two sides detect this at different times.
+    BREAK,
+    /// Network messages are delayed.
+    DELAY,
+    /// Metadata updates reach nodes late.
+    LAG,
+    /// A metadata command or its response is lost.
+    COMMAND_LOSS,
+    /// A metadata command is committed a second time, much later.
+    COMMAND_AGAIN,
+    /// The controller fails over to another node, which starts from the metadata alone.
+    CONTROLLER_CHANGE,
+    /// A live node is fenced.
+    FALSE_ALARM,
+    /// A preferred leader election is triggered.
+    ELECTION,
+    /// An operator or the topic configuration triggers an unclean leader election. Acknowledged
+    /// records may be lost, but the remaining records must be identical on all replicas.
+    UNCLEAN_ELECTION,
+    /// The topic is deleted and recreated with the same name.
+    RECREATION,
+    /// `min.insync.replicas` is raised and lowered for the topic and the cluster. A per-node value
+    /// is also set, and must have no effect.
+    MIN_ISR,
+    /// A partition reassignment is started or cancelled.
+    REASSIGNMENT,
+    /// Records are deleted from the start of a log.
+    DELETION,
+    /// A node's clock runs fast or slow.
+    CLOCK,
+    /// A process crashes repeatedly, soon after each start.
+    CRASH_LOOP,
+    /// A disk's syncs are slow.
+    SLOW_DISK,
+    /// Syncs fail, and the data that they cover may be lost. The node takes its replicas offline
+    /// until the disk works again.
+    FAILED_SYNC,
+    /// A disk becomes full in the middle of a write. Space is freed later.
+    FULL_DISK,
+    /// A bit flips in durable records. A scrub detects it eventually.
+    BIT_ROT,
+    /// A lagging node catches up from a metadata snapshot.
+    SNAPSHOT,
+    /// A client's connection breaks, and its in-flight messages are lost.
+    DROP,
+    /// A client's request is delivered a second time, late and out of order.
+    DUPLICATE,
+    /// A group's coordinator node is killed, paused, isolated or fenced.
+    COORDINATOR,
+    /// A group member crashes without leaving the group, and a new process replaces it.
+    MEMBER_CRASH,
+    /// A group member pauses and later resumes.
+    MEMBER_PAUSE,
+    /// A group member leaves the group, and a new process replaces it.
+    MEMBER_LEAVE,
+    /// Retention limits change for the topic, the cluster or a single node.
+    RETENTION,
+    /// A second topic that transactions write to is deleted and created again.
+    TOPIC_DELETION
+}

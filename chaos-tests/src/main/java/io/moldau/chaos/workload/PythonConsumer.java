@@ -1,0 +1,98 @@
+package io.moldau.chaos.workload;
+
+import io.moldau.chaos.history.MicroOp.Batch;
+import io.moldau.chaos.history.MicroOp.Poll;
+import io.moldau.chaos.history.MicroOp.Polled;
+import io.moldau.chaos.history.MicroOp.PolledRecord;
+import io.moldau.chaos.history.Operation.Stage;
+import io.moldau.chaos.history.OperationAnnotations;
+import io.moldau.chaos.history.OperationValue;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.apache.kafka.common.TopicPartition;
+
+/// A Python consumer that assigns itself all partitions and reads them from near the log end.
+final class PythonConsumer extends PythonClientThread {
+    private static final int REWIND_MAX = 1_000;
+    private static final int POLL_MS = 300;
+
+    private boolean assigned;
+
+    PythonConsumer(WorkloadContext context, String library, String name, long seed) {
+        super(context, library, name, new Random(seed));
+    }
+
+    @Override
+    boolean runOperation(PythonClientProcess client) {
+        assigned = assigned || assign(client);
+        boolean succeeded = assigned && poll(client);
+        assigned = succeeded; // A replacement client needs a new assignment.
+        return succeeded;
+    }
+
+    @Override
+    void onReplaced() {
+        assigned = false;
+    }
+
+    private boolean assign(PythonClientProcess client) {
+        var keys = LongStream.range(0, context().keys().size()).boxed().toList();
+        context().history().invoke(process(), "assign", new OperationValue.Keys(keys));
+        var positions =
+                IntStream.range(0, context().keys().size())
+                        .mapToObj(key -> {
+                            var partition = context().keys().partition(key);
+                            long end = context().keys().acknowledgedEnd(key);
+                            return "%s:%s:%s"
+                                    .formatted(
+                                            partition.topic(),
+                                            partition.partition(),
+                                            Math.max(0, end - random().nextInt(REWIND_MAX)));
+                        });
+        var response = client.request("assign " + PythonClientProcess.joined(positions));
+        boolean done = response.equals("assigned");
+        context().history()
+                .complete(
+                        process(),
+                        done ? Stage.OK : Stage.INFO,
+                        "assign",
+                        new OperationValue.Keys(keys),
+                        done ? OperationAnnotations.NONE : OperationAnnotations.ofError(response));
+        return done;
+    }
+
+    private boolean poll(PythonClientProcess client) {
+        var request = OperationValue.of(new Poll());
+        context().history().invoke(process(), "poll", request);
+        var response = client.request("poll " + POLL_MS);
+        if (!response.startsWith("polled")) {
+            context().history().complete(process(), Stage.INFO, "poll", request, OperationAnnotations.ofError(response));
+            return false;
+        }
+        var batches = batches(response);
+        context().meter().onPolled(batches.stream().mapToInt(b -> b.records().size()).sum());
+        context().history()
+                .complete(process(), Stage.OK, "poll", OperationValue.of(new Polled(batches)), OperationAnnotations.NONE);
+        return true;
+    }
+
+    /// Parses a response such as `polled chaos-0:3:17=42 …`.
+    private List<Batch> batches(String response) {
+        var tokens = response.split(" ", -1);
+        Map<TopicPartition, List<PolledRecord>> polled = new LinkedHashMap<>();
+        for (int i = 1; i < tokens.length && !tokens[i].isEmpty(); i++) {
+            var parts = tokens[i].split("[:=]", -1);
+            var partition = new TopicPartition(parts[0], Integer.parseInt(parts[1]));
+            polled.computeIfAbsent(partition, _ -> new ArrayList<>())
+                    .add(new PolledRecord(Long.parseLong(parts[2]), Long.parseLong(parts[3])));
+        }
+        return polled.entrySet().stream()
+                .map(entry -> new Batch(context().keys().key(entry.getKey()), entry.getValue()))
+                .toList();
+    }
+}

@@ -1,0 +1,244 @@
+package io.moldau.chaos.workload;
+
+import io.moldau.chaos.history.MicroOp;
+import io.moldau.chaos.history.MicroOp.Poll;
+import io.moldau.chaos.history.MicroOp.Send;
+import io.moldau.chaos.history.MicroOp.Sent;
+import io.moldau.chaos.history.Operation.Stage;
+import io.moldau.chaos.history.OperationAnnotations;
+import io.moldau.chaos.history.OperationValue;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import org.apache.kafka.clients.consumer.CloseOptions;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+
+/// A transactional producer paired with a `read_committed` consumer. Each transaction sends a few
+/// records to random partitions and usually includes a poll.
+///
+/// Some transactions are aborted, and in some the producer is fenced by a successor before it
+/// commits.
+final class TransactionalClient extends ClientThread {
+    /// The number of transactional clients, which share the record rate of the run.
+    static final int COUNT = 4;
+
+    private static final int SENDS_MAX = 5;
+    private static final int REWIND_MAX = 200;
+    private static final double ABORT_PROBABILITY = 0.1;
+    private static final double FENCE_PROBABILITY = 0.03;
+    private static final Duration POLL_TIMEOUT = Duration.ofMillis(50);
+    private static final Duration RESTART_BACKOFF = Duration.ofMillis(300);
+
+    private final WorkloadContext context;
+    private final Random random;
+
+    /// A record of the current transaction, and the result of its send.
+    private record PendingSend(Send send, Future<RecordMetadata> future) {}
+
+    TransactionalClient(WorkloadContext context, String name, long seed) {
+        super(name);
+        this.context = context;
+        this.random = new Random(seed);
+        start(this::run);
+    }
+
+    private void run() {
+        while (!isStopping()) {
+            var producer = newProducer();
+            var consumer = newConsumer();
+            try {
+                runTransactions(producer, consumer);
+            } finally {
+                // Close as if the process had been killed; the broker must abort an open
+                // transaction.
+                producer.close(Duration.ZERO);
+                consumer.close(CloseOptions.timeout(Duration.ZERO));
+            }
+            Threads.pause(RESTART_BACKOFF);
+        }
+    }
+
+    private KafkaProducer<byte[], byte[]> newProducer() {
+        var settings = ClientSettings.transactional(context.config(), name());
+        return new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
+    }
+
+    private KafkaConsumer<byte[], byte[]> newConsumer() {
+        return new KafkaConsumer<>(
+                ClientSettings.consumer(context.config(), name()),
+                new ByteArrayDeserializer(),
+                new ByteArrayDeserializer());
+    }
+
+    /// Runs transactions until the client crashes, is fenced or gets a fatal error, or the run
+    /// ends.
+    private void runTransactions(
+            KafkaProducer<byte[], byte[]> producer, KafkaConsumer<byte[], byte[]> consumer) {
+        try {
+            producer.initTransactions();
+        } catch (KafkaException _) {
+            return; // No operation has started; a new producer retries.
+        }
+        int process = context.history().newProcess();
+        assign(consumer, process);
+        boolean usable = true;
+        while (usable && shouldContinue()) {
+            var sends = newSends();
+            usable = transact(sends, producer, consumer, process);
+            Threads.pause(
+                    Duration.ofSeconds((long) sends.size() * COUNT)
+                            .dividedBy(context.config().recordsPerSecond()));
+        }
+        if (consumeCrashRequest() && usable) {
+            context.history().crash(process, OperationAnnotations.NONE);
+        }
+    }
+
+    private void assign(KafkaConsumer<byte[], byte[]> consumer, int process) {
+        var partitions = context.keys().partitions();
+        var value = new OperationValue.Keys(context.keys().keysOf(partitions));
+        context.history().invoke(process, "assign", value);
+        consumer.assign(partitions);
+        for (var partition : partitions) {
+            long end = context.keys().acknowledgedEnd(context.keys().key(partition));
+            consumer.seek(partition, Math.max(0, end - random.nextInt(REWIND_MAX)));
+        }
+        context.history().complete(process, Stage.OK, "assign", value, OperationAnnotations.NONE);
+    }
+
+    /// @return true if the producer and its process number may be used again
+    private boolean transact(
+            List<Send> sends,
+            KafkaProducer<byte[], byte[]> producer,
+            KafkaConsumer<byte[], byte[]> consumer,
+            int process) {
+        var requested = new ArrayList<MicroOp>(sends);
+        boolean polls = random.nextInt(4) > 0;
+        if (polls) {
+            requested.add(new Poll());
+        }
+        context.meter().onSent(sends.size());
+        long startNanos = context.history().invoke(process, "txn", new OperationValue.MicroOps(requested));
+        var pendingSends = new ArrayList<PendingSend>();
+        var polled = new ArrayList<MicroOp>();
+        try {
+            producer.beginTransaction();
+            for (var send : sends) {
+                pendingSends.add(new PendingSend(send, producer.send(recordOf(send))));
+            }
+            if (polls) {
+                polled.addAll(poll(consumer));
+            }
+            for (var pending : pendingSends) {
+                pending.future().get();
+            }
+        } catch (KafkaException | ExecutionException failure) {
+            return abort(producer, process, requested, failure);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return abort(producer, process, requested, e);
+        }
+        if (random.nextDouble() < ABORT_PROBABILITY) {
+            return abort(producer, process, requested, null);
+        }
+        boolean fenced = random.nextDouble() < FENCE_PROBABILITY && fenceWithSuccessor();
+        return commit(producer, process, pendingSends, polled, startNanos, fenced);
+    }
+
+    private List<Send> newSends() {
+        var sends = new ArrayList<Send>();
+        int count = 1 + random.nextInt(SENDS_MAX);
+        for (int i = 0; i < count; i++) {
+            int key = random.nextInt(context.keys().size());
+            sends.add(new Send(key, context.keys().newValue(key)));
+        }
+        return sends;
+    }
+
+    private ProducerRecord<byte[], byte[]> recordOf(Send send) {
+        var partition = context.keys().partition((int) send.key());
+        return new ProducerRecord<>(
+                partition.topic(), partition.partition(), null, KeySpace.bytesOf(send.value()));
+    }
+
+    private List<MicroOp> poll(KafkaConsumer<byte[], byte[]> consumer) {
+        var records = consumer.poll(POLL_TIMEOUT);
+        context.meter().onPolled(records.count());
+        return ((OperationValue.MicroOps) PollResults.valueOf(context.keys(), records)).microOps();
+    }
+
+    /// Aborts the transaction. It is recorded as failed even if the abort fails, because no commit
+    /// was requested.
+    private boolean abort(
+            KafkaProducer<byte[], byte[]> producer, int process, List<MicroOp> requested, Exception cause) {
+        boolean aborted = true;
+        try {
+            producer.abortTransaction();
+        } catch (KafkaException _) {
+            aborted = false;
+        }
+        context.meter().onFailed();
+        var annotations = cause == null ? OperationAnnotations.ofError("aborted by the workload") : OperationAnnotations.ofError(cause.toString());
+        context.history().complete(process, Stage.FAIL, "txn", new OperationValue.MicroOps(requested), annotations);
+        return aborted;
+    }
+
+    /// Initializes another producer with the same transactional id, which fences this one just
+    /// before it commits.
+    private boolean fenceWithSuccessor() {
+        try (var successor = newProducer()) {
+            successor.initTransactions();
+            return true;
+        } catch (KafkaException _) {
+            return false;
+        }
+    }
+
+    /// @param fenced true if a successor has fenced the producer, in which case the commit must
+    ///     fail
+    private boolean commit(
+            KafkaProducer<byte[], byte[]> producer,
+            int process,
+            List<PendingSend> pendingSends,
+            List<MicroOp> polled,
+            long startNanos,
+            boolean fenced) {
+        var results = new ArrayList<MicroOp>();
+        for (var pending : pendingSends) {
+            var send = pending.send();
+            results.add(new Sent(send.key(), send.value(), pending.future().resultNow().offset()));
+        }
+        try {
+            producer.commitTransaction();
+        } catch (KafkaException failure) {
+            var type = fenced ? Stage.FAIL : Stage.INFO;
+            context.meter().onUnknown();
+            context.history()
+                    .complete(
+                            process,
+                            type,
+                            "txn",
+                            new OperationValue.MicroOps(results),
+                            OperationAnnotations.ofError(failure.toString()));
+            return false;
+        }
+        for (var microOp : results) {
+            if (microOp instanceof Sent(var key, _, var offset)) {
+                context.keys().onAcknowledged((int) key, offset);
+                context.meter().onAcknowledged(context.clock().nanos() - startNanos);
+            }
+        }
+        results.addAll(polled);
+        context.history().complete(process, Stage.OK, "txn", new OperationValue.MicroOps(results), OperationAnnotations.NONE);
+        return true;
+    }
+}

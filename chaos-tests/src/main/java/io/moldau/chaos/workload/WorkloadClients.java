@@ -1,0 +1,180 @@
+package io.moldau.chaos.workload;
+
+import io.moldau.chaos.history.HistoryWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+
+/// All clients of a run, grouped by role.
+final class WorkloadClients implements AutoCloseable {
+    private static final int MEMBERS = 3;
+    private static final int ADMINS = 3;
+    private static final double ADMIN_OPERATIONS_PER_SECOND = 1;
+
+    /// The time for the latest metadata changes to reach all nodes.
+    private static final Duration METADATA_PROPAGATION_DELAY = Duration.ofSeconds(5);
+
+    /// One eager and one cooperative assignor; the seed selects which is used.
+    private static final List<String> ASSIGNORS =
+            List.of(
+                    "org.apache.kafka.clients.consumer.RangeAssignor",
+                    "org.apache.kafka.clients.consumer.CooperativeStickyAssignor");
+
+    private final WorkloadContext context;
+    private final HistoryWriter metadataHistory;
+    private final GroupProgress progress;
+    private final List<LoadClient> producers = new ArrayList<>();
+    private final List<LoadClient> consumers = new ArrayList<>();
+    private final List<LoadClient> members = new ArrayList<>();
+    private final List<TopicAdmin> admins = new ArrayList<>();
+    private final List<String> skipped = new ArrayList<>();
+
+    WorkloadClients(WorkloadContext context, HistoryWriter metadataHistory, GroupProgress progress) {
+        this.context = context;
+        this.metadataHistory = metadataHistory;
+        this.progress = progress;
+    }
+
+    void startProducers(int count, Random random) {
+        double ratePerProducer = (double) context.config().recordsPerSecond() / count;
+        for (int i = 0; i < count; i++) {
+            producers.add(new WorkloadProducer(context, "sender-" + i, ratePerProducer, random.nextLong()));
+        }
+    }
+
+    void startConsumers(int count, Random random) {
+        for (int i = 0; i < count; i++) {
+            consumers.add(new ManualAssignmentConsumer(context, "reader-" + i, random.nextLong()));
+        }
+    }
+
+    void startGroups(Random random) {
+        var assignor = ASSIGNORS.get(random.nextInt(ASSIGNORS.size()));
+        for (int i = 0; i < MEMBERS; i++) {
+            members.add(
+                    WorkloadGroupMember.classic(context, "member-" + i, "chaos-group", assignor, progress));
+        }
+    }
+
+    void startTransactionalClients(Random random) {
+        for (int i = 0; i < TransactionalClient.COUNT; i++) {
+            producers.add(new TransactionalClient(context, "transactor-" + i, random.nextLong()));
+        }
+        var committed = new GroupProgress(context.keys());
+        for (int i = 0; i < MEMBERS; i++) {
+            consumers.add(
+                    WorkloadGroupMember.transactional(
+                            context,
+                            "transactor-member-" + i,
+                            "chaos-txn-group",
+                            committed,
+                            Duration.ofSeconds(10 + random.nextInt(20))));
+        }
+    }
+
+    void startAdmins(Random random) {
+        var names = new TopicNames("meta-");
+        for (int i = 0; i < ADMINS; i++) {
+            admins.add(
+                    new TopicAdmin(
+                            context.config(),
+                            metadataHistory,
+                            names,
+                            "admin-" + i,
+                            ADMIN_OPERATIONS_PER_SECOND,
+                            random.nextLong()));
+        }
+    }
+
+    /// Starts the Python clients whose libraries are installed.
+    void startPythonClients(Set<WorkloadKind> kinds, Random random) {
+        for (var kind : List.of(WorkloadKind.LIBRDKAFKA, WorkloadKind.KAFKA_PYTHON)) {
+            if (kind == WorkloadKind.KAFKA_PYTHON && kinds.contains(WorkloadKind.TXN)) {
+                skipped.add(kind.label() + ": its consumers read aborted records");
+            } else if (kinds.contains(kind) && !context.config().security().isEmpty()) {
+                skipped.add(kind.label() + ": only the Java clients run with --secure");
+            } else if (kinds.contains(kind)) {
+                startPythonLibrary(kind.label(), random);
+            }
+        }
+    }
+
+    private void startPythonLibrary(String library, Random random) {
+        var producerProcess = PythonClientProcess.start(context.config(), library, library + "-sender");
+        if (producerProcess.isEmpty()) {
+            skipped.add(library + ": the Python module is not installed (confluent_kafka or kafka)");
+            return;
+        }
+        var consumerProcess =
+                PythonClientProcess.start(context.config(), library, library + "-reader").orElseThrow();
+        context.history().comment("client library: " + consumerProcess.version());
+        var producer = new PythonProducer(context, library, library + "-sender", random.nextLong());
+        producers.add(producer);
+        producer.start(producerProcess.get());
+        var consumer = new PythonConsumer(context, library, library + "-reader", random.nextLong());
+        consumers.add(consumer);
+        consumer.start(consumerProcess);
+    }
+
+    String crashOne(Random random) {
+        var crashable = new ArrayList<LoadClient>(producers);
+        crashable.addAll(consumers);
+        crashable.addAll(members);
+        if (crashable.isEmpty()) {
+            return "";
+        }
+        var client = crashable.get(random.nextInt(crashable.size()));
+        client.crash();
+        return client.name();
+    }
+
+    /// Stops the producers and admin clients, and waits for their outstanding responses.
+    void stopProducing() {
+        producers.forEach(LoadClient::stop);
+        admins.forEach(LoadClient::stop);
+        producers.forEach(LoadClient::close);
+        admins.forEach(LoadClient::close);
+    }
+
+    /// Waits until the group has committed all acknowledged records.
+    ///
+    /// @return false if the deadline passed first
+    boolean awaitGroups(long deadlineNanos) {
+        while (!members.isEmpty() && progress.lag() > 0) {
+            if (System.nanoTime() > deadlineNanos) {
+                return false;
+            }
+            Threads.pause(Duration.ofMillis(100));
+        }
+        return true;
+    }
+
+    void stopConsuming() {
+        consumers.forEach(LoadClient::stop);
+        members.forEach(LoadClient::stop);
+        consumers.forEach(LoadClient::close);
+        members.forEach(LoadClient::close);
+    }
+
+    /// Describes the final state of the topics that the admin clients changed.
+    void describeTopics(Duration timeout) {
+        if (!admins.isEmpty()) {
+            Threads.pause(METADATA_PROPAGATION_DELAY);
+            admins.getFirst().describeAll(timeout);
+        }
+    }
+
+    /// Returns the requested workloads that were skipped, each with its reason.
+    List<String> skipped() {
+        return List.copyOf(skipped);
+    }
+
+    @Override
+    public void close() {
+        stopProducing();
+        stopConsuming();
+        admins.forEach(TopicAdmin::closeAdmin);
+    }
+}

@@ -1,0 +1,142 @@
+package io.moldau.chaos.cluster;
+
+import io.moldau.broker.app.BrokerNode;
+import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.SettingSources;
+import io.moldau.chaos.proxy.FreePorts;
+import io.moldau.chaos.run.BrokerProcess;
+import io.moldau.chaos.run.BrokerProcess.Launch;
+import io.moldau.env.Clock;
+import io.moldau.metadata.UserImage;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Three in-process nodes that can be restarted with different settings. Each listener keeps its
+/// ports across restarts.
+final class InProcessCluster implements AutoCloseable {
+    static final int COUNT = 3;
+
+    private final Path directory;
+    private final List<UserImage> users;
+    private final List<Integer> clusterPorts = freePorts();
+    private final Map<String, List<Integer>> ports = new HashMap<>();
+    private final BrokerNode[] nodes = new BrokerNode[COUNT];
+    private final List<BrokerProcess> releasedProcesses = new ArrayList<>();
+
+    /// @param users the users to create at the first start
+    InProcessCluster(Path directory, UserImage... users) {
+        this.users = List.of(users);
+        this.directory = directory;
+    }
+
+    private static List<Integer> freePorts() {
+        return Stream.generate(FreePorts::next).limit(COUNT).toList();
+    }
+
+    /// Returns the ports of one listener, in node order.
+    List<Integer> ports(String listener) {
+        return ports.computeIfAbsent(listener, _ -> freePorts());
+    }
+
+    /// Returns the node's inter-node port.
+    int clusterPort(int index) {
+        return clusterPorts.get(index);
+    }
+
+    String bootstrap(String listener) {
+        return addresses(ports(listener));
+    }
+
+    private static String addresses(List<Integer> ports) {
+        return ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
+    }
+
+    /// Starts all nodes concurrently, because each waits for the others.
+    void start(List<String> listeners, Map<String, String> settings) {
+        listeners.forEach(this::ports);
+        var starts = new ArrayList<CompletableFuture<Void>>();
+        for (int i = 0; i < COUNT; i++) {
+            int index = i;
+            starts.add(
+                    CompletableFuture.runAsync(
+                            () -> start(index, listeners, settings), Thread::startVirtualThread));
+        }
+        starts.forEach(CompletableFuture::join);
+    }
+
+    /// Starts each node as a separate process of another version. Its first restart replaces it
+    /// with an in-process node.
+    ///
+    /// @param executable the other version's executable
+    /// @param listener the name of the only listener, which is unsecured
+    void startReleased(Path executable, String listener) {
+        for (int i = 0; i < COUNT; i++) {
+            var launch =
+                    Launch.of(executable, directory.resolve("released" + i), ports(listener).get(i))
+                            .withArguments("--data", dataDirectory(i))
+                            .withOverrides(
+                                    "cluster.listen=127.0.0.1:" + clusterPorts.get(i),
+                                    "cluster.join=" + addresses(clusterPorts),
+                                    "admin.listen=none");
+            releasedProcesses.add(BrokerProcess.of(launch));
+        }
+        releasedProcesses.forEach(BrokerProcess::launch);
+        releasedProcesses.forEach(BrokerProcess::awaitServing);
+    }
+
+    private String dataDirectory(int index) {
+        return directory.resolve("node" + index).toString();
+    }
+
+    private void start(int index, List<String> listeners, Map<String, String> overrides) {
+        var settings = new HashMap<>(overrides);
+        settings.put(
+                "listeners",
+                listeners.stream()
+                        .map(name -> name + "://127.0.0.1:" + ports(name).get(index))
+                        .collect(Collectors.joining(",")));
+        settings.put("cluster.listen", "127.0.0.1:" + clusterPorts.get(index));
+        settings.put("cluster.join", addresses(clusterPorts));
+        settings.put("admin.listen", "none");
+        var data = Map.of("log.dir", dataDirectory(index));
+        nodes[index] =
+                BrokerNode.start(
+                        BrokerConfig.load(new SettingSources(data, Map.of(), settings)),
+                        users,
+                        Clock.system(),
+                        () -> {});
+    }
+
+    /// Performs a rolling restart with new settings.
+    ///
+    /// @param awaitRecovery blocks until the next node may be stopped
+    void rollingRestart(List<String> listeners, Map<String, String> settings, Runnable awaitRecovery) {
+        for (int i = 0; i < COUNT; i++) {
+            stop(i);
+            start(i, listeners, settings);
+            awaitRecovery.run();
+        }
+    }
+
+    private void stop(int index) {
+        if (index < releasedProcesses.size()) {
+            releasedProcesses.get(index).close();
+        }
+        if (nodes[index] != null) {
+            nodes[index].close();
+        }
+    }
+
+    @Override
+    public void close() {
+        for (int i = 0; i < COUNT; i++) {
+            stop(i);
+        }
+    }
+}

@@ -1,0 +1,209 @@
+package io.moldau.chaos.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.moldau.chaos.load.DeliveryChecker;
+import io.moldau.chaos.load.IdempotentProducers;
+import io.moldau.chaos.load.ProducedRecordReader;
+import io.moldau.chaos.released.ReleasedVersion;
+import io.moldau.chaos.released.ReleasedVersion.Release;
+import io.moldau.chaos.released.ReleasedVersion.Version;
+import io.moldau.chaos.run.AcceptanceSupport;
+import io.moldau.chaos.run.BrokerProcess;
+import io.moldau.chaos.run.BrokerProcess.Launch;
+import io.moldau.chaos.run.OpenSslCertificateAuthority;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Performs a rolling upgrade of a cluster that runs commit 45460381 with users and no
+/// `cluster.secret`, then secures its inter-node port as `docs/security.md` describes. A client
+/// produces throughout.
+@Timeout(600)
+class InterNodeSecurityUpgradeIT {
+    private static final int NODES = 3;
+    private static final String TOPIC = "orders";
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(2);
+    private static final String INTER_BROKER =
+            """
+            security.inter.broker.protocol=SASL_SSL
+            sasl.mechanism.inter.broker.protocol=SCRAM-SHA-512
+            listener.name.sasl_ssl.scram-sha-512.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username="node" password="pw";
+            """;
+
+    @TempDir Path directory;
+    private final List<Ports> ports = Stream.generate(Ports::free).limit(NODES).toList();
+    private final List<BrokerProcess> nodes = new ArrayList<>();
+    private OpenSslCertificateAuthority authority;
+
+    private record Ports(int plain, int sasl, int cluster, int admin) {
+        static Ports free() {
+            return new Ports(
+                    AcceptanceSupport.freePort(),
+                    AcceptanceSupport.freePort(),
+                    AcceptanceSupport.freePort(),
+                    AcceptanceSupport.freePort());
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        nodes.stream().filter(BrokerProcess::isAlive).forEach(BrokerProcess::kill);
+    }
+
+    /// Writes a node's configuration. The first node binds its inter-node port to all interfaces.
+    private Path configure(int index, String extraSettings) throws IOException {
+        var nodePorts = ports.get(index);
+        var text =
+                """
+                log.dirs=data
+                listeners=PLAINTEXT://127.0.0.1:%s,SASL_SSL://127.0.0.1:%s
+                cluster.listen=%s:%s
+                cluster.join=%s
+                admin.listen=127.0.0.1:%s
+                sasl.enabled.mechanisms=SCRAM-SHA-512
+                ssl.keystore.type=PEM
+                ssl.keystore.location=%s
+                ssl.truststore.type=PEM
+                ssl.truststore.location=%s
+                """
+                        .formatted(
+                                nodePorts.plain(),
+                                nodePorts.sasl(),
+                                index == 0 ? "" : "127.0.0.1",
+                                nodePorts.cluster(),
+                                addresses(ports.stream().map(Ports::cluster)),
+                                nodePorts.admin(),
+                                directory.resolve("node.pem"),
+                                authority.caCertificateFile());
+        return Files.writeString(directory.resolve(index + ".properties"), text + extraSettings);
+    }
+
+    private static String addresses(Stream<Integer> ports) {
+        return ports.map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
+    }
+
+    @Test
+    void unprotectedClusterUpgradesAndThenSecuresTheInterNodePort() throws Exception {
+        // given: the first node has no inter-broker settings; the released version ignores those of
+        // the other nodes
+        authority = new OpenSslCertificateAuthority(directory.resolve("certificates"));
+        Files.writeString(directory.resolve("node.pem"), authority.issue());
+        var version = ReleasedVersion.install("open-port", Release.WITH_USERS);
+        version.select(Version.RELEASED);
+        for (int i = 0; i < NODES; i++) {
+            var file = configure(i, i == 0 ? "" : INTER_BROKER);
+            var password = Map.of("MOLDAU_ADMIN_PASSWORD", "admins-own");
+            var home = directory.resolve("node" + i);
+            nodes.add(
+                    BrokerProcess.of(
+                            Launch.bare(version.executable(), home, ports.get(i).plain(), password)
+                                    .withArguments(
+                                            "--config", file.toString(), "--admin-user", "admin")));
+        }
+        nodes.forEach(BrokerProcess::launch);
+        nodes.forEach(BrokerProcess::awaitServing);
+        var bootstrap = addresses(ports.stream().map(Ports::sasl));
+        var clientSecurity = authority.scramClientConfig("admin", "admins-own");
+        try (var plaintextView = new ClusterView(nodes.getFirst().bootstrap())) {
+            await().atMost(RECOVERY_TIMEOUT)
+                    .until(() ->
+                            !plaintextView.admin().describeUserScramCredentials().users().get().isEmpty());
+            plaintextView.awaitNodes(NODES);
+            plaintextView.create(
+                    new NewTopic(TOPIC, NODES, (short) NODES)
+                            .configs(Map.of("min.insync.replicas", "2")));
+        }
+        var producers = new IdempotentProducers(bootstrap, TOPIC, NODES, clientSecurity);
+        try (producers;
+                var view = new ClusterView(bootstrap, clientSecurity)) {
+            producers.start(1);
+
+            // when / then
+            version.select(Version.CURRENT);
+            for (int i = 0; i < NODES; i++) {
+                restart(i, view, producers);
+                assertThat(nodes.get(i).logText())
+                        .containsPattern("ERROR.*founded without protection");
+                assertThat(metrics(i)).contains("moldau_cluster_port_unprotected 1");
+            }
+            for (var mode : List.of("optional", "required")) {
+                for (int i = 0; i < NODES; i++) {
+                    configure(i, INTER_BROKER + "cluster.protection=" + mode);
+                    restart(i, view, producers);
+                    assertThat(metrics(i))
+                            .contains(
+                                    "moldau_cluster_port_unprotected "
+                                            + (mode.equals("optional") ? 1 : 0),
+                                    "moldau_certificate_days_left{listener=\"cluster.listen\"}");
+                }
+            }
+        }
+        var history = new ArrayList<>(producers.history());
+        history.addAll(ProducedRecordReader.readBack(bootstrap, TOPIC, NODES, clientSecurity));
+        assertThat(DeliveryChecker.check(history)).isEmpty();
+        assertThat(producers.failures()).isEmpty();
+        assertUnauthenticatedNodeIsRejected();
+        assertNoFallbackWithoutTheSettings();
+    }
+
+    private void restart(int index, ClusterView view, IdempotentProducers producers) {
+        assertThat(nodes.get(index).stop()).isZero();
+        nodes.get(index).start();
+        view.awaitFullIsr(TOPIC);
+        long now = System.nanoTime();
+        await().atMost(RECOVERY_TIMEOUT).until(() -> producers.allAcknowledgedSince(now));
+    }
+
+    private String metrics(int index) throws IOException {
+        var address = URI.create("http://127.0.0.1:" + ports.get(index).admin() + "/metrics");
+        try (var in = address.toURL().openStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    private void assertUnauthenticatedNodeIsRejected() {
+        var launch =
+                Launch.of(
+                                AcceptanceSupport.executable(),
+                                directory.resolve("stranger"),
+                                AcceptanceSupport.freePort())
+                        .withOverrides(
+                                "cluster.listen=127.0.0.1:" + AcceptanceSupport.freePort(),
+                                "cluster.join=127.0.0.1:" + ports.get(1).cluster(),
+                                "admin.listen=none");
+        var unauthenticated = BrokerProcess.of(launch);
+        nodes.add(unauthenticated);
+        unauthenticated.launch();
+        await().atMost(RECOVERY_TIMEOUT)
+                .untilAsserted(
+                        () -> assertThat(nodes.get(1).logText()).contains("it does not speak TLS"));
+        try (var view = new ClusterView(nodes.getFirst().bootstrap())) {
+            assertThat(ClusterView.get(view.admin().describeCluster().nodes())).hasSize(NODES);
+        }
+    }
+
+    private void assertNoFallbackWithoutTheSettings() throws IOException {
+        var node = nodes.get(2);
+        node.kill();
+        configure(2, "");
+        node.launch();
+        await().atMost(RECOVERY_TIMEOUT).until(() -> !node.isAlive());
+        assertThat(node.exitStatus()).isEqualTo(3);
+        assertThat(node.logText()).contains("protected at the last start");
+    }
+}

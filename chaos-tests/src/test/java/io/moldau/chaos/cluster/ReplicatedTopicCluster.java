@@ -1,0 +1,94 @@
+package io.moldau.chaos.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.chaos.load.DeliveryChecker;
+import io.moldau.chaos.load.IdempotentProducers;
+import io.moldau.chaos.load.ProducedRecordReader;
+import io.moldau.chaos.run.AcceptanceSupport;
+import io.moldau.chaos.run.BrokerProcess;
+import io.moldau.chaos.run.ClusterProcess;
+import io.moldau.chaos.run.TopicFixtures;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.Map;
+import org.apache.kafka.clients.admin.NewTopic;
+
+/// A running three-node cluster with one topic that has replication factor 3 and
+/// `min.insync.replicas=2`.
+final class ReplicatedTopicCluster implements AutoCloseable {
+    static final String TOPIC = "ledger";
+    private static final int NODES = 3;
+
+    private final ClusterProcess cluster;
+    private final ClusterView view;
+    private final int partitions;
+
+    private ReplicatedTopicCluster(ClusterProcess cluster, ClusterView view, int partitions) {
+        this.cluster = cluster;
+        this.view = view;
+        this.partitions = partitions;
+    }
+
+    static ReplicatedTopicCluster start(String name, int partitions) {
+        return start(
+                AcceptanceSupport.cluster(name, NODES, "group.initial.rebalance.delay.ms=0"), partitions);
+    }
+
+    /// @param cluster a three-node cluster that has not been started
+    static ReplicatedTopicCluster start(ClusterProcess cluster, int partitions) {
+        var fixture = new ReplicatedTopicCluster(cluster, new ClusterView(cluster.bootstrap()), partitions);
+        try {
+            cluster.start();
+            fixture.view.awaitNodes(NODES);
+            TopicFixtures.create(
+                    cluster.bootstrap(),
+                    new NewTopic(TOPIC, partitions, (short) NODES)
+                            .configs(Map.of("min.insync.replicas", "2")));
+            return fixture;
+        } catch (RuntimeException e) {
+            fixture.close();
+            throw e;
+        }
+    }
+
+    ClusterView view() {
+        return view;
+    }
+
+    String bootstrap() {
+        return cluster.bootstrap();
+    }
+
+    int size() {
+        return cluster.nodes().size();
+    }
+
+    /// @param id the node ID, starting at 1
+    BrokerProcess node(int id) {
+        return cluster.node(id);
+    }
+
+    URI adminUri(int id) {
+        return cluster.adminUri(id);
+    }
+
+    void awaitFullIsr() {
+        view.awaitFullIsr(TOPIC);
+    }
+
+    /// Checks the topic's contents against the producers' acknowledgements. The producers must be
+    /// closed.
+    void verifyDelivery(IdempotentProducers producers) {
+        assertThat(producers.failures()).isEmpty();
+        var history = new ArrayList<>(producers.history());
+        history.addAll(ProducedRecordReader.readBack(bootstrap(), TOPIC, partitions));
+        assertThat(DeliveryChecker.check(history)).isEmpty();
+    }
+
+    @Override
+    public void close() {
+        view.close();
+        cluster.close();
+    }
+}

@@ -1,0 +1,128 @@
+package io.moldau.chaos.differential;
+
+import io.moldau.chaos.sim.world.SimRandom;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.types.BoundField;
+import org.apache.kafka.common.protocol.types.Schema;
+import org.apache.kafka.common.protocol.types.Struct;
+
+/// Mutates one field of a request: sets it to null, duplicates an array element, or substitutes an
+/// invalid value of its type.
+///
+/// The same seed changes the same field of both clusters' requests in the same way.
+final class RequestMutator {
+    /// Fields that are never mutated, because the request could then block, get no response, or
+    /// appear to come from another broker.
+    private static final Set<String> NEVER_MUTATED =
+            Set.of(
+                    "acks",
+                    "allow_auto_topic_creation",
+                    "key_type",
+                    "max_wait_ms",
+                    "min_bytes",
+                    "timeout_ms",
+                    "transaction_timeout_ms",
+                    "session_timeout_ms",
+                    "rebalance_timeout_ms",
+                    "replica_id",
+                    "retention_time_ms");
+
+    /// Arrays for which Kafka never responds if they contain a duplicate.
+    private static final Set<String> NEVER_DUPLICATED = Set.of("protocols", "resources");
+
+    private record FieldRef(Struct struct, BoundField field) {}
+
+    private final SimRandom random;
+    private final SequenceNames names;
+    private final List<FieldRef> candidates = new ArrayList<>();
+
+    private RequestMutator(long seed, SequenceNames names) {
+        this.random = new SimRandom(seed, 0);
+        this.names = names;
+    }
+
+    static ByteBuffer mutate(ByteBuffer body, Schema schema, long seed, SequenceNames names) {
+        var mutation = new RequestMutator(seed, names);
+        var request = schema.read(body.duplicate());
+        mutation.collect(request);
+        if (mutation.candidates.isEmpty()) {
+            return body;
+        }
+        mutation.mutateField(mutation.candidates.get(mutation.random.below(mutation.candidates.size())));
+        var changed = ByteBuffer.allocate(schema.sizeOf(request));
+        schema.write(changed, request);
+        return changed.flip();
+    }
+
+    private void collect(Struct struct) {
+        for (var field : struct.schema().fields()) {
+            var value = struct.get(field);
+            if (value instanceof Struct nested) {
+                collect(nested);
+            } else if (value instanceof Object[] array) {
+                if (array.length > 0 && !NEVER_DUPLICATED.contains(field.def.name)) {
+                    candidates.add(new FieldRef(struct, field));
+                }
+                Arrays.stream(array)
+                        .filter(Struct.class::isInstance)
+                        .forEach(element -> collect((Struct) element));
+            } else if (!NEVER_MUTATED.contains(field.def.name) && isScalar(value)) {
+                candidates.add(new FieldRef(struct, field));
+            }
+        }
+    }
+
+    private static boolean isScalar(Object value) {
+        return value instanceof Number
+                || value instanceof String
+                || value instanceof Boolean
+                || value instanceof Uuid;
+    }
+
+    private void mutateField(FieldRef candidate) {
+        var field = candidate.field();
+        var value = candidate.struct().get(field);
+        // A null `topic_partitions` means all partitions, including those of other sequences.
+        boolean toNull =
+                field.def.type.isNullable()
+                        && !field.def.name.equals("topic_partitions")
+                        && random.chance(0.3);
+        candidate.struct().set(field, toNull ? null : invalidValue(field.def.name, value));
+    }
+
+    private Object invalidValue(String name, Object value) {
+        return switch (value) {
+            case Boolean flag -> !flag;
+            case Byte _ -> (byte) randomNumber();
+            case Short _ -> (short) randomNumber();
+            case Integer _ -> randomNumber();
+            case Long _ -> (long) randomNumber();
+            case Uuid _ -> random.chance(0.5) ? Uuid.ZERO_UUID : new Uuid(1, 1);
+            case String _ when name.startsWith("group") || name.contains("transactional_id") ->
+                    randomString(2);
+            case String _ -> randomString(4);
+            case Object[] array -> {
+                var withDuplicate = Arrays.copyOf(array, array.length + 1);
+                withDuplicate[array.length] = array[random.below(array.length)];
+                yield withDuplicate;
+            }
+            default -> throw new IllegalArgumentException("cannot mutate " + value);
+        };
+    }
+
+    /// Returns one of the first `choices` strings. The first two may become the name of a created
+    /// resource, which then belongs to this sequence.
+    private String randomString(int choices) {
+        return List.of("", names.onWire("odd"), "..", "x".repeat(300)).get(random.below(choices));
+    }
+
+    private int randomNumber() {
+        return List.of(-1, -2, 0, 1, 2, 99, Integer.MAX_VALUE, Integer.MIN_VALUE)
+                .get(random.below(8));
+    }
+}

@@ -1,0 +1,365 @@
+package io.moldau.chaos.differential;
+
+import io.moldau.chaos.differential.RequestStep.About;
+import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.SyncGroupRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.MessageUtil;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
+import org.apache.kafka.common.requests.ResponseHeader;
+
+/// Runs one sequence on one cluster, and holds its connections and client-side state.
+final class SequenceSession implements AutoCloseable {
+    private static final int TIMEOUT_MS = 20_000;
+    private static final int PEER_POLL_MS = 50;
+
+    /// The requests whose changes take some time to propagate to all nodes.
+    private static final Set<ApiKeys> METADATA_CHANGES =
+            Set.of(
+                    ApiKeys.CREATE_TOPICS,
+                    ApiKeys.DELETE_TOPICS,
+                    ApiKeys.CREATE_PARTITIONS,
+                    ApiKeys.ALTER_CONFIGS,
+                    ApiKeys.INCREMENTAL_ALTER_CONFIGS,
+                    ApiKeys.ELECT_LEADERS,
+                    ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
+                    ApiKeys.CREATE_ACLS,
+                    ApiKeys.DELETE_ACLS,
+                    ApiKeys.ALTER_CLIENT_QUOTAS);
+
+    /// These changes propagate in the same way, and the users then authenticate again.
+    private static final Set<ApiKeys> CREDENTIAL_CHANGES =
+            Set.of(
+                    ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
+                    ApiKeys.CREATE_DELEGATION_TOKEN,
+                    ApiKeys.RENEW_DELEGATION_TOKEN,
+                    ApiKeys.EXPIRE_DELEGATION_TOKEN);
+
+    /// Clients retry after these errors.
+    private static final Set<String> RETRIABLE =
+            Set.of(
+                    Errors.COORDINATOR_LOAD_IN_PROGRESS.name(),
+                    Errors.CONCURRENT_TRANSACTIONS.name());
+
+    private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    /// The names of all topics that a sequence may create.
+    private static final List<String> TOPICS = List.of("a", "b", "c", "d", "c.d", "c_d", "odd");
+
+    private static final List<String> GROUPS =
+            List.of("g", "h", "none", "much", "odd", ConsumerGroupSteps.REGEX_GROUP);
+
+    private final ComparedCluster cluster;
+    private final SequenceNames names;
+    private final SequenceTimestamps times;
+    private final SequenceState state;
+    private final ClientConnections connections;
+    private final TransactionTracker transactions;
+    private boolean hasAcls;
+
+    SequenceSession(ComparedCluster cluster, long sequence, SequenceTimestamps times) {
+        this.cluster = cluster;
+        this.names = new SequenceNames(sequence, cluster.ports());
+        this.times = times;
+        this.state = new SequenceState(names, times);
+        this.connections = new ClientConnections(cluster, state);
+        this.transactions =
+                new TransactionTracker(
+                        cluster, (topic, index) -> state.leader(names.withoutPrefix(topic), index) - 1);
+        cluster.saslPorts()
+                .forEach(port ->
+                        names.register(
+                                port,
+                                "(SASL of node %s)"
+                                        .formatted(cluster.saslPorts().indexOf(port) + 1)));
+    }
+
+    RecordedExchange execute(RequestStep step) {
+        if (!step.isImmediate()) {
+            transactions.awaitSettled();
+        }
+        var request = step.request().of(state, step.version());
+        var schema = step.key().messageType.requestSchemas()[step.version()];
+        var body = MessageUtil.toByteBufferAccessor(request, step.version()).buffer();
+        if (step.mutationSeed() != 0) {
+            body = RequestMutator.mutate(body, schema, step.mutationSeed(), names);
+            request = step.key().messageType.newRequest();
+            request.read(new ByteBufferAccessor(body.duplicate()), step.version());
+        }
+        var requestFields = MessageFields.of(schema.read(body.duplicate()), names, times);
+        var key =
+                new ClientConnections.Key(
+                        step.client(),
+                        step.user(),
+                        Math.floorMod(
+                                responsibleNode(step.about()) + step.nodeOffset(), cluster.ports().size()));
+        if (request instanceof ConsumerGroupHeartbeatRequestData heartbeat) {
+            state.consumers()
+                    .nameOfOldEpoch(step.client(), heartbeat)
+                    .ifPresent(name -> requestFields.put("(epoch)", name));
+        }
+        var groupState = stateBeforeJoin(step, request);
+        groupState.ifPresent(value -> requestFields.put("(consumer group)", value));
+        transactions.beforeSending(request);
+        var response = sendWithRetries(step, key, request, body);
+        boolean succeeded = response.containsValue(Errors.NONE.name());
+        if (succeeded
+                && request instanceof ConsumerGroupHeartbeatRequestData join
+                && join.subscribedTopicRegex() != null
+                && join.memberEpoch() == 0) {
+            response = awaitRegexResolution(step, key, join);
+        }
+        // The broker mutes a throttled connection for some time, and a handshake starts a
+        // re-authentication.
+        if (response.containsValue(MessageFields.THROTTLED) || step.key() == ApiKeys.SASL_HANDSHAKE) {
+            connections.disconnect(key);
+        }
+        var divergence = transactions.divergenceAfter(request, succeeded);
+        if (step.key() == ApiKeys.JOIN_GROUP
+                && groupState.equals(Optional.of("Empty"))
+                && !succeeded
+                && !response.containsValue(Errors.MEMBER_ID_REQUIRED.name())) {
+            divergence = Optional.of("rejected JoinGroup for an empty consumer group");
+        }
+        awaitEffects(step, request, succeeded);
+        return new RecordedExchange(step, requestFields, response, targets(step), divergence);
+    }
+
+    private Map<String, String> sendWithRetries(
+            RequestStep step, ClientConnections.Key key, ApiMessage request, ByteBuffer body) {
+        long deadlineNs = deadlineNs();
+        var response = sendAndReceive(step, key, request, body);
+        while (response.values().stream().anyMatch(RETRIABLE::contains)
+                && System.nanoTime() - deadlineNs < 0) {
+            LockSupport.parkNanos(RETRY_NS);
+            response = sendAndReceive(step, key, request, body);
+        }
+        return response;
+    }
+
+    private static long deadlineNs() {
+        return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
+    }
+
+    /// Kafka resolves a regular expression in the background. The member repeats its heartbeat
+    /// until the group has partitions, if its user can see a matching topic.
+    ///
+    /// @return the response to the last heartbeat
+    private Map<String, String> awaitRegexResolution(
+            RequestStep step, ClientConnections.Key key, ConsumerGroupHeartbeatRequestData join) {
+        var visible =
+                (MetadataResponseData)
+                        connections.get(key).sendAndReceive(ApiKeys.METADATA, ownTopics(), (short) 12);
+        boolean hasMatch =
+                visible.topics().stream()
+                        .anyMatch(topic ->
+                                topic.errorCode() == 0
+                                        && topic.name().matches(join.subscribedTopicRegex()));
+        long deadlineNs = deadlineNs();
+        Map<String, String> response;
+        do {
+            LockSupport.parkNanos(RETRY_NS);
+            var member = state.consumers().get(names.withoutPrefix(join.groupId()), step.client());
+            var repeated =
+                    join.duplicate()
+                            .setMemberEpoch(member.epoch())
+                            .setTopicPartitions(member.assigned());
+            response =
+                    sendAndReceive(
+                            step,
+                            key,
+                            repeated,
+                            MessageUtil.toByteBufferAccessor(repeated, step.version()).buffer());
+        } while (hasMatch
+                && targets(step).partitions().isEmpty()
+                && System.nanoTime() - deadlineNs < 0);
+        return response;
+    }
+
+    /// Returns the state of the group that a request joins, if it has been a consumer group, or
+    /// `Former` if it no longer is one.
+    private Optional<String> stateBeforeJoin(RequestStep step, ApiMessage request) {
+        boolean joins =
+                request instanceof JoinGroupRequestData
+                        || (request instanceof ConsumerGroupHeartbeatRequestData heartbeat
+                                && heartbeat.memberEpoch() == 0);
+        if (joins
+                && step.about() instanceof About.Group(var group)
+                && state.consumers().hasHadMembers(group)) {
+            var groupState = cluster.describeConsumerGroup(names.onWire(group)).groupState();
+            return Optional.of(groupState.isEmpty() ? "Former" : groupState);
+        }
+        return Optional.empty();
+    }
+
+    private DescribedTargetAssignment targets(RequestStep step) {
+        return step.about() instanceof About.Group(var group)
+                        && state.consumers().hasHadMembers(group)
+                ? DescribedTargetAssignment.of(cluster, names, group)
+                : DescribedTargetAssignment.NONE;
+    }
+
+    private Map<String, String> sendAndReceive(
+            RequestStep step, ClientConnections.Key key, ApiMessage request, ByteBuffer body) {
+        var authenticationError = connections.connect(key);
+        if (authenticationError != Errors.NONE) {
+            return Map.of("", "(authentication failed: " + authenticationError.name() + ")");
+        }
+        var connection = connections.get(key);
+        var peers = peers(step.client(), request, key.node());
+        long initialWaitMs = peers.map(each -> each.initialWaitMs(request)).orElse(0L);
+        int id = connection.send(step.key(), step.version(), body);
+        boolean expectsResponse = !(request instanceof ProduceRequestData sent && sent.acks() == 0);
+        if (!expectsResponse) {
+            id = connection.send(ApiKeys.API_VERSIONS, new ApiVersionsRequestData(), (short) 0);
+        }
+        try {
+            peers.ifPresent(each -> awaitPeers(each, connection, initialWaitMs));
+            var response = connection.receive(id, TIMEOUT_MS);
+            if (response.isPresent()) {
+                return expectsResponse ? readResponse(step, request, response.get()) : Map.of("", RecordedExchange.NO_RESPONSE_EXPECTED);
+            }
+        } catch (SocketTimeoutException e) {
+            connections.disconnect(key);
+            return Map.of("", RecordedExchange.TIMED_OUT);
+        }
+        connections.disconnect(key);
+        return Map.of("", RecordedExchange.CLOSED);
+    }
+
+    /// Returns the index of the leader or coordinator that handles requests about the subject.
+    private int responsibleNode(About subject) {
+        return switch (subject) {
+            case About.Cluster() -> 0;
+            case About.Partition(var topic, var index) -> state.leader(topic, index) - 1;
+            case About.Group(var group) ->
+                    cluster.coordinator(CoordinatorType.GROUP, names.onWire(group));
+            case About.Transaction(var id) ->
+                    cluster.coordinator(CoordinatorType.TRANSACTION, names.onWire(id));
+        };
+    }
+
+    private Map<String, String> readResponse(RequestStep step, ApiMessage request, ByteBuffer response) {
+        var key = step.key();
+        short version = step.version();
+        ResponseHeader.parse(response, key.responseHeaderVersion(version));
+        var typed =
+                AbstractResponse.parseResponse(
+                        key, new ByteBufferAccessor(response.duplicate()), version);
+        state.onResponse(step.client(), request, typed.data());
+        return MessageFields.of(key.messageType.responseSchemas()[version].read(response), names, times);
+    }
+
+    /// Returns the other members of the group if the request may wait for them.
+    private Optional<ClassicGroupPeers> peers(String client, ApiMessage request, int node) {
+        var group =
+                switch (request) {
+                    case JoinGroupRequestData join -> join.groupId();
+                    case SyncGroupRequestData sync -> sync.groupId();
+                    default -> null;
+                };
+        return Optional.ofNullable(group)
+                .map(onWire ->
+                        new ClassicGroupPeers(
+                                state,
+                                each ->
+                                        connections.get(
+                                                new ClientConnections.Key(
+                                                        each, RequestStep.SUPER_USER, node)),
+                                each ->
+                                        connections.disconnect(
+                                                new ClientConnections.Key(
+                                                        each, RequestStep.SUPER_USER, node)),
+                                names.withoutPrefix(onWire),
+                                client));
+    }
+
+    private static void awaitPeers(ClassicGroupPeers peers, RawClientConnection waiting, long initialWaitMs) {
+        if (waiting.hasResponse(initialWaitMs)) {
+            return;
+        }
+        for (int i = 0; i < TIMEOUT_MS / PEER_POLL_MS; i++) {
+            peers.advanceRebalance();
+            if (waiting.hasResponse(PEER_POLL_MS)) {
+                peers.readRemainingResponses();
+                return;
+            }
+        }
+    }
+
+    /// Waits for the request's asynchronous effects, so that the next response does not depend on
+    /// timing.
+    private void awaitEffects(RequestStep step, ApiMessage request, boolean succeeded) {
+        if (succeeded) {
+            transactions.onSuccess(request);
+            hasAcls |= step.key() == ApiKeys.CREATE_ACLS;
+        }
+        if (succeeded && CREDENTIAL_CHANGES.contains(step.key())) {
+            cluster.awaitMetadataPropagation();
+            connections.disconnectUsers();
+        }
+        if (succeeded && METADATA_CHANGES.contains(step.key())) {
+            if (step.key() == ApiKeys.ALTER_PARTITION_REASSIGNMENTS) {
+                cluster.awaitReassignments();
+            }
+            cluster.awaitMetadataPropagation();
+            state.onResponse("", request, cluster.sendAndReceive(ApiKeys.METADATA, ownTopics(), (short) 12));
+        }
+        if (cluster.ports().size() > 1) {
+            state.takeAppended()
+                    .forEach((partition, end) ->
+                            cluster.awaitReplicas(
+                                    names.onWire(partition.topic()), partition.index(), end));
+        }
+    }
+
+    private MetadataRequestData ownTopics() {
+        return new MetadataRequestData()
+                .setTopics(
+                        List.of("a", "b", "c", "d").stream()
+                                .map(name -> new MetadataRequestTopic().setName(names.onWire(name)))
+                                .toList())
+                .setAllowAutoTopicCreation(false);
+    }
+
+    /// Deletes the sequence's resources, so that later sequences do not run more slowly.
+    @Override
+    public void close() {
+        connections.close();
+        transactions.abortAll();
+        if (hasAcls) {
+            cluster.sendAndReceive(ApiKeys.DELETE_ACLS, AclSteps.deleteAll(state), (short) 3);
+        }
+        cluster.deleteTopics(TOPICS.stream().map(names::onWire).toList());
+        for (var group : GROUPS) {
+            var members =
+                    Stream.concat(
+                                    state.members(group).values().stream().map(SequenceState.Member::id),
+                                    state.consumers().ids(group).stream())
+                            .toList();
+            if (!members.isEmpty()) {
+                cluster.leaveGroup(names.onWire(group), members);
+            }
+        }
+        cluster.deleteGroups(GROUPS.stream().map(names::onWire).toList());
+    }
+}

@@ -1,0 +1,278 @@
+package io.moldau.chaos.differential;
+
+import io.moldau.chaos.differential.RequestStep.About;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.CreateDelegationTokenResponseData;
+import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.EndTxnResponseData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+
+/// The client-side state of one sequence on one cluster: the ids, epochs and sequence numbers from
+/// earlier responses that later requests use.
+///
+/// Topics and groups have short names here. On the wire, each name has the sequence's prefix.
+final class SequenceState {
+    /// The id used for a topic that was never created.
+    private static final Uuid NO_SUCH_ID = new Uuid(7, 7);
+
+    private final SequenceNames names;
+    private final SequenceTimestamps times;
+    private final Map<String, Uuid> topicIds = new HashMap<>();
+    private final Map<String, Integer> leaders = new HashMap<>();
+    private final Map<String, Producer> producers = new HashMap<>();
+    private final Map<About.Partition, Long> appended = new HashMap<>();
+    private final Map<String, FetchSession> fetchSessions = new HashMap<>();
+    private final Map<String, Map<String, Member>> groups = new HashMap<>();
+    private final Map<String, List<String>> abandoned = new HashMap<>();
+
+    private final List<Token> tokens = new ArrayList<>();
+    private final ConsumerMembers consumers;
+
+    SequenceState(SequenceNames names, SequenceTimestamps times) {
+        this.consumers = new ConsumerMembers(names);
+        this.names = names;
+        this.times = times;
+    }
+
+    /// @param nextSequences the next sequence number of each partition, by `topic-index`
+    record Producer(long id, short epoch, Map<String, Integer> nextSequences) {
+        static final Producer NONE = new Producer(-1, (short) -1, Map.of());
+    }
+
+    record Token(String id, ByteBuffer hmac) {
+        private static final Token NONE = new Token("none", ByteBuffer.wrap(new byte[] {1}));
+    }
+
+    record FetchSession(int id, int epoch) {
+        private static final FetchSession NONE = new FetchSession(0, 0);
+    }
+
+    /// @param joinRequest the JoinGroup request with which the member rejoins
+    /// @param memberIds the ids of all members if this member is the group leader; otherwise empty
+    record Member(String id, int generation, JoinGroupRequestData joinRequest, List<String> memberIds) {
+        private static final Member NONE =
+                new Member("", -1, new JoinGroupRequestData(), List.of());
+    }
+
+    String onWire(String name) {
+        return names.onWire(name);
+    }
+
+    ConsumerMembers consumers() {
+        return consumers;
+    }
+
+    /// @param age 0 for the token that was created last, 1 for the one before, and so on
+    Token token(int age) {
+        return tokens.isEmpty() ? Token.NONE : tokens.get(Math.max(0, tokens.size() - 1 - age));
+    }
+
+    String nameOfMember(String id) {
+        return names.ofMember(id);
+    }
+
+    SequenceTimestamps times() {
+        return times;
+    }
+
+    Uuid topicId(String topic) {
+        return topicIds.getOrDefault(topic, NO_SUCH_ID);
+    }
+
+    Producer producer(String client) {
+        return producers.getOrDefault(client, Producer.NONE);
+    }
+
+    /// Returns the client's fetch session, or the id and epoch that create a new one.
+    FetchSession fetchSession(String client) {
+        return fetchSessions.getOrDefault(client, FetchSession.NONE);
+    }
+
+    Member member(String group, String client) {
+        return members(group).getOrDefault(client, Member.NONE);
+    }
+
+    /// Returns the group's members by client id.
+    Map<String, Member> members(String group) {
+        return groups.getOrDefault(group, Map.of());
+    }
+
+    void removeMember(String group, String client) {
+        groups.getOrDefault(group, Map.of()).remove(client);
+    }
+
+    void onResponse(String client, ApiMessage request, ApiMessage response) {
+        switch (response) {
+            case CreateTopicsResponseData created ->
+                    created.topics().forEach(topic -> recordTopicId(topic.name(), topic.topicId()));
+            case MetadataResponseData metadata ->
+                    metadata.topics()
+                            .forEach(topic -> {
+                                recordTopicId(topic.name(), topic.topicId());
+                                recordLeaders(topic);
+                            });
+            case InitProducerIdResponseData producer when producer.errorCode() == 0 -> {
+                names.register(producer.producerId(), client);
+                producers.put(
+                        client,
+                        new Producer(
+                                producer.producerId(), producer.producerEpoch(), new HashMap<>()));
+            }
+            case EndTxnResponseData ended when ended.errorCode() == 0 && ended.producerId() >= 0 ->
+                    producers.put(
+                            client,
+                            new Producer(
+                                    ended.producerId(), ended.producerEpoch(), new HashMap<>()));
+            case ConsumerGroupHeartbeatResponseData heartbeat ->
+                    consumers.onResponse(client, (ConsumerGroupHeartbeatRequestData) request, heartbeat);
+            case CreateDelegationTokenResponseData token when token.errorCode() == 0 -> {
+                tokens.add(new Token(token.tokenId(), ByteBuffer.wrap(token.hmac())));
+                names.register(token.tokenId(), "(token " + tokens.size() + ")");
+                names.register(HexFormat.of().formatHex(token.hmac()), "(HMAC " + tokens.size() + ")");
+            }
+            case ProduceResponseData produced ->
+                    onProduceResponse(client, (ProduceRequestData) request, produced);
+            case FetchResponseData fetched when fetched.sessionId() != 0 ->
+                    fetchSessions.put(
+                            client,
+                            new FetchSession(
+                                    fetched.sessionId(), fetchSession(client).epoch() + 1));
+            case FetchResponseData _ -> fetchSessions.remove(client);
+            case JoinGroupResponseData joined ->
+                    onJoinGroupResponse(client, (JoinGroupRequestData) request, joined);
+            default -> {}
+        }
+    }
+
+    private void recordTopicId(String onWire, Uuid id) {
+        if (onWire != null && !id.equals(Uuid.ZERO_UUID) && !names.belongsToOtherSequence(onWire)) {
+            topicIds.put(names.withoutPrefix(onWire), id);
+            names.register(id, "(id of " + names.withoutPrefix(onWire) + ")");
+        }
+    }
+
+    private void recordLeaders(MetadataResponseTopic topic) {
+        if (topic.name() != null && !names.belongsToOtherSequence(topic.name())) {
+            topic.partitions()
+                    .forEach(partition ->
+                            leaders.put(
+                                    names.withoutPrefix(topic.name()) + "-" + partition.partitionIndex(),
+                                    partition.leaderId()));
+        }
+    }
+
+    /// Returns the id of the partition's leader, or 1 if the partition does not exist.
+    int leader(String topic, int partition) {
+        return Math.max(1, leaders.getOrDefault(topic + "-" + partition, 1));
+    }
+
+    /// Returns the log end offsets of the partitions that were appended to since the last call.
+    Map<About.Partition, Long> takeAppended() {
+        var taken = Map.copyOf(appended);
+        appended.clear();
+        return taken;
+    }
+
+    /// Advances the log end offset and the producer's sequence number for each accepted batch.
+    private void onProduceResponse(String client, ProduceRequestData request, ProduceResponseData response) {
+        var offsets = new HashMap<About.Partition, Long>();
+        for (var topic : response.responses()) {
+            for (var partition : topic.partitionResponses()) {
+                if (partition.errorCode() == Errors.NONE.code()) {
+                    offsets.put(
+                            partition(topic.name(), topic.topicId(), partition.index()),
+                            partition.baseOffset());
+                }
+            }
+        }
+        for (var topic : request.topicData()) {
+            for (var data : topic.partitionData()) {
+                var partition = partition(topic.name(), topic.topicId(), data.index());
+                if (offsets.containsKey(partition)) {
+                    var batch = ((MemoryRecords) data.records()).batches().iterator().next();
+                    appended.put(partition, offsets.get(partition) + batch.lastOffset() + 1);
+                    if (batch.hasProducerId() && producers.containsKey(client)) {
+                        producer(client)
+                                .nextSequences()
+                                .put(
+                                        partition.topic() + "-" + partition.index(),
+                                        batch.lastSequence() + 1);
+                    }
+                }
+            }
+        }
+    }
+
+    private About.Partition partition(String onWire, Uuid id, int index) {
+        var topic =
+                onWire.isEmpty()
+                        ? topicIds.entrySet().stream()
+                                .filter(each -> each.getValue().equals(id))
+                                .map(Map.Entry::getKey)
+                                .findFirst()
+                                .orElse("")
+                        : names.withoutPrefix(onWire);
+        return new About.Partition(topic, index);
+    }
+
+    /// Returns and clears the member ids that clients received but no longer use. A rebalance would
+    /// wait for them.
+    List<String> takeAbandoned(String group) {
+        var ids = abandoned.remove(group);
+        return ids == null ? List.of() : ids;
+    }
+
+    private void onJoinGroupResponse(String client, JoinGroupRequestData request, JoinGroupResponseData response) {
+        var group = names.withoutPrefix(request.groupId());
+        var members = groups.computeIfAbsent(group, _ -> new TreeMap<>());
+        switch (Errors.forCode(response.errorCode())) {
+            case NONE, MEMBER_ID_REQUIRED -> {
+                names.register(response.memberId(), "(id of " + client + ")");
+                var before = members.put(client, joinedMember(request, response));
+                if (before != null && !before.id().equals(response.memberId())) {
+                    abandoned.computeIfAbsent(group, _ -> new ArrayList<>()).add(before.id());
+                }
+            }
+            // Like a real client, join as a new member next time. The exception is a request
+            // without protocols: it has two errors, and each cluster may have returned a different
+            // one.
+            case UNKNOWN_MEMBER_ID -> {
+                boolean hasProtocols =
+                        !request.protocolType().isEmpty() && !request.protocols().isEmpty();
+                if (request.groupInstanceId() == null && hasProtocols) {
+                    members.values().removeIf(member -> member.id().equals(request.memberId()));
+                }
+            }
+            default -> {} // The client keeps its membership, if it has one.
+        }
+    }
+
+    private static Member joinedMember(JoinGroupRequestData request, JoinGroupResponseData response) {
+        return new Member(
+                response.memberId(),
+                response.generationId(),
+                request.duplicate().setMemberId(response.memberId()),
+                response.members().stream()
+                        .map(JoinGroupResponseData.JoinGroupResponseMember::memberId)
+                        .toList());
+    }
+}

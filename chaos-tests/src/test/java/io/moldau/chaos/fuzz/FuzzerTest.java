@@ -1,0 +1,119 @@
+package io.moldau.chaos.fuzz;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.chaos.fuzz.FuzzTarget.FuzzFailureException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class FuzzerTest {
+    private static final long NO_DEADLINE = Long.MAX_VALUE;
+
+    @TempDir private Path directory;
+
+    /// A target that fails on one four-byte prefix, and reports each additional matching byte as a
+    /// new behaviour. Random search needs about four billion inputs to find the prefix;
+    /// corpus-guided search needs a few thousand.
+    private static final class MagicPrefixTarget implements FuzzTarget {
+        private static final byte[] MAGIC = "OPEN".getBytes(StandardCharsets.US_ASCII);
+
+        @Override
+        public String name() {
+            return "lock";
+        }
+
+        @Override
+        public byte[] generate(Random random) {
+            return new byte[4];
+        }
+
+        @Override
+        public byte[] mutate(byte[] input, Random random) {
+            return ByteMutations.mutate(input, random);
+        }
+
+        @Override
+        public String run(byte[] input) {
+            int matched = 0;
+            while (matched < MAGIC.length && matched < input.length && input[matched] == MAGIC[matched]) {
+                matched++;
+            }
+            if (matched == MAGIC.length) {
+                throw new FuzzFailureException("open", null);
+            }
+            return matched + " matching";
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    @Test
+    void findsTheMagicPrefixIncrementallyAndSavesTheInput() {
+        // when
+        var failure = new Fuzzer(new MagicPrefixTarget(), Corpus.open(directory), 7).run(NO_DEADLINE, 2_000_000);
+
+        // then
+        assertThat(failure).isPresent();
+        assertThat(failure.orElseThrow().file()).isNotEmptyFile();
+    }
+
+    @Test
+    void resumesFromAStoredCorpus() {
+        // given
+        var first = new Fuzzer(new BatchFuzzTarget(), Corpus.open(directory), 7);
+        first.run(NO_DEADLINE, 3_000);
+
+        // when
+        var second = new Fuzzer(new BatchFuzzTarget(), Corpus.open(directory), 8);
+        second.run(NO_DEADLINE, 0);
+
+        // then
+        assertThat(second.corpusSize()).isEqualTo(first.corpusSize()).isGreaterThan(10);
+        assertThat(second.newBehaviours()).isZero();
+    }
+
+    @Test
+    void batchValidatorSurvivesMalformedBatches() {
+        // when
+        var failure =
+                new Fuzzer(new BatchFuzzTarget(), Corpus.open(directory), System.nanoTime())
+                        .run(NO_DEADLINE, Long.getLong("fuzz.inputs", 3_000));
+
+        // then
+        assertThat(failure).isEmpty();
+    }
+
+    @Test
+    void brokerSurvivesMalformedRequests() {
+        // given
+        try (var node = RequestFuzzTarget.start(directory.resolve("data"))) {
+            // when
+            var failure =
+                    new Fuzzer(node, Corpus.open(directory.resolve("corpus")), System.nanoTime())
+                            .run(NO_DEADLINE, Long.getLong("fuzz.inputs", 200));
+
+            // then
+            assertThat(failure).isEmpty();
+        }
+    }
+
+    @Test
+    void brokerSurvivesMalformedHandshakes() throws IOException {
+        // given
+        try (var handshakes = HandshakeFuzzTarget.start(directory.resolve("doors"))) {
+            // when
+            var fuzzer =
+                    new Fuzzer(handshakes, Corpus.open(directory.resolve("corpus")), System.nanoTime());
+            var failure = fuzzer.run(NO_DEADLINE, Long.getLong("fuzz.inputs", 200));
+
+            // then
+            assertThat(failure).isEmpty();
+            assertThat(fuzzer.corpusSize()).isGreaterThan(5);
+        }
+    }
+}

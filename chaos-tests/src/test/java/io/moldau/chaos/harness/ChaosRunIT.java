@@ -1,0 +1,59 @@
+package io.moldau.chaos.harness;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.chaos.run.AcceptanceSupport;
+import io.moldau.chaos.run.CliInvocation;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Runs the `moldau chaos run` command with three nodes and all fault kinds, and expects no
+/// anomalies.
+///
+/// System properties: `moldau.chaos.minutes` (2) is the duration of fault injection;
+/// `moldau.chaos.nodes` (3) is a comma-separated list of cluster sizes to test in sequence;
+/// `moldau.chaos.seed` selects the fault schedule.
+class ChaosRunIT {
+    private static final String MINUTES = System.getProperty("moldau.chaos.minutes", "2");
+    private static final String SEED = System.getProperty("moldau.chaos.seed", "5");
+
+    static Stream<String> nodes() {
+        return Stream.of(System.getProperty("moldau.chaos.nodes", "3").split(","));
+    }
+
+    @ParameterizedTest
+    @MethodSource("nodes")
+    void noRecordIsLostUnderFaults(String nodes) throws Exception {
+        // given
+        var out = AcceptanceSupport.workDirectory().resolve("chaos-run-" + nodes);
+
+        // when
+        var run =
+                CliInvocation.run(
+                        Duration.ofMinutes(5)
+                                .plusSeconds((long) (Double.parseDouble(MINUTES) * 60)),
+                        "chaos",
+                        "run",
+                        "--nodes",
+                        nodes,
+                        "--minutes",
+                        MINUTES,
+                        "--seed",
+                        SEED,
+                        "--out",
+                        out.toString());
+
+        // then
+        System.out.println(run.output());
+        assertThat(run.output()).contains("chaos: passed");
+        assertThat(run.exitStatus()).isZero();
+        assertThat(Files.readString(out.resolve("report.html"))).contains("</html>");
+        assertThat(Pattern.compile("reverted after").matcher(run.output()).results().count())
+                .as("faults")
+                .isGreaterThanOrEqualTo((long) (2 * Double.parseDouble(MINUTES)));
+    }
+}

@@ -1,0 +1,54 @@
+package io.moldau.chaos.harness;
+
+import java.util.List;
+
+/// Transaction bugs of an earlier release, as source changes that the simulation must detect. For
+/// each, [PlantedBug#expectedAnomalies] holds a part of the expected violation message.
+final class PlantedTransactionBugs {
+    private static final String METADATA = "metadata-quorum/src/main/java/io/moldau/metadata/";
+    private static final String TXN = "broker/src/main/java/io/moldau/broker/txn/";
+
+    static final List<PlantedBug> ALL =
+            List.of(
+                    bug(
+                            "starts a transaction without a command in an expected partition",
+                            METADATA + "TransactionsImage.java",
+                            """
+                            && transaction.open() != null
+                                            && transaction.open().partitions().containsAll(partitions);\
+                            """,
+                            "&& transaction.mayWriteTo(partitions);",
+                            "the metadata has no such open transaction"),
+                    bug(
+                            "lets pending offsets overwrite later commits and deletions",
+                            METADATA + "PendingOffsets.java",
+                            "return image.featureLevel() >= ClusterImage.ORDERED_TRANSACTIONS_LEVEL;",
+                            "return image.featureLevel() < 0;",
+                            "but the last writes are"),
+                    bug(
+                            "does not look for transactions that only a leader's log has",
+                            TXN + "LogReconciler.java",
+                            "if (partition.hasOpenTransaction(transaction.producer())) {",
+                            "if (partition.hasOpenTransaction(transaction.producer()) && id == null) {",
+                            "is still open after"),
+                    bug(
+                            "checks timeouts every ten seconds",
+                            TXN + "TransactionCoordinator.java",
+                            "TIMEOUT_CHECK_MS_MAX = 1_000;",
+                            "TIMEOUT_CHECK_MS_MAX = 10_000;",
+                            "is still open after"),
+                    bug(
+                            "does not list a transaction whose coordinator is missing",
+                            TXN + "TransactionCoordinator.java",
+                            "() -> firstLiveBroker(image)",
+                            "() -> PartitionImage.NO_LEADER",
+                            "0 nodes list the open transaction"));
+
+    private PlantedTransactionBugs() {}
+
+    private static PlantedBug bug(
+            String label, String source, String original, String replacement, String violation) {
+        return new PlantedBug(
+                label, source, original, replacement, List.of(), List.of(violation), List.of());
+    }
+}

@@ -1,0 +1,55 @@
+package io.moldau.chaos.load;
+
+import io.moldau.chaos.load.DeliveryEvent.Found;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.LongDeserializer;
+import org.apache.kafka.common.serialization.StringDeserializer;
+
+/// Reads back a topic after a run.
+public final class ProducedRecordReader {
+    private static final Duration POLL = Duration.ofMillis(200);
+
+    private ProducedRecordReader() {}
+
+    /// Reads all partitions of a topic that [IdempotentProducers] wrote, from the beginning to the end
+    /// offset.
+    public static List<DeliveryEvent> readBack(String bootstrap, String topic, int partitionCount) {
+        return readBack(bootstrap, topic, partitionCount, Map.of());
+    }
+
+    /// @param overrides additional consumer settings
+    public static List<DeliveryEvent> readBack(
+            String bootstrap, String topic, int partitionCount, Map<String, Object> overrides) {
+        var settings = new HashMap<>(overrides);
+        settings.put("bootstrap.servers", bootstrap);
+        settings.put("auto.offset.reset", "earliest");
+        try (var consumer =
+                new KafkaConsumer<>(settings, new StringDeserializer(), new LongDeserializer())) {
+            var partitions =
+                    IntStream.range(0, partitionCount)
+                            .mapToObj(i -> new TopicPartition(topic, i))
+                            .toList();
+            consumer.assign(partitions);
+            var endOffsets = consumer.endOffsets(partitions);
+            var found = new ArrayList<DeliveryEvent>();
+            while (partitions.stream().anyMatch(tp -> consumer.position(tp) < endOffsets.get(tp))) {
+                consumer.poll(POLL)
+                        .forEach(record ->
+                                found.add(
+                                        new Found(
+                                                topic + "-" + record.partition(),
+                                                record.key(),
+                                                record.value(),
+                                                record.offset())));
+            }
+            return found;
+        }
+    }
+}

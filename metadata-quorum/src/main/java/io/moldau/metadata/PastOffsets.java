@@ -1,9 +1,0 @@
-package io.moldau.metadata;
-
-import java.util.Map;
-
-/// The committed offsets of a group at one point in time.
-///
-/// @param atMs the time of the latest commit included in this entry
-/// @param offsets the offsets of all partitions for which the group had committed one
-public record PastOffsets(long atMs, Map<PartitionId, Long> offsets) {}

@@ -1,0 +1,419 @@
+package io.moldau.metadata.codec;
+
+import static io.moldau.metadata.codec.ProtoValues.fromProto;
+import static io.moldau.metadata.codec.ProtoValues.toProto;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.MetadataCommand.AddPartitionsToTxn;
+import io.moldau.metadata.MetadataCommand.AllocateProducerIds;
+import io.moldau.metadata.MetadataCommand.AlterConfigs;
+import io.moldau.metadata.MetadataCommand.AlterPartition;
+import io.moldau.metadata.MetadataCommand.AlterPartitionBatch;
+import io.moldau.metadata.MetadataCommand.AlterQuotas;
+import io.moldau.metadata.MetadataCommand.AlterReassignments;
+import io.moldau.metadata.MetadataCommand.AlterUser;
+import io.moldau.metadata.MetadataCommand.BeginControlledShutdown;
+import io.moldau.metadata.MetadataCommand.ChangeConsumerGroup;
+import io.moldau.metadata.MetadataCommand.CommitBlock;
+import io.moldau.metadata.MetadataCommand.CommitOffsets;
+import io.moldau.metadata.MetadataCommand.ConfigChange;
+import io.moldau.metadata.MetadataCommand.ConfigOp;
+import io.moldau.metadata.MetadataCommand.ConfirmTxnMarkers;
+import io.moldau.metadata.MetadataCommand.CreateAcl;
+import io.moldau.metadata.MetadataCommand.CreatePartitions;
+import io.moldau.metadata.MetadataCommand.CreateTopic;
+import io.moldau.metadata.MetadataCommand.DeleteAcl;
+import io.moldau.metadata.MetadataCommand.DeleteGroup;
+import io.moldau.metadata.MetadataCommand.DeleteOffsets;
+import io.moldau.metadata.MetadataCommand.DeleteTopic;
+import io.moldau.metadata.MetadataCommand.ElectLeaders;
+import io.moldau.metadata.MetadataCommand.EndTransaction;
+import io.moldau.metadata.MetadataCommand.EnsureUser;
+import io.moldau.metadata.MetadataCommand.ExpireTransactionalIds;
+import io.moldau.metadata.MetadataCommand.FenceNode;
+import io.moldau.metadata.MetadataCommand.InitProducerId;
+import io.moldau.metadata.MetadataCommand.IssueToken;
+import io.moldau.metadata.MetadataCommand.LeaveIsr;
+import io.moldau.metadata.MetadataCommand.PartitionCommit;
+import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
+import io.moldau.metadata.MetadataCommand.RegisterNode;
+import io.moldau.metadata.MetadataCommand.RemoveExpiredTokens;
+import io.moldau.metadata.MetadataCommand.RequireFeatureLevel;
+import io.moldau.metadata.MetadataCommand.SaveGroup;
+import io.moldau.metadata.MetadataCommand.SetClusterId;
+import io.moldau.metadata.MetadataCommand.SetObserverOnly;
+import io.moldau.metadata.MetadataCommand.SetTokenExpiry;
+import io.moldau.metadata.MetadataCommand.TopicCommits;
+import io.moldau.metadata.MetadataCommand.TopicPartitions;
+import io.moldau.metadata.MetadataCommand.TxnOffsetCommit;
+import io.moldau.metadata.MetadataCommand.UnfenceNode;
+import io.moldau.metadata.MetadataCommand.UnregisterNode;
+import io.moldau.metadata.OffsetBlock;
+import io.moldau.proto.metadata.Command;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.config.ConfigResource;
+
+/// Converts commands to and from their protobuf messages. Decoding an encoded command returns an
+/// equal command.
+public final class CommandCodec {
+    private static final int ISR_BATCH_LEVEL = 2;
+
+    private CommandCodec() {}
+
+    /// Returns the representation of `command` to write to the log of a cluster at `featureLevel`.
+    public static MetadataCommand forFeatureLevel(MetadataCommand command, int featureLevel) {
+        return command instanceof CommitOffsets commit && featureLevel >= OffsetBlock.SINCE_LEVEL
+                ? new CommitBlock(OffsetBlock.of(commit))
+                : command;
+    }
+
+    /// Returns true if a cluster at `featureLevel` supports [AlterPartitionBatch].
+    public static boolean supportsIsrBatches(int featureLevel) {
+        return featureLevel >= ISR_BATCH_LEVEL;
+    }
+
+    public static Command encode(MetadataCommand command) {
+        var proto = Command.newBuilder();
+        switch (command) {
+            case SetClusterId(var clusterId) ->
+                    proto.getNameClusterBuilder().setClusterId(clusterId);
+            case RaiseFeatureLevel(var clusterId, var level) ->
+                    proto.getNameClusterBuilder().setClusterId(clusterId).setFeatureLevel(level);
+            case RequireFeatureLevel(var level) ->
+                    proto.getRequireFeatureLevelBuilder().setLevel(level);
+            case RegisterNode register -> proto.setRegisterNode(encode(register));
+            case CreateTopic create -> proto.setCreateTopic(encode(create));
+            case DeleteTopic(var topicId) ->
+                    proto.getDeleteTopicBuilder().setTopicId(toProto(topicId));
+            case CreatePartitions create ->
+                    proto.getCreatePartitionsBuilder()
+                            .setTopic(create.topic())
+                            .setNewTotal(create.newTotal())
+                            .addAllAssignment(ProtoValues.toReplicas(create.assignment()))
+                            .setSeed(create.seed());
+            case AlterConfigs alter -> proto.setAlterConfigs(encode(alter));
+            case AllocateProducerIds(var nodeId, var nodeEpoch) ->
+                    proto.getAllocateProducerIdsBuilder().setNodeId(nodeId).setNodeEpoch(nodeEpoch);
+            case CommitOffsets commit -> proto.setCommitOffsets(encode(commit));
+            case CommitBlock(var block) ->
+                    proto.setCommitBlock(UnsafeByteOperations.unsafeWrap(block.bytes()));
+            case DeleteOffsets delete -> proto.setDeleteOffsets(encode(delete));
+            case SaveGroup(var group, var coordinatorEpoch) ->
+                    proto.getSaveGroupBuilder()
+                            .setGroup(toProto(group))
+                            .setCoordinatorEpoch(coordinatorEpoch);
+            case DeleteGroup(var group, var coordinatorEpoch) ->
+                    proto.getDeleteGroupBuilder()
+                            .setGroup(group)
+                            .setCoordinatorEpoch(coordinatorEpoch);
+            case ChangeConsumerGroup change ->
+                    proto.setChangeConsumerGroup(ConsumerGroupCodec.encode(change));
+            case AlterPartition change -> proto.setChangeIsr(LeaderCommandCodec.encode(change));
+            case AlterPartitionBatch changes -> proto.setChangeIsrs(LeaderCommandCodec.encode(changes));
+            case LeaveIsr leave -> proto.setGiveUpReplica(LeaderCommandCodec.encode(leave));
+            case UnfenceNode(var id, var epoch) ->
+                    proto.getUnfenceNodeBuilder().setNodeId(id).setNodeEpoch(epoch);
+            case FenceNode(var id, var epoch) ->
+                    proto.getFenceNodeBuilder().setNodeId(id).setNodeEpoch(epoch);
+            case BeginControlledShutdown(var id, var epoch) ->
+                    proto.getBeginShutdownBuilder().setNodeId(id).setNodeEpoch(epoch);
+            case UnregisterNode(var id) -> proto.getUnregisterNodeBuilder().setNodeId(id);
+            case SetObserverOnly(var id, var observerOnly) ->
+                    proto.getObserveOnlyBuilder().setNodeId(id).setObserverOnly(observerOnly);
+            case ElectLeaders elect -> proto.setElectLeaders(LeaderCommandCodec.encode(elect));
+            case AlterReassignments alter ->
+                    proto.setAlterReassignments(LeaderCommandCodec.encode(alter));
+            case InitProducerId init -> proto.setBeginProducer(TransactionCodec.encode(init));
+            case AddPartitionsToTxn add -> proto.setJoinTransaction(TransactionCodec.encode(add));
+            case TxnOffsetCommit commit ->
+                    proto.setCommitInTransaction(TransactionCodec.encode(commit));
+            case EndTransaction end -> proto.setEndTransaction(TransactionCodec.encode(end));
+            case ConfirmTxnMarkers confirm -> proto.setNoteMarkers(TransactionCodec.encode(confirm));
+            case ExpireTransactionalIds expire ->
+                    proto.setForgetProducers(TransactionCodec.encode(expire));
+            case AlterUser alter -> proto.setAlterUser(UserCodec.encode(alter));
+            case EnsureUser(var user) -> proto.setEnsureUser(UserCodec.encode(user));
+            case IssueToken(var token) -> proto.setIssueToken(TokenCodec.encode(token));
+            case SetTokenExpiry set -> proto.setSetTokenExpiry(TokenCodec.encode(set));
+            case RemoveExpiredTokens(var beforeMs) ->
+                    proto.getForgetTokensBuilder().setExpiredBeforeMs(beforeMs);
+            case CreateAcl(var rule) -> proto.setAddAccessRule(AclCodec.encode(rule));
+            case DeleteAcl(var rule) -> proto.setRemoveAccessRule(AclCodec.encode(rule));
+            case AlterQuotas alter -> proto.setAlterQuotas(QuotaCodec.encode(alter));
+        }
+        return proto.build();
+    }
+
+    /// @throws IllegalArgumentException if a newer version of Moldau wrote a command that this one
+    ///     does not support
+    public static MetadataCommand decode(Command proto) {
+        return switch (proto.getKindCase()) {
+            case NAME_CLUSTER -> decode(proto.getNameCluster());
+            case REQUIRE_FEATURE_LEVEL ->
+                    new RequireFeatureLevel(proto.getRequireFeatureLevel().getLevel());
+            case REGISTER_NODE -> decode(proto.getRegisterNode());
+            case CREATE_TOPIC -> decode(proto.getCreateTopic());
+            case DELETE_TOPIC -> new DeleteTopic(fromProto(proto.getDeleteTopic().getTopicId()));
+            case CREATE_PARTITIONS -> decode(proto.getCreatePartitions());
+            case ALTER_CONFIGS -> decode(proto.getAlterConfigs());
+            case ALLOCATE_PRODUCER_IDS ->
+                    new AllocateProducerIds(
+                            proto.getAllocateProducerIds().getNodeId(),
+                            proto.getAllocateProducerIds().getNodeEpoch());
+            case COMMIT_OFFSETS -> decode(proto.getCommitOffsets());
+            case COMMIT_BLOCK ->
+                    new CommitBlock(new OffsetBlock(proto.getCommitBlock().toByteArray()));
+            case DELETE_OFFSETS -> decode(proto.getDeleteOffsets());
+            case SAVE_GROUP ->
+                    new SaveGroup(
+                            fromProto(proto.getSaveGroup().getGroup()),
+                            proto.getSaveGroup().getCoordinatorEpoch());
+            case DELETE_GROUP ->
+                    new DeleteGroup(
+                            proto.getDeleteGroup().getGroup(),
+                            proto.getDeleteGroup().getCoordinatorEpoch());
+            case CHANGE_CONSUMER_GROUP -> ConsumerGroupCodec.decode(proto.getChangeConsumerGroup());
+            case CHANGE_ISR -> LeaderCommandCodec.decode(proto.getChangeIsr());
+            case CHANGE_ISRS -> LeaderCommandCodec.decode(proto.getChangeIsrs());
+            case GIVE_UP_REPLICA -> LeaderCommandCodec.decode(proto.getGiveUpReplica());
+            case UNFENCE_NODE ->
+                    new UnfenceNode(
+                            proto.getUnfenceNode().getNodeId(),
+                            proto.getUnfenceNode().getNodeEpoch());
+            case FENCE_NODE ->
+                    new FenceNode(
+                            proto.getFenceNode().getNodeId(), proto.getFenceNode().getNodeEpoch());
+            case BEGIN_SHUTDOWN ->
+                    new BeginControlledShutdown(
+                            proto.getBeginShutdown().getNodeId(),
+                            proto.getBeginShutdown().getNodeEpoch());
+            case UNREGISTER_NODE -> new UnregisterNode(proto.getUnregisterNode().getNodeId());
+            case OBSERVE_ONLY ->
+                    new SetObserverOnly(
+                            proto.getObserveOnly().getNodeId(),
+                            proto.getObserveOnly().getObserverOnly());
+            case ELECT_LEADERS -> LeaderCommandCodec.decode(proto.getElectLeaders());
+            case ALTER_REASSIGNMENTS -> LeaderCommandCodec.decode(proto.getAlterReassignments());
+            case BEGIN_PRODUCER -> TransactionCodec.decode(proto.getBeginProducer());
+            case JOIN_TRANSACTION -> TransactionCodec.decode(proto.getJoinTransaction());
+            case COMMIT_IN_TRANSACTION -> TransactionCodec.decode(proto.getCommitInTransaction());
+            case END_TRANSACTION -> TransactionCodec.decode(proto.getEndTransaction());
+            case NOTE_MARKERS -> TransactionCodec.decode(proto.getNoteMarkers());
+            case FORGET_PRODUCERS -> TransactionCodec.decode(proto.getForgetProducers());
+            case ALTER_USER -> UserCodec.decode(proto.getAlterUser());
+            case ENSURE_USER -> new EnsureUser(UserCodec.decode(proto.getEnsureUser()));
+            case ISSUE_TOKEN -> new IssueToken(TokenCodec.decode(proto.getIssueToken()));
+            case SET_TOKEN_EXPIRY -> TokenCodec.decode(proto.getSetTokenExpiry());
+            case FORGET_TOKENS -> new RemoveExpiredTokens(proto.getForgetTokens().getExpiredBeforeMs());
+            case ADD_ACCESS_RULE -> new CreateAcl(AclCodec.decode(proto.getAddAccessRule()));
+            case REMOVE_ACCESS_RULE ->
+                    new DeleteAcl(AclCodec.decode(proto.getRemoveAccessRule()));
+            case ALTER_QUOTAS -> QuotaCodec.decode(proto.getAlterQuotas());
+            case KIND_NOT_SET ->
+                    throw new IllegalArgumentException(
+                            "unknown metadata command: it was written by a newer version of Moldau");
+        };
+    }
+
+    private static MetadataCommand decode(io.moldau.proto.metadata.NameCluster proto) {
+        return proto.getFeatureLevel() == 0
+                ? new SetClusterId(proto.getClusterId())
+                : new RaiseFeatureLevel(proto.getClusterId(), proto.getFeatureLevel());
+    }
+
+    private static io.moldau.proto.metadata.RegisterNode encode(RegisterNode register) {
+        var proto =
+                io.moldau.proto.metadata.RegisterNode.newBuilder()
+                        .setNodeId(register.nodeId())
+                        .setIncarnation(toProto(register.incarnation()))
+                        .setDirectoryId(toProto(register.directoryId()))
+                        .setFeatureLevel(register.featureLevel())
+                        .setKnownEpoch(register.knownEpoch())
+                        .setClean(register.clean());
+        if (register.clusterAddress() != null) {
+            proto.setClusterAddress(toProto(register.clusterAddress()));
+        }
+        register.endpoints().forEach(endpoint -> proto.addEndpoints(toProto(endpoint)));
+        if (register.rack() != null) {
+            proto.setRack(register.rack());
+        }
+        return proto.build();
+    }
+
+    private static RegisterNode decode(io.moldau.proto.metadata.RegisterNode proto) {
+        return new RegisterNode(
+                proto.getNodeId(),
+                fromProto(proto.getIncarnation()),
+                fromProto(proto.getDirectoryId()),
+                ProtoValues.endpoints(proto.getEndpointsList()),
+                proto.hasClusterAddress() ? fromProto(proto.getClusterAddress()) : null,
+                proto.hasRack() ? proto.getRack() : null,
+                proto.getFeatureLevel(),
+                proto.getKnownEpoch(),
+                proto.getClean());
+    }
+
+    private static io.moldau.proto.metadata.CreateTopic encode(CreateTopic create) {
+        return io.moldau.proto.metadata.CreateTopic.newBuilder()
+                .setName(create.name())
+                .setTopicId(toProto(create.topicId()))
+                .setPartitionCount(create.partitionCount())
+                .setReplicationFactor(create.replicationFactor())
+                .addAllAssignment(ProtoValues.toReplicas(create.assignment()))
+                .addAllConfigs(ProtoValues.toKeyValues(create.configs()))
+                .setSeed(create.seed())
+                .build();
+    }
+
+    private static CreateTopic decode(io.moldau.proto.metadata.CreateTopic proto) {
+        return new CreateTopic(
+                proto.getName(),
+                fromProto(proto.getTopicId()),
+                proto.getPartitionCount(),
+                (short) proto.getReplicationFactor(),
+                ProtoValues.assignment(proto.getAssignmentList()),
+                ProtoValues.map(proto.getConfigsList()),
+                proto.getSeed());
+    }
+
+    private static CreatePartitions decode(io.moldau.proto.metadata.CreatePartitions proto) {
+        return new CreatePartitions(
+                proto.getTopic(),
+                proto.getNewTotal(),
+                ProtoValues.assignment(proto.getAssignmentList()),
+                proto.getSeed());
+    }
+
+    private static io.moldau.proto.metadata.AlterConfigs encode(AlterConfigs alter) {
+        var proto =
+                io.moldau.proto.metadata.AlterConfigs.newBuilder()
+                        .setResourceType(alter.resource().type().id())
+                        .setResourceName(alter.resource().name())
+                        .setReplaceAll(alter.replaceAll());
+        for (var change : alter.changes()) {
+            var protoChange =
+                    proto.addChangesBuilder()
+                            .setName(change.name())
+                            .setOp(
+                                    switch (change.op()) {
+                                        case SET -> io.moldau.proto.metadata.ConfigChange.Op.SET;
+                                        case DELETE ->
+                                                io.moldau.proto.metadata.ConfigChange.Op.DELETE;
+                                        case APPEND ->
+                                                io.moldau.proto.metadata.ConfigChange.Op.APPEND;
+                                        case SUBTRACT ->
+                                                io.moldau.proto.metadata.ConfigChange.Op.SUBTRACT;
+                                    });
+            if (change.value() != null) {
+                protoChange.setValue(change.value());
+            }
+            if (change.fallback() != null) {
+                protoChange.setFallback(change.fallback());
+            }
+        }
+        return proto.build();
+    }
+
+    private static AlterConfigs decode(io.moldau.proto.metadata.AlterConfigs proto) {
+        var changes = new ArrayList<ConfigChange>(proto.getChangesCount());
+        for (var protoChange : proto.getChangesList()) {
+            changes.add(
+                    new ConfigChange(
+                            protoChange.getName(),
+                            switch (protoChange.getOp()) {
+                                case SET -> ConfigOp.SET;
+                                case DELETE -> ConfigOp.DELETE;
+                                case APPEND -> ConfigOp.APPEND;
+                                case SUBTRACT -> ConfigOp.SUBTRACT;
+                                case UNRECOGNIZED ->
+                                        throw new IllegalArgumentException(
+                                                "unknown configuration operation: it was written by a newer version of Moldau");
+                            },
+                            protoChange.hasValue() ? protoChange.getValue() : null,
+                            protoChange.hasFallback() ? protoChange.getFallback() : null));
+        }
+        ConfigResource resource =
+                ProtoValues.resource(proto.getResourceType(), proto.getResourceName());
+        return new AlterConfigs(resource, List.copyOf(changes), proto.getReplaceAll());
+    }
+
+    private static io.moldau.proto.metadata.CommitOffsets encode(CommitOffsets commit) {
+        var proto =
+                io.moldau.proto.metadata.CommitOffsets.newBuilder()
+                        .setGroup(commit.group())
+                        .setCommitTimestampMs(commit.commitTimestampMs())
+                        .setExpireTimestampMs(commit.expireTimestampMs())
+                        .setCoordinatorEpoch(commit.coordinatorEpoch());
+        for (var topic : commit.topics()) {
+            var columns =
+                    proto.addTopicsBuilder()
+                            .setTopicId(toProto(topic.topicId()))
+                            .setTopic(topic.topic());
+            boolean hasEpochs = false;
+            boolean hasMetadata = false;
+            for (var partition : topic.partitions()) {
+                columns.addPartitions(partition.partition()).addOffsets(partition.offset());
+                hasEpochs |= partition.leaderEpoch() != -1;
+                hasMetadata |= !partition.metadata().isEmpty();
+            }
+            for (var partition : topic.partitions()) {
+                if (hasEpochs) {
+                    columns.addLeaderEpochs(partition.leaderEpoch());
+                }
+                if (hasMetadata) {
+                    columns.addMetadata(partition.metadata());
+                }
+            }
+        }
+        return proto.build();
+    }
+
+    private static CommitOffsets decode(io.moldau.proto.metadata.CommitOffsets proto) {
+        var topics = new ArrayList<TopicCommits>(proto.getTopicsCount());
+        for (var columns : proto.getTopicsList()) {
+            boolean hasEpochs = columns.getLeaderEpochsCount() > 0;
+            boolean hasMetadata = columns.getMetadataCount() > 0;
+            var partitions = new ArrayList<PartitionCommit>(columns.getPartitionsCount());
+            for (int i = 0; i < columns.getPartitionsCount(); i++) {
+                partitions.add(
+                        new PartitionCommit(
+                                columns.getPartitions(i),
+                                columns.getOffsets(i),
+                                hasEpochs ? columns.getLeaderEpochs(i) : -1,
+                                hasMetadata ? columns.getMetadata(i) : ""));
+            }
+            topics.add(
+                    new TopicCommits(
+                            fromProto(columns.getTopicId()), columns.getTopic(), partitions));
+        }
+        return new CommitOffsets(
+                proto.getGroup(),
+                proto.getCommitTimestampMs(),
+                proto.getExpireTimestampMs(),
+                topics,
+                proto.getCoordinatorEpoch());
+    }
+
+    private static io.moldau.proto.metadata.DeleteOffsets encode(DeleteOffsets delete) {
+        var proto =
+                io.moldau.proto.metadata.DeleteOffsets.newBuilder()
+                        .setGroup(delete.group())
+                        .setCoordinatorEpoch(delete.coordinatorEpoch());
+        for (var topic : delete.topics()) {
+            proto.addTopicsBuilder().setTopic(topic.topic()).addAllPartitions(topic.partitions());
+        }
+        return proto.build();
+    }
+
+    private static DeleteOffsets decode(io.moldau.proto.metadata.DeleteOffsets proto) {
+        var topics = new ArrayList<TopicPartitions>(proto.getTopicsCount());
+        for (var topic : proto.getTopicsList()) {
+            topics.add(
+                    new TopicPartitions(topic.getTopic(), List.copyOf(topic.getPartitionsList())));
+        }
+        return new DeleteOffsets(
+                proto.getGroup(), List.copyOf(topics), proto.getCoordinatorEpoch());
+    }
+}

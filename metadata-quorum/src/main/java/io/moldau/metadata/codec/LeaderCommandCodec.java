@@ -1,0 +1,190 @@
+package io.moldau.metadata.codec;
+
+import static io.moldau.metadata.codec.ProtoValues.fromProto;
+import static io.moldau.metadata.codec.ProtoValues.toProto;
+
+import io.moldau.metadata.MetadataCommand.AlterPartition;
+import io.moldau.metadata.MetadataCommand.AlterPartitionBatch;
+import io.moldau.metadata.MetadataCommand.AlterReassignments;
+import io.moldau.metadata.MetadataCommand.ElectLeaders;
+import io.moldau.metadata.MetadataCommand.ElectionType;
+import io.moldau.metadata.MetadataCommand.IsrMember;
+import io.moldau.metadata.MetadataCommand.LeaveIsr;
+import io.moldau.metadata.MetadataCommand.Reassignment;
+import io.moldau.metadata.MetadataCommand.TopicPartitions;
+import io.moldau.proto.metadata.Replicas;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import org.apache.kafka.common.Uuid;
+
+/// Converts the commands that change a partition's replicas, ISR or leader to and from their
+/// protobuf messages.
+final class LeaderCommandCodec {
+    private LeaderCommandCodec() {}
+
+    static io.moldau.proto.metadata.ChangeIsr encode(AlterPartition change) {
+        var proto =
+                io.moldau.proto.metadata.ChangeIsr.newBuilder()
+                        .setTopicId(toProto(change.topicId()))
+                        .setPartition(change.partition())
+                        .setLeaderEpoch(change.leaderEpoch())
+                        .setPartitionEpoch(change.partitionEpoch());
+        for (var member : change.isr()) {
+            proto.addIsr(member.nodeId()).addNodeEpochs(member.nodeEpoch());
+        }
+        return proto.build();
+    }
+
+    static AlterPartition decode(io.moldau.proto.metadata.ChangeIsr proto) {
+        return new AlterPartition(
+                fromProto(proto.getTopicId()),
+                proto.getPartition(),
+                proto.getLeaderEpoch(),
+                proto.getPartitionEpoch(),
+                members(proto.getIsrList(), proto.getNodeEpochsList()));
+    }
+
+    static io.moldau.proto.metadata.ChangeIsrs encode(AlterPartitionBatch batch) {
+        var proto = io.moldau.proto.metadata.ChangeIsrs.newBuilder();
+        var isrIndexes = new HashMap<List<IsrMember>, Integer>();
+        io.moldau.proto.metadata.ChangeIsrs.Topic.Builder topic = null;
+        Uuid topicId = null;
+        for (var change : batch.changes()) {
+            if (topic == null || !change.topicId().equals(topicId)) {
+                topicId = change.topicId();
+                topic = proto.addTopicsBuilder().setTopicId(toProto(topicId));
+            }
+            var isrIndex = isrIndexes.get(change.isr());
+            if (isrIndex == null) {
+                isrIndex = isrIndexes.size();
+                isrIndexes.put(change.isr(), isrIndex);
+                var isr = proto.addIsrsBuilder();
+                for (var member : change.isr()) {
+                    isr.addNodes(member.nodeId()).addNodeEpochs(member.nodeEpoch());
+                }
+            }
+            topic.addPartitions(change.partition())
+                    .addLeaderEpochs(change.leaderEpoch())
+                    .addPartitionEpochs(change.partitionEpoch())
+                    .addIsrs(isrIndex);
+        }
+        return proto.build();
+    }
+
+    static AlterPartitionBatch decode(io.moldau.proto.metadata.ChangeIsrs proto) {
+        var isrs = new ArrayList<List<IsrMember>>(proto.getIsrsCount());
+        for (var isr : proto.getIsrsList()) {
+            isrs.add(members(isr.getNodesList(), isr.getNodeEpochsList()));
+        }
+        var changes = new ArrayList<AlterPartition>();
+        for (var topic : proto.getTopicsList()) {
+            var topicId = fromProto(topic.getTopicId());
+            for (int i = 0; i < topic.getPartitionsCount(); i++) {
+                changes.add(
+                        new AlterPartition(
+                                topicId,
+                                topic.getPartitions(i),
+                                topic.getLeaderEpochs(i),
+                                topic.getPartitionEpochs(i),
+                                isrs.get(topic.getIsrs(i))));
+            }
+        }
+        return new AlterPartitionBatch(List.copyOf(changes));
+    }
+
+    private static List<IsrMember> members(List<Integer> nodes, List<Long> nodeEpochs) {
+        var members = new ArrayList<IsrMember>(nodes.size());
+        for (int i = 0; i < nodes.size(); i++) {
+            members.add(new IsrMember(nodes.get(i), nodeEpochs.get(i)));
+        }
+        return List.copyOf(members);
+    }
+
+    static io.moldau.proto.metadata.GiveUpReplica encode(LeaveIsr leave) {
+        return io.moldau.proto.metadata.GiveUpReplica.newBuilder()
+                .setNodeId(leave.nodeId())
+                .setNodeEpoch(leave.nodeEpoch())
+                .setTopicId(toProto(leave.topicId()))
+                .setPartition(leave.partition())
+                .setLeaderEpoch(leave.leaderEpoch())
+                .setLost(leave.recordsLost())
+                .build();
+    }
+
+    static LeaveIsr decode(io.moldau.proto.metadata.GiveUpReplica proto) {
+        return new LeaveIsr(
+                proto.getNodeId(),
+                proto.getNodeEpoch(),
+                fromProto(proto.getTopicId()),
+                proto.getPartition(),
+                proto.getLeaderEpoch(),
+                proto.getLost());
+    }
+
+    static io.moldau.proto.metadata.ElectLeaders encode(ElectLeaders elect) {
+        var proto =
+                io.moldau.proto.metadata.ElectLeaders.newBuilder()
+                        .setType(
+                                switch (elect.type()) {
+                                    case PREFERRED ->
+                                            io.moldau.proto.metadata.ElectLeaders.Type.PREFERRED;
+                                    case UNCLEAN ->
+                                            io.moldau.proto.metadata.ElectLeaders.Type.UNCLEAN;
+                                })
+                        .setAll(elect.topics() == null);
+        if (elect.topics() != null) {
+            for (var topic : elect.topics()) {
+                proto.addTopicsBuilder()
+                        .setTopic(topic.topic())
+                        .addAllPartitions(topic.partitions());
+            }
+        }
+        return proto.build();
+    }
+
+    static ElectLeaders decode(io.moldau.proto.metadata.ElectLeaders proto) {
+        var topics = new ArrayList<TopicPartitions>(proto.getTopicsCount());
+        for (var topic : proto.getTopicsList()) {
+            topics.add(
+                    new TopicPartitions(topic.getTopic(), List.copyOf(topic.getPartitionsList())));
+        }
+        return new ElectLeaders(
+                switch (proto.getType()) {
+                    case PREFERRED -> ElectionType.PREFERRED;
+                    case UNCLEAN -> ElectionType.UNCLEAN;
+                    case UNRECOGNIZED ->
+                            throw new IllegalArgumentException(
+                                    "unknown election type: it was written by a newer version of Moldau");
+                },
+                proto.getAll() ? null : List.copyOf(topics));
+    }
+
+    static io.moldau.proto.metadata.AlterReassignments encode(AlterReassignments alter) {
+        var proto = io.moldau.proto.metadata.AlterReassignments.newBuilder();
+        for (var reassignment : alter.reassignments()) {
+            var entry =
+                    proto.addReassignmentsBuilder()
+                            .setTopic(reassignment.topic())
+                            .setPartition(reassignment.partition());
+            if (reassignment.target() != null) {
+                entry.setTarget(Replicas.newBuilder().addAllNodes(reassignment.target()));
+            }
+        }
+        return proto.build();
+    }
+
+    static AlterReassignments decode(io.moldau.proto.metadata.AlterReassignments proto) {
+        var reassignments = new ArrayList<Reassignment>(proto.getReassignmentsCount());
+        for (var entry : proto.getReassignmentsList()) {
+            reassignments.add(
+                    new Reassignment(
+                            entry.getTopic(),
+                            entry.getPartition(),
+                            entry.hasTarget()
+                                    ? List.copyOf(entry.getTarget().getNodesList())
+                                    : null));
+        }
+        return new AlterReassignments(List.copyOf(reassignments));
+    }
+}

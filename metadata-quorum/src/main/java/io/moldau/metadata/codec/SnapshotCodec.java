@@ -1,0 +1,217 @@
+package io.moldau.metadata.codec;
+
+import static io.moldau.metadata.codec.ProtoValues.toProto;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.DecidedTransaction;
+import io.moldau.metadata.NodeImage;
+import io.moldau.metadata.OffsetBlock;
+import io.moldau.metadata.PartitionOffsets;
+import io.moldau.metadata.ProducerEpoch;
+import io.moldau.metadata.TopicImage;
+import io.moldau.metadata.TransactionImage;
+import io.moldau.metadata.TransactionsImage;
+import io.moldau.metadata.decision.MetadataState;
+import io.moldau.proto.metadata.Configs;
+import io.moldau.proto.metadata.GroupOffsets;
+import io.moldau.proto.metadata.GroupPast;
+import io.moldau.proto.metadata.Node;
+import io.moldau.proto.metadata.SnapshotEnd;
+import io.moldau.proto.metadata.SnapshotHeader;
+import io.moldau.proto.metadata.SnapshotRecord;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.apache.kafka.common.config.ConfigResource;
+
+/// Converts the metadata state to and from a stream of length-prefixed records:
+///
+/// ```
+/// header | nodes | topics | configs | groups | offsets by group and topic | transactions
+///     | users | delegation tokens | ACLs | quotas | consumer groups | offset history | end
+/// ```
+///
+/// Records are sorted by key, so that equal states are encoded as equal bytes. The offset history
+/// is written in eviction order.
+public final class SnapshotCodec {
+    /// The version of the file format.
+    static final int VERSION = 1;
+
+    private final OutputStream out;
+    private long count;
+
+    private SnapshotCodec(OutputStream out) {
+        this.out = out;
+    }
+
+    /// Writes `state`. No command may be applied concurrently.
+    public static void write(MetadataState state, OutputStream out) throws IOException {
+        new SnapshotCodec(out).write(state);
+    }
+
+    /// Restores a snapshot into an empty `state`.
+    ///
+    /// @throws IOException if the stream is truncated or is not a metadata snapshot
+    public static void read(MetadataState state, InputStream in) throws IOException {
+        new SnapshotReader(in).readInto(state);
+    }
+
+    private void write(MetadataState state) throws IOException {
+        var image = state.image();
+        write(SnapshotRecord.newBuilder().setHeader(header(image)));
+        for (var node : new TreeMap<>(image.nodes()).values()) {
+            write(SnapshotRecord.newBuilder().setNode(encode(node)));
+        }
+        for (var topic : sortedTopics(image)) {
+            write(SnapshotRecord.newBuilder().setTopic(toProto(topic)));
+        }
+        for (var resource : sortedResources(image)) {
+            write(SnapshotRecord.newBuilder().setConfigs(encode(resource, image)));
+        }
+        for (var id : new TreeSet<>(image.groupIds())) {
+            var group = Objects.requireNonNull(image.group(id));
+            write(SnapshotRecord.newBuilder().setGroup(toProto(group)));
+        }
+        for (var group : new TreeSet<>(state.offsetTable().groups())) {
+            for (var topic : new TreeMap<>(state.offsetTable().topics(group)).entrySet()) {
+                write(offsets(group, topic.getKey(), topic.getValue(), image.featureLevel()));
+            }
+        }
+        writeTransactions(image.transactions());
+        for (var user : new TreeMap<>(image.users()).values()) {
+            write(SnapshotRecord.newBuilder().setUser(UserCodec.encode(user)));
+        }
+        for (var token : new TreeMap<>(image.tokens()).values()) {
+            write(SnapshotRecord.newBuilder().setDelegationToken(TokenCodec.encode(token)));
+        }
+        for (var acl : image.acls().sorted()) {
+            write(SnapshotRecord.newBuilder().setAccessRule(AclCodec.encode(acl)));
+        }
+        for (var quotas : QuotaCodec.encode(image.parts().quotas())) {
+            write(SnapshotRecord.newBuilder().setQuotas(quotas));
+        }
+        for (var group : new TreeMap<>(image.consumerGroups()).values()) {
+            write(SnapshotRecord.newBuilder().setConsumerGroup(ConsumerGroupCodec.encode(group)));
+        }
+        for (var group : state.offsetTable().history().all().entrySet()) {
+            var history = GroupPast.newBuilder().setGroup(group.getKey());
+            group.getValue()
+                    .forEach(entry ->
+                            history.addPlaces(UnsafeByteOperations.unsafeWrap(entry.bytes())));
+            write(SnapshotRecord.newBuilder().setGroupPast(history));
+        }
+        write(SnapshotRecord.newBuilder().setEnd(SnapshotEnd.newBuilder().setRecordCount(count)));
+    }
+
+    private void writeTransactions(TransactionsImage transactions) throws IOException {
+        var producers = new ArrayList<>(transactions.all());
+        producers.sort(Comparator.comparing(TransactionImage::transactionalId));
+        for (var producer : producers) {
+            write(SnapshotRecord.newBuilder().setTransaction(TransactionCodec.encode(producer)));
+        }
+        var decided = new ArrayList<>(transactions.decided());
+        decided.sort(
+                Comparator.comparing(
+                        DecidedTransaction::producer,
+                        Comparator.comparingLong(ProducerEpoch::producerId)
+                                .thenComparingInt(ProducerEpoch::epoch)));
+        for (var transaction : decided) {
+            write(
+                    SnapshotRecord.newBuilder()
+                            .setDecidedTransaction(TransactionCodec.encode(transaction)));
+        }
+    }
+
+    private void write(SnapshotRecord.Builder record) throws IOException {
+        record.build().writeDelimitedTo(out);
+        count++;
+    }
+
+    private static SnapshotHeader header(ClusterImage image) {
+        return SnapshotHeader.newBuilder()
+                .setVersion(VERSION)
+                .setAppliedIndex(image.appliedIndex())
+                .setClusterId(image.clusterId())
+                .setFeatureLevel(image.featureLevel())
+                .setLastNodeEpoch(image.parts().lastNodeEpoch())
+                .setNextProducerId(image.parts().nextProducerId())
+                .build();
+    }
+
+    private static Node encode(NodeImage node) {
+        var proto =
+                Node.newBuilder()
+                        .setId(node.id())
+                        .setIncarnation(toProto(node.incarnation()))
+                        .setNodeEpoch(node.nodeEpoch())
+                        .setDirectoryId(toProto(node.directoryId()))
+                        .setFenced(node.fenced())
+                        .setShuttingDown(node.shuttingDown())
+                        .setObserverOnly(node.observerOnly())
+                        .setFeatureLevel(node.featureLevel());
+        if (node.clusterAddress() != null) {
+            proto.setClusterAddress(toProto(node.clusterAddress()));
+        }
+        node.endpoints().forEach(endpoint -> proto.addEndpoints(toProto(endpoint)));
+        if (node.rack() != null) {
+            proto.setRack(node.rack());
+        }
+        return proto.build();
+    }
+
+    private static List<TopicImage> sortedTopics(ClusterImage image) {
+        var topics = new ArrayList<>(image.topics());
+        topics.sort(Comparator.comparing(TopicImage::name));
+        return topics;
+    }
+
+    private static List<ConfigResource> sortedResources(ClusterImage image) {
+        var resources = new ArrayList<>(image.configResources());
+        resources.sort(
+                Comparator.comparingInt((ConfigResource resource) -> resource.type().id())
+                        .thenComparing(ConfigResource::name));
+        return resources;
+    }
+
+    private static Configs encode(ConfigResource resource, ClusterImage image) {
+        return Configs.newBuilder()
+                .setResourceType(resource.type().id())
+                .setResourceName(resource.name())
+                .addAllEntries(ProtoValues.toKeyValues(image.configs(resource)))
+                .build();
+    }
+
+    /// Uses the old format until the cluster has left feature level 1, so that nodes at that level
+    /// can read the snapshot.
+    private static SnapshotRecord.Builder offsets(
+            String group, String topic, PartitionOffsets offsets, int featureLevel) {
+        var record = SnapshotRecord.newBuilder();
+        return featureLevel >= OffsetBlock.SINCE_LEVEL
+                ? record.setOffsetBlock(
+                        UnsafeByteOperations.unsafeWrap(OffsetBlock.of(group, offsets).bytes()))
+                : record.setOffsets(encode(group, topic, offsets));
+    }
+
+    private static GroupOffsets encode(String group, String topic, PartitionOffsets offsets) {
+        var proto =
+                GroupOffsets.newBuilder()
+                        .setGroup(group)
+                        .setTopicId(toProto(offsets.topicId()))
+                        .setTopic(topic);
+        offsets.forEach((partition, committed) ->
+                proto.addPartitions(partition)
+                        .addOffsets(committed.offset())
+                        .addLeaderEpochs(committed.leaderEpoch())
+                        .addMetadata(committed.metadata())
+                        .addCommitTimestampsMs(committed.commitTimestampMs())
+                        .addExpireTimestampsMs(committed.expireTimestampMs()));
+        return proto.build();
+    }
+}

@@ -1,0 +1,161 @@
+package io.moldau.metadata.codec;
+
+import static io.moldau.metadata.codec.ProtoValues.fromProto;
+
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.CommittedOffsetRows;
+import io.moldau.metadata.ImageEdit;
+import io.moldau.metadata.NodeImage;
+import io.moldau.metadata.OffsetAndMetadata;
+import io.moldau.metadata.OffsetBlock;
+import io.moldau.metadata.OffsetTable;
+import io.moldau.metadata.decision.FeatureLevelException;
+import io.moldau.metadata.decision.MetadataState;
+import io.moldau.proto.metadata.GroupOffsets;
+import io.moldau.proto.metadata.Node;
+import io.moldau.proto.metadata.SnapshotHeader;
+import io.moldau.proto.metadata.SnapshotRecord;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Objects;
+
+/// Reads a snapshot written by [SnapshotCodec], and rejects an incomplete one.
+final class SnapshotReader {
+    private final InputStream in;
+    private long count;
+
+    SnapshotReader(InputStream in) {
+        this.in = in;
+    }
+
+    void readInto(MetadataState state) throws IOException {
+        var first = next();
+        if (!first.hasHeader()) {
+            throw new IOException("the metadata snapshot does not begin with its header");
+        }
+        var header = first.getHeader();
+        if (header.getVersion() != SnapshotCodec.VERSION) {
+            throw new IOException(
+                    "the metadata snapshot has format version %s, but this version of Moldau supports %s"
+                            .formatted(header.getVersion(), SnapshotCodec.VERSION));
+        }
+        if (header.getFeatureLevel() > ClusterImage.FEATURE_LEVEL) {
+            throw new FeatureLevelException(header.getFeatureLevel());
+        }
+        var edit = edit(header);
+        for (var record = next(); !record.hasEnd(); record = next()) {
+            restore(record, edit, state.offsetTable());
+        }
+        state.restoreImage(edit.build().at(header.getAppliedIndex()));
+    }
+
+    private SnapshotRecord next() throws IOException {
+        var record = SnapshotRecord.parseDelimitedFrom(in);
+        if (record == null) {
+            throw new IOException("the metadata snapshot is truncated after %s records".formatted(count));
+        }
+        if (record.hasEnd() && record.getEnd().getRecordCount() != count) {
+            throw new IOException(
+                    "the metadata snapshot has %s records, but %s were written"
+                            .formatted(count, record.getEnd().getRecordCount()));
+        }
+        count++;
+        return record;
+    }
+
+    private static ImageEdit edit(SnapshotHeader header) {
+        return new ImageEdit(ClusterImage.empty())
+                .clusterId(header.getClusterId())
+                .featureLevel(header.getFeatureLevel())
+                .lastNodeEpoch(header.getLastNodeEpoch())
+                .nextProducerId(header.getNextProducerId());
+    }
+
+    private static void restore(SnapshotRecord record, ImageEdit edit, OffsetTable offsets)
+            throws IOException {
+        switch (record.getKindCase()) {
+            case NODE -> edit.put(node(record.getNode()));
+            case TOPIC -> edit.put(fromProto(record.getTopic()));
+            case CONFIGS ->
+                    edit.configs(
+                            ProtoValues.resource(
+                                    record.getConfigs().getResourceType(),
+                                    record.getConfigs().getResourceName()),
+                            ProtoValues.map(record.getConfigs().getEntriesList()));
+            case GROUP -> edit.put(fromProto(record.getGroup()));
+            case OFFSETS -> restore(record.getOffsets(), offsets);
+            case OFFSET_BLOCK ->
+                    restore(new OffsetBlock(record.getOffsetBlock().toByteArray()), edit, offsets);
+            case TRANSACTION -> edit.put(TransactionCodec.decode(record.getTransaction()));
+            case DECIDED_TRANSACTION ->
+                    edit.put(TransactionCodec.decode(record.getDecidedTransaction()));
+            case USER -> edit.put(UserCodec.decode(record.getUser()));
+            case DELEGATION_TOKEN -> edit.put(TokenCodec.decode(record.getDelegationToken()));
+            case ACCESS_RULE -> edit.put(AclCodec.decode(record.getAccessRule()));
+            case QUOTAS ->
+                    edit.quotas(
+                            QuotaCodec.decode(record.getQuotas().getEntity()),
+                            QuotaCodec.values(record.getQuotas()));
+            case CONSUMER_GROUP -> edit.put(ConsumerGroupCodec.decode(record.getConsumerGroup()));
+            case GROUP_PAST -> {
+                var history = record.getGroupPast();
+                for (var entry : history.getPlacesList()) {
+                    offsets.history().add(history.getGroup(), new OffsetBlock(entry.toByteArray()));
+                }
+            }
+            case HEADER, END, KIND_NOT_SET ->
+                    throw new IOException(
+                            "the metadata snapshot contains a record that this version of Moldau does not support");
+        }
+    }
+
+    private static NodeImage node(Node proto) {
+        return new NodeImage(
+                proto.getId(),
+                fromProto(proto.getIncarnation()),
+                proto.getNodeEpoch(),
+                fromProto(proto.getDirectoryId()),
+                ProtoValues.endpoints(proto.getEndpointsList()),
+                proto.hasClusterAddress() ? fromProto(proto.getClusterAddress()) : null,
+                proto.hasRack() ? proto.getRack() : null,
+                proto.getFenced(),
+                proto.getShuttingDown(),
+                proto.getObserverOnly(),
+                proto.getFeatureLevel());
+    }
+
+    private static void restore(OffsetBlock block, ImageEdit edit, OffsetTable offsets)
+            throws IOException {
+        for (int i = 0; i < block.topicCount(); i++) {
+            if (edit.topic(block.topicId(i)) == null) {
+                throw new IOException(
+                        "the metadata snapshot contains offsets of the topic %s, but not the topic"
+                                .formatted(block.topicId(i)));
+            }
+        }
+        block.read((topicId, rows) -> {
+            var topic = Objects.requireNonNull(edit.topic(topicId));
+            offsets.restore(block.group(), topic.name(), topicId, rows);
+        });
+    }
+
+    /// Restores offsets in the format used before feature level 2.
+    private static void restore(GroupOffsets proto, OffsetTable offsets) {
+        var topicId = fromProto(proto.getTopicId());
+        for (int i = 0; i < proto.getPartitionsCount(); i++) {
+            offsets.restore(
+                    proto.getGroup(),
+                    proto.getTopic(),
+                    topicId,
+                    CommittedOffsetRows.of(
+                            proto.getPartitions(i),
+                            new OffsetAndMetadata(
+                                    proto.getOffsets(i),
+                                    proto.getLeaderEpochs(i),
+                                    proto.getMetadata(i),
+                                    proto.getCommitTimestampsMs(i),
+                                    proto.getExpireTimestampsMs(i),
+                                    topicId)));
+        }
+    }
+}

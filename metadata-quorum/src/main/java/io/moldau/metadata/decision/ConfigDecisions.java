@@ -1,0 +1,144 @@
+package io.moldau.metadata.decision;
+
+import static io.moldau.metadata.decision.Decision.done;
+import static io.moldau.metadata.decision.Decision.rejected;
+
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.ImageEdit;
+import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.MetadataCommand.AlterConfigs;
+import io.moldau.metadata.MetadataCommand.ConfigChange;
+import io.moldau.metadata.Outcome;
+import io.moldau.metadata.PartitionImage;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// Applies configuration changes. The broker validates the values before it submits the command.
+final class ConfigDecisions {
+    private static final Pattern COMMA = Pattern.compile("\\s*,\\s*");
+
+    private ConfigDecisions() {}
+
+    static Decision alter(AlterConfigs command, ClusterImage image) {
+        var rejection = checkResource(command.resource(), image);
+        if (rejection != null) {
+            return new Decision(image, rejection);
+        }
+        var before = image.configs(command.resource());
+        Map<String, String> after = new HashMap<>();
+        if (!command.replaceAll()) {
+            after.putAll(before);
+        }
+        for (var change : command.changes()) {
+            if (change.op() != MetadataCommand.ConfigOp.DELETE && change.value() == null) {
+                return rejected(
+                        image,
+                        Errors.INVALID_CONFIG,
+                        "No value was specified for %s.".formatted(change.name()));
+            }
+            applyChange(change, after);
+        }
+        if (after.equals(before)) {
+            return done(image);
+        }
+        var changed = new ImageEdit(image).configs(command.resource(), after).build();
+        return done(
+                PartitionRules.differ(before, after)
+                        ? reevaluatePartitions(changed, command.resource())
+                        : changed);
+    }
+
+    /// Re-evaluates the affected partitions: a change of `min.insync.replicas` may clear the ELR,
+    /// and enabling unclean leader election may elect a leader.
+    private static ClusterImage reevaluatePartitions(ClusterImage image, ConfigResource resource) {
+        if (resource.type() != ConfigResource.Type.TOPIC) {
+            return BulkPartitionUpdate.apply(image, ConfigDecisions::isLeaderlessOrHasElr, _ -> {});
+        }
+        var topic = Objects.requireNonNull(image.topic(resource.name()));
+        var changed = BulkPartitionUpdate.apply(topic, image, ConfigDecisions::isLeaderlessOrHasElr, _ -> {});
+        return changed == null ? image : new ImageEdit(image).put(changed).build();
+    }
+
+    private static boolean isLeaderlessOrHasElr(PartitionImage partition) {
+        return partition.leader() == PartitionImage.NO_LEADER || !partition.elr().isEmpty();
+    }
+
+    private static Outcome.@Nullable Rejected checkResource(ConfigResource resource, ClusterImage image) {
+        return switch (resource.type()) {
+            case TOPIC -> checkTopic(resource.name(), image);
+            case BROKER -> resource.isDefault() ? null : checkNode(resource.name(), image);
+            case GROUP, CLIENT_METRICS -> null;
+            case BROKER_LOGGER, UNKNOWN ->
+                    new Outcome.Rejected(
+                            Errors.INVALID_REQUEST,
+                            "Configurations of resource type %s are not stored in the cluster metadata."
+                                    .formatted(resource.type()));
+        };
+    }
+
+    private static Outcome.@Nullable Rejected checkTopic(String topic, ClusterImage image) {
+        return image.topic(topic) != null
+                ? null
+                : new Outcome.Rejected(
+                        Errors.UNKNOWN_TOPIC_OR_PARTITION,
+                        "The topic '%s' does not exist.".formatted(topic));
+    }
+
+    private static Outcome.@Nullable Rejected checkNode(String id, ClusterImage image) {
+        return isRegisteredNode(id, image)
+                ? null
+                : new Outcome.Rejected(
+                        Errors.BROKER_ID_NOT_REGISTERED,
+                        "No node with id %s is registered.".formatted(id));
+    }
+
+    private static boolean isRegisteredNode(String name, ClusterImage image) {
+        for (int id : image.nodes().keySet()) {
+            if (name.equals(Integer.toString(id))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static void applyChange(ConfigChange change, Map<String, String> overrides) {
+        switch (change.op()) {
+            case SET -> overrides.put(change.name(), change.value());
+            case DELETE -> overrides.remove(change.name());
+            case APPEND -> {
+                var items = splitList(overrides.getOrDefault(change.name(), change.fallback()));
+                for (var item : splitList(change.value())) {
+                    if (!items.contains(item)) {
+                        items.add(item);
+                    }
+                }
+                overrides.put(change.name(), joinList(items));
+            }
+            case SUBTRACT -> {
+                var items = splitList(overrides.getOrDefault(change.name(), change.fallback()));
+                items.removeAll(splitList(change.value()));
+                overrides.put(change.name(), joinList(items));
+            }
+        }
+    }
+
+    private static List<String> splitList(@Nullable String list) {
+        var items = new ArrayList<String>();
+        if (list != null && !list.isBlank()) {
+            items.addAll(COMMA.splitAsStream(list.strip()).toList());
+        }
+        return items;
+    }
+
+    private static String joinList(Collection<String> items) {
+        return String.join(",", items);
+    }
+}

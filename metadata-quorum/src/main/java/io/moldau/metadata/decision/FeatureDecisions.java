@@ -1,0 +1,78 @@
+package io.moldau.metadata.decision;
+
+import static io.moldau.metadata.decision.Decision.done;
+import static io.moldau.metadata.decision.Decision.rejected;
+
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.ImageEdit;
+import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
+import io.moldau.metadata.MetadataCommand.SecurityCommand;
+import io.moldau.metadata.NodeImage;
+import io.moldau.metadata.Outcome;
+import java.util.Comparator;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// Applies feature level upgrades, and rejects commands that require a higher level.
+public final class FeatureDecisions {
+    private FeatureDecisions() {}
+
+    static Decision raise(RaiseFeatureLevel command, ClusterImage image) {
+        int level = command.level();
+        if (!command.clusterId().equals(image.clusterId())) {
+            return rejected(
+                    image,
+                    Errors.INCONSISTENT_CLUSTER_ID,
+                    "This is cluster %s, not %s."
+                            .formatted(image.clusterId(), command.clusterId()));
+        }
+        if (level == image.featureLevel()) {
+            return done(image);
+        }
+        if (level < image.featureLevel()) {
+            return rejected(
+                    image,
+                    Errors.INVALID_UPDATE_VERSION,
+                    "The cluster has reached feature level %s and cannot be downgraded to %s."
+                            .formatted(image.featureLevel(), level));
+        }
+        var oldest =
+                image.nodes().values().stream()
+                        .min(
+                                Comparator.comparingInt(NodeImage::featureLevel)
+                                        .thenComparingInt(NodeImage::id));
+        return oldest.isPresent() && oldest.get().featureLevel() >= level
+                ? done(new ImageEdit(image).featureLevel(level).build())
+                : rejected(
+                        image,
+                        Errors.INVALID_UPDATE_VERSION,
+                        oldest.map(node -> upgradeRequiredMessage(node, level))
+                                .orElse("The feature level cannot be raised because no node is registered."));
+    }
+
+    /// Returns a rejection if the cluster's feature level does not support the command, otherwise
+    /// null. This must be checked before the command is written to the log, because a node cannot
+    /// continue past a command that it does not support.
+    public static Outcome.@Nullable Rejected checkSupported(MetadataCommand command, ClusterImage image) {
+        return command instanceof SecurityCommand
+                        && image.featureLevel() < ClusterImage.SECURITY_LEVEL
+                ? new Outcome.Rejected(
+                        Errors.UNSUPPORTED_VERSION,
+                        "Users, ACLs and quotas require a higher feature level: upgrade every node to this version, then run 'moldau cluster upgrade finalize'.")
+                : null;
+    }
+
+    private static String upgradeRequiredMessage(NodeImage oldest, int level) {
+        return "Node %s supports feature level %s, not %s: upgrade it, or remove it if it is no longer in use."
+                .formatted(oldest.id(), oldest.featureLevel(), level);
+    }
+
+    /// Returns the error message for a node that does not support the cluster's feature level.
+    ///
+    /// @param subject the subject of the sentence, such as "Node 1"
+    public static String unsupportedLevelMessage(String subject, int supportedLevel, int finalizedLevel) {
+        return "%s supports feature level %s, but the cluster has reached %s: start it with a newer version of Moldau."
+                .formatted(subject, supportedLevel, finalizedLevel);
+    }
+}

@@ -1,0 +1,119 @@
+package io.moldau.metadata.decision;
+
+import static io.moldau.metadata.decision.Decision.done;
+import static io.moldau.metadata.decision.Decision.rejected;
+
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.ConsumerGroupImage;
+import io.moldau.metadata.ImageEdit;
+import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.MetadataCommand.ChangeConsumerGroup;
+import io.moldau.metadata.MetadataCommand.DeleteGroup;
+import io.moldau.metadata.MetadataCommand.DeleteOffsets;
+import io.moldau.metadata.MetadataCommand.SaveGroup;
+import io.moldau.metadata.OffsetBlock;
+import io.moldau.metadata.Outcome;
+import io.moldau.metadata.Outcome.Rejected;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
+
+/// Applies the commands of group coordinators. A command from a former coordinator is rejected,
+/// because it carries a stale leader epoch of the group's `__consumer_offsets` partition.
+final class GroupDecisions {
+    private static final Outcome ALL_COMMITTED = new Outcome.OffsetsCommitted(List.of());
+
+    private GroupDecisions() {}
+
+    static Decision commit(OffsetBlock block, ClusterImage image) {
+        var rejection = checkCoordinatorEpoch(block.group(), block.coordinatorEpoch(), image);
+        return rejection == null
+                ? new Decision(PendingOffsets.afterCommit(block, image), commitOutcome(block, image))
+                : new Decision(image, rejection);
+    }
+
+    /// Returns the outcome of a commit, which lists the topics that were deleted while the commit
+    /// was in flight.
+    static Outcome commitOutcome(OffsetBlock block, ClusterImage image) {
+        List<Uuid> unknown = null;
+        for (int i = 0; i < block.topicCount(); i++) {
+            var topicId = block.topicId(i);
+            if (image.topic(topicId) == null) {
+                unknown = unknown == null ? new ArrayList<>() : unknown;
+                unknown.add(topicId);
+            }
+        }
+        return unknown == null ? ALL_COMMITTED : new Outcome.OffsetsCommitted(List.copyOf(unknown));
+    }
+
+    static Decision delete(DeleteOffsets command, ClusterImage image) {
+        var rejection = checkCoordinatorEpoch(command.group(), command.coordinatorEpoch(), image);
+        return rejection == null
+                ? done(PendingOffsets.afterOffsetDeletion(command, image))
+                : new Decision(image, rejection);
+    }
+
+    static Decision save(SaveGroup command, ClusterImage image) {
+        var group = command.group();
+        if (group.groupId().isEmpty()) {
+            return rejected(image, Errors.INVALID_GROUP_ID, "The group id is empty.");
+        }
+        var rejection = checkCoordinatorEpoch(group.groupId(), command.coordinatorEpoch(), image);
+        return rejection == null
+                ? done(new ImageEdit(image).put(group).build())
+                : new Decision(image, rejection);
+    }
+
+    static Decision change(ChangeConsumerGroup command, ClusterImage image) {
+        if (command.group().isEmpty()) {
+            return rejected(image, Errors.INVALID_GROUP_ID, "The group id is empty.");
+        }
+        var rejection = checkCoordinatorEpoch(command.group(), command.coordinatorEpoch(), image);
+        if (rejection != null) {
+            return new Decision(image, rejection);
+        }
+        var existing = image.consumerGroup(command.group());
+        var before = existing == null ? ConsumerGroupImage.empty(command.group()) : existing;
+        return done(new ImageEdit(image).put(before.with(command)).build());
+    }
+
+    /// Accepts a group that is not in the image, because it may have committed offsets without ever
+    /// having had members.
+    static Decision delete(DeleteGroup command, ClusterImage image) {
+        var rejection = checkCoordinatorEpoch(command.group(), command.coordinatorEpoch(), image);
+        if (rejection != null) {
+            return new Decision(image, rejection);
+        }
+        var after = PendingOffsets.afterGroupDeletion(command.group(), image);
+        return done(
+                image.group(command.group()) == null && image.consumerGroup(command.group()) == null
+                        ? after
+                        : new ImageEdit(after).removeGroup(command.group()).build());
+    }
+
+    static @Nullable Rejected checkCoordinatorEpoch(
+            String group, int coordinatorEpoch, ClusterImage image) {
+        if (coordinatorEpoch == MetadataCommand.ANY_COORDINATOR) {
+            return null;
+        }
+        var topic = image.topic(Topic.GROUP_METADATA_TOPIC_NAME);
+        if (topic == null) {
+            return new Rejected(
+                    Errors.NOT_COORDINATOR,
+                    "No coordinator is available because the topic %s does not exist."
+                            .formatted(Topic.GROUP_METADATA_TOPIC_NAME));
+        }
+        int partition = Utils.abs(group.hashCode()) % topic.partitions().size();
+        int currentEpoch = topic.partitions().get(partition).leaderEpoch();
+        return currentEpoch == coordinatorEpoch
+                ? null
+                : new Rejected(
+                        Errors.NOT_COORDINATOR,
+                        "The coordinator epoch of group %s is %s (the leader epoch of %s-%s), not %s."
+                                .formatted(group, currentEpoch, topic.name(), partition, coordinatorEpoch));
+    }
+}

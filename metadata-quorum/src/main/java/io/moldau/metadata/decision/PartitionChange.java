@@ -1,0 +1,266 @@
+package io.moldau.metadata.decision;
+
+import static io.moldau.env.Invariant.check;
+import static io.moldau.metadata.PartitionImage.NO_LEADER;
+
+import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.placement.LeaderChoice;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/// Computes the next state of one partition, like Kafka's `PartitionChangeBuilder`. The caller
+/// first specifies the changes; [#build()] then completes a reassignment that has reached its
+/// target, elects the leader and updates the ELR.
+///
+/// The result always satisfies these invariants: the ISR is a subset of the replicas and contains
+/// no fenced node; the leader, if any, is unfenced and in the ISR; the ISR and the ELR are
+/// disjoint.
+///
+/// See KIP-966 (eligible leader replicas) and KIP-455 (reassignment).
+final class PartitionChange {
+    private final PartitionImage before;
+    private final PartitionRules rules;
+    private final Set<Integer> excludedFromElr = new HashSet<>();
+    private List<Integer> replicas;
+    private List<Integer> isr;
+    private List<Integer> adding;
+    private List<Integer> removing;
+    private List<Integer> elr;
+    private List<Integer> lastLeader;
+    private int leader;
+    private int preferred = NO_LEADER;
+    private int failedNode = NO_LEADER;
+    private boolean unclean;
+    private boolean bumpLeaderEpoch;
+    private boolean bumpPartitionEpoch;
+
+    PartitionChange(PartitionImage before, PartitionRules rules) {
+        this.before = before;
+        this.rules = rules;
+        this.unclean = rules.uncleanElections();
+        replicas = before.replicas();
+        isr = before.isr();
+        adding = before.addingReplicas();
+        removing = before.removingReplicas();
+        elr = before.elr();
+        lastLeader = before.lastKnownElr();
+        leader = before.leader();
+    }
+
+    /// Sets the ISR. Bumps the partition epoch even if the ISR is unchanged, which invalidates any
+    /// in-flight proposal from the previous epoch.
+    PartitionChange isr(List<Integer> members) {
+        isr = members;
+        bumpPartitionEpoch = true;
+        return this;
+    }
+
+    /// Removes a node whose log is intact from the ISR.
+    PartitionChange without(int nodeId) {
+        isr = minus(isr, nodeId);
+        bumpLeaderEpoch |= before.leader() == nodeId;
+        return this;
+    }
+
+    /// Removes a node that may have lost the end of its log from the ISR and the ELR.
+    PartitionChange withoutUnclean(int nodeId) {
+        excludedFromElr.add(nodeId);
+        return without(nodeId);
+    }
+
+    /// Removes a node that has lost its whole log. If it is the only replica, it remains the last
+    /// known leader, because no better candidate can appear.
+    PartitionChange withoutLostLog(int nodeId) {
+        if (replicas.size() > 1) {
+            lastLeader = minus(lastLeader, nodeId);
+            leader = leader == nodeId ? NO_LEADER : leader;
+        }
+        return withoutUnclean(nodeId);
+    }
+
+    /// Removes a node whose log is currently unusable, so that another eligible replica leads. If
+    /// there is none, a failed leader continues in a new epoch, and its remaining log is
+    /// authoritative.
+    ///
+    /// @param recordsLost true if the end of the log may be lost. This bumps the leader epoch; otherwise
+    ///     the leader would keep adding the node back to the ISR based on its earlier
+    ///     acknowledgements
+    PartitionChange withoutFailed(int nodeId, boolean recordsLost) {
+        failedNode = nodeId;
+        bumpLeaderEpoch |= recordsLost;
+        return recordsLost ? withoutUnclean(nodeId) : without(nodeId);
+    }
+
+    /// Bumps the leader epoch, so that the leader discards the progress that followers have
+    /// reported.
+    PartitionChange withNewLeaderEpoch() {
+        bumpLeaderEpoch = true;
+        return this;
+    }
+
+    /// Elects `nodeId` if it is in the ISR.
+    PartitionChange withPreferredLeader(int nodeId) {
+        preferred = nodeId;
+        return this;
+    }
+
+    /// Allows any live replica to be elected if there is no clean candidate.
+    PartitionChange allowUncleanElection() {
+        unclean = true;
+        return this;
+    }
+
+    PartitionChange reassign(
+            List<Integer> allReplicas, List<Integer> newAdding, List<Integer> newRemoving) {
+        replicas = allReplicas;
+        adding = newAdding;
+        removing = newRemoving;
+        isr = intersect(isr, allReplicas);
+        return this;
+    }
+
+    /// Returns the next state, or the original instance if nothing changes.
+    PartitionImage build() {
+        removeIneligibleFromIsr();
+        maybeCompleteReassignment();
+        updateElr();
+        int newLeader = electLeader();
+        check(newLeader == NO_LEADER || isr.contains(newLeader), "leader %s is not in the ISR", newLeader);
+        lastLeader = newLeader == NO_LEADER ? lastKnownLeader() : List.of();
+        if (newLeader == before.leader() && !bumpLeaderEpoch && !bumpPartitionEpoch && isUnchanged()) {
+            return before;
+        }
+        boolean replicaRemoved = !replicas.containsAll(before.replicas());
+        boolean isNewLeaderEpoch = newLeader != before.leader() || bumpLeaderEpoch || replicaRemoved;
+        return new PartitionImage(
+                newLeader,
+                before.leaderEpoch() + (isNewLeaderEpoch ? 1 : 0),
+                before.partitionEpoch() + 1,
+                replicas,
+                isr.equals(replicas) ? replicas : List.copyOf(isr),
+                List.copyOf(elr),
+                List.copyOf(lastLeader),
+                List.copyOf(adding),
+                List.copyOf(removing));
+    }
+
+    private boolean isUnchanged() {
+        return replicas.equals(before.replicas())
+                && isr.equals(before.isr())
+                && elr.equals(before.elr())
+                && lastLeader.equals(before.lastKnownElr())
+                && adding.equals(before.addingReplicas())
+                && removing.equals(before.removingReplicas());
+    }
+
+    /// Removes fenced nodes from the ISR. A node in controlled shutdown stays only if the ISR has
+    /// no eligible node.
+    private void removeIneligibleFromIsr() {
+        var remaining = new ArrayList<Integer>(isr.size());
+        for (int id : isr) {
+            if (rules.eligible(id)) {
+                remaining.add(id);
+            }
+        }
+        if (!remaining.isEmpty() && remaining.size() < isr.size()) {
+            isr = remaining;
+        } else if (remaining.isEmpty()) {
+            isr = isr.stream().filter(rules::live).toList();
+        }
+    }
+
+    /// Completes the reassignment once all adding replicas are in the ISR, and enough target
+    /// replicas are in it for the high watermark to advance.
+    private void maybeCompleteReassignment() {
+        if ((adding.isEmpty() && removing.isEmpty()) || !isr.containsAll(adding)) {
+            return;
+        }
+        var target = new ArrayList<>(replicas);
+        target.removeAll(removing);
+        var remaining = intersect(isr, target);
+        if (remaining.size() >= Math.min(rules.minIsr(), target.size())) {
+            replicas = List.copyOf(target);
+            isr = remaining;
+            adding = List.of();
+            removing = List.of();
+        }
+    }
+
+    /// Updates the ELR. While the ISR is smaller than `min.insync.replicas`, the high watermark
+    /// does not advance, so replicas that leave the ISR still have all committed records. Once the
+    /// ISR is large enough, only its members are known to have them.
+    private void updateElr() {
+        if (isr.size() >= Math.min(rules.minIsr(), replicas.size())) {
+            elr = List.of();
+            return;
+        }
+        var eligible = new ArrayList<Integer>();
+        for (int id : replicas) {
+            boolean wasInIsrOrElr = before.elr().contains(id) || before.isr().contains(id);
+            if (wasInIsrOrElr && !isr.contains(id) && !excludedFromElr.contains(id)) {
+                eligible.add(id);
+            }
+        }
+        elr = eligible;
+    }
+
+    private int electLeader() {
+        if (preferred != NO_LEADER && isr.contains(preferred) && mayLead(preferred)) {
+            return preferred;
+        }
+        if (isr.contains(before.leader()) && rules.live(before.leader())) {
+            return before.leader();
+        }
+        var inSync = LeaderChoice.leader(replicas, isr, this::mayLead);
+        if (inSync.isPresent()) {
+            return inSync.getAsInt();
+        }
+        isr = List.of(); // Only followers in controlled shutdown can remain.
+        updateElr();
+        var eligible = LeaderChoice.leader(replicas, elr, this::mayLead);
+        if (eligible.isPresent()) {
+            return electAsOnlyIsrMember(eligible.getAsInt());
+        }
+        var last = lastKnownLeader();
+        if (elr.isEmpty() && !last.isEmpty() && mayLead(last.getFirst())) {
+            return electAsOnlyIsrMember(last.getFirst());
+        }
+        var any = LeaderChoice.leader(replicas, replicas, this::mayLead);
+        if (unclean && any.isPresent()) {
+            elr = List.of(); // Unclean election: its log becomes authoritative.
+            return electAsOnlyIsrMember(any.getAsInt());
+        }
+        boolean noBetterCandidate = elr.isEmpty() || elr.contains(failedNode);
+        return failedNode == before.leader() && rules.live(failedNode) && noBetterCandidate
+                ? electAsOnlyIsrMember(failedNode)
+                : NO_LEADER;
+    }
+
+    private boolean mayLead(int nodeId) {
+        return nodeId != failedNode && rules.eligible(nodeId);
+    }
+
+    private int electAsOnlyIsrMember(int nodeId) {
+        isr = List.of(nodeId);
+        elr =
+                isr.size() >= Math.min(rules.minIsr(), replicas.size())
+                        ? List.of()
+                        : minus(elr, nodeId);
+        return nodeId;
+    }
+
+    /// Returns the last known leader, unless it has lost its whole log or is no longer a replica.
+    private List<Integer> lastKnownLeader() {
+        return intersect(leader == NO_LEADER ? lastLeader : List.of(leader), replicas);
+    }
+
+    private static List<Integer> minus(List<Integer> ids, int removedId) {
+        return ids.contains(removedId) ? ids.stream().filter(id -> id != removedId).toList() : ids;
+    }
+
+    private static List<Integer> intersect(List<Integer> ids, List<Integer> allowed) {
+        return allowed.containsAll(ids) ? ids : ids.stream().filter(allowed::contains).toList();
+    }
+}

@@ -1,0 +1,188 @@
+package io.moldau.metadata.decision;
+
+import static io.moldau.metadata.decision.Decision.accepted;
+import static io.moldau.metadata.decision.Decision.done;
+import static io.moldau.metadata.decision.Decision.rejected;
+
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.ImageEdit;
+import io.moldau.metadata.MetadataCommand.CreatePartitions;
+import io.moldau.metadata.MetadataCommand.CreateTopic;
+import io.moldau.metadata.MetadataCommand.DeleteTopic;
+import io.moldau.metadata.Outcome;
+import io.moldau.metadata.Outcome.Rejected;
+import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.TopicImage;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// Applies the commands that create and delete topics and add partitions.
+final class TopicDecisions {
+    private TopicDecisions() {}
+
+    static Decision create(CreateTopic command, ClusterImage image) {
+        var existing = image.topic(command.name());
+        if (existing != null && existing.id().equals(command.topicId())) {
+            return accepted(image, new Outcome.TopicPlaced(existing)); // A retry.
+        }
+        var rejection = checkNameAndId(command, image);
+        if (rejection == null) {
+            rejection = checkPartitionsAndReplicas(command, image);
+        }
+        if (rejection != null) {
+            return new Decision(image, rejection);
+        }
+        var topic = new TopicImage(command.topicId(), command.name(), partitionsOf(command, image));
+        var after = new ImageEdit(image).put(topic);
+        if (!command.configs().isEmpty()) {
+            after.configs(configResource(topic), command.configs());
+        }
+        return accepted(after.build(), new Outcome.TopicPlaced(topic));
+    }
+
+    private static @Nullable Rejected checkNameAndId(CreateTopic command, ClusterImage image) {
+        var name = command.name();
+        if (image.topic(name) != null) {
+            return new Rejected(
+                    Errors.TOPIC_ALREADY_EXISTS, "Topic '%s' already exists.".formatted(name));
+        }
+        try {
+            Topic.validate(name);
+        } catch (InvalidTopicException illegal) {
+            return new Rejected(Errors.INVALID_TOPIC_EXCEPTION, illegal.getMessage());
+        }
+        var key = ImageEdit.collisionKey(name);
+        var collidingName = key == null ? null : image.parts().namesByCollisionKey().get(key);
+        if (collidingName != null) {
+            return new Rejected(
+                    Errors.INVALID_TOPIC_EXCEPTION,
+                    "Topic '%s' collides with existing topic: %s".formatted(name, collidingName));
+        }
+        if (command.topicId().equals(Uuid.ZERO_UUID) || image.topic(command.topicId()) != null) {
+            return new Rejected(
+                    Errors.INVALID_REQUEST,
+                    "Topic ID %s is reserved or already in use.".formatted(command.topicId()));
+        }
+        return null;
+    }
+
+    private static @Nullable Rejected checkPartitionsAndReplicas(CreateTopic command, ClusterImage image) {
+        if (!command.assignment().isEmpty()) {
+            return ReplicaAssignments.checkPartitionLimit(command.assignment().size()) != null
+                    ? ReplicaAssignments.checkPartitionLimit(command.assignment().size())
+                    : ReplicaAssignments.checkManualAssignment(command.assignment(), image, 0);
+        }
+        if (command.partitionCount() < 1) {
+            return new Rejected(
+                    Errors.INVALID_PARTITIONS,
+                    "Number of partitions must be larger than 0, but is %s."
+                            .formatted(command.partitionCount()));
+        }
+        if (command.replicationFactor() < 1) {
+            return new Rejected(
+                    Errors.INVALID_REPLICATION_FACTOR,
+                    "Replication factor must be larger than 0, but is %s."
+                            .formatted(command.replicationFactor()));
+        }
+        var overLimit = ReplicaAssignments.checkPartitionLimit(command.partitionCount());
+        return overLimit != null
+                ? overLimit
+                : ReplicaAssignments.checkPlacement(
+                        command.partitionCount(), replicationFactorOf(command, image), image);
+    }
+
+    /// Caps the replication factor of internal topics at the number of registered nodes. They are
+    /// created automatically, and could otherwise never be created on a small cluster.
+    static int replicationFactorOf(CreateTopic command, ClusterImage image) {
+        int registered = image.nodes().size();
+        return Topic.isInternal(command.name()) && registered > 0
+                ? Math.min(command.replicationFactor(), registered)
+                : command.replicationFactor();
+    }
+
+    private static List<PartitionImage> partitionsOf(CreateTopic command, ClusterImage image) {
+        return command.assignment().isEmpty()
+                ? ReplicaAssignments.place(
+                        0,
+                        command.partitionCount(),
+                        replicationFactorOf(command, image),
+                        command.seed(),
+                        image)
+                : ReplicaAssignments.toPartitions(command.assignment(), image);
+    }
+
+    static Decision delete(DeleteTopic command, ClusterImage image) {
+        var topic = image.topic(command.topicId());
+        if (topic == null) {
+            return rejected(
+                    image,
+                    Errors.UNKNOWN_TOPIC_ID,
+                    "No topic has the id %s.".formatted(command.topicId()));
+        }
+        return done(new ImageEdit(image).remove(topic).build());
+    }
+
+    static Decision createPartitions(CreatePartitions command, ClusterImage image) {
+        var topic = image.topic(command.topic());
+        if (topic == null) {
+            return rejected(
+                    image,
+                    Errors.UNKNOWN_TOPIC_OR_PARTITION,
+                    "The topic '%s' does not exist.".formatted(command.topic()));
+        }
+        int currentCount = topic.partitions().size();
+        int added = command.newTotal() - currentCount;
+        int replicationFactor = topic.partitions().getFirst().replicas().size();
+        var rejection = checkNewPartitions(command, topic, added, replicationFactor, image);
+        if (rejection != null) {
+            return new Decision(image, rejection);
+        }
+        var partitions = new ArrayList<>(topic.partitions());
+        partitions.addAll(
+                command.assignment().isEmpty()
+                        ? ReplicaAssignments.place(
+                                currentCount, added, replicationFactor, command.seed(), image)
+                        : ReplicaAssignments.toPartitions(command.assignment(), image));
+        var grown = new TopicImage(topic.id(), topic.name(), List.copyOf(partitions));
+        return accepted(new ImageEdit(image).put(grown).build(), new Outcome.TopicPlaced(grown));
+    }
+
+    private static @Nullable Rejected checkNewPartitions(
+            CreatePartitions command,
+            TopicImage topic,
+            int added,
+            int replicationFactor,
+            ClusterImage image) {
+        if (command.newTotal() <= topic.partitions().size()) {
+            return new Rejected(
+                    Errors.INVALID_PARTITIONS,
+                    "The topic %s currently has %s partition(s); %s would not be an increase."
+                            .formatted(
+                                    topic.name(), topic.partitions().size(), command.newTotal()));
+        }
+        var overLimit = ReplicaAssignments.checkPartitionLimit(added);
+        if (overLimit != null) {
+            return overLimit;
+        }
+        if (command.assignment().isEmpty()) {
+            return ReplicaAssignments.checkPlacement(added, replicationFactor, image);
+        }
+        if (command.assignment().size() != added) {
+            return new Rejected(
+                    Errors.INVALID_REPLICA_ASSIGNMENT,
+                    "Attempted to add %s partition(s), but %s assignment(s) were specified."
+                            .formatted(added, command.assignment().size()));
+        }
+        return ReplicaAssignments.checkManualAssignment(command.assignment(), image, replicationFactor);
+    }
+
+    private static ConfigResource configResource(TopicImage topic) {
+        return new ConfigResource(ConfigResource.Type.TOPIC, topic.name());
+    }
+}

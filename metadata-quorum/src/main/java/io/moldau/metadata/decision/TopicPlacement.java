@@ -1,0 +1,96 @@
+package io.moldau.metadata.decision;
+
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.MetadataCommand.CreatePartitions;
+import io.moldau.metadata.MetadataCommand.CreateTopic;
+import io.moldau.metadata.NodeImage;
+import io.moldau.metadata.placement.EvenPlacement;
+import io.moldau.metadata.placement.EvenPlacement.Load;
+import io.moldau.metadata.placement.ReplicaPlacement.Candidate;
+import java.util.HashMap;
+import java.util.List;
+import org.apache.kafka.common.Uuid;
+
+/// Adds an explicit replica assignment to a command before it is submitted.
+///
+/// The placement that the state machine computes can never change, or nodes of different versions
+/// would diverge. The submitting node therefore computes the more even placement, and every version
+/// applies it like a manual assignment.
+public final class TopicPlacement {
+    private TopicPlacement() {}
+
+    /// Returns the command with an assignment. Returns the same instance if the command already has
+    /// one, creates no partitions, is invalid, or needs more replicas than there are eligible
+    /// nodes.
+    public static MetadataCommand withAssignment(MetadataCommand command, ClusterImage image) {
+        return switch (command) {
+            case CreateTopic create when create.assignment().isEmpty() ->
+                    withAssignment(create, BrokerOnlyPlacement.brokersOf(image));
+            case CreatePartitions grow when grow.assignment().isEmpty() ->
+                    withAssignment(grow, BrokerOnlyPlacement.brokersOf(image));
+            default -> command;
+        };
+    }
+
+    private static MetadataCommand withAssignment(CreateTopic create, ClusterImage image) {
+        int replicas = TopicDecisions.replicationFactorOf(create, image);
+        var assignment =
+                assignment(Uuid.ZERO_UUID, create.partitionCount(), replicas, create.seed(), image);
+        return assignment.isEmpty()
+                ? create
+                : new CreateTopic(
+                        create.name(),
+                        create.topicId(),
+                        create.partitionCount(),
+                        create.replicationFactor(),
+                        assignment,
+                        create.configs(),
+                        create.seed());
+    }
+
+    private static MetadataCommand withAssignment(CreatePartitions grow, ClusterImage image) {
+        var topic = image.topic(grow.topic());
+        if (topic == null) {
+            return grow;
+        }
+        int added = grow.newTotal() - topic.partitions().size();
+        int replicas = topic.partitions().getFirst().replicas().size();
+        var assignment = assignment(topic.id(), added, replicas, grow.seed(), image);
+        return assignment.isEmpty()
+                ? grow
+                : new CreatePartitions(grow.topic(), grow.newTotal(), assignment, grow.seed());
+    }
+
+    private static List<List<Integer>> assignment(
+            Uuid topicId, int partitions, int replicas, long seed, ClusterImage image) {
+        var eligible =
+                image.nodes().values().stream()
+                        .filter(NodeImage::eligible)
+                        .map(node -> new Candidate(node.id(), node.rack()))
+                        .toList();
+        return partitions < 1
+                        || partitions > ReplicaAssignments.MAX_NEW_PARTITIONS
+                        || replicas < 1
+                        || replicas > eligible.size()
+                ? List.of()
+                : EvenPlacement.place(eligible, loadOf(topicId, image), partitions, replicas, seed);
+    }
+
+    private static Load loadOf(Uuid topicId, ClusterImage image) {
+        var load = new Load(new HashMap<>(), new HashMap<>(), new HashMap<>(), new HashMap<>());
+        for (var topic : image.topics()) {
+            boolean isSameTopic = topic.id().equals(topicId);
+            for (var partition : topic.partitions()) {
+                var replicas = partition.targetReplicas();
+                load.totalLeaders().merge(replicas.getFirst(), 1, Integer::sum);
+                replicas.forEach(id -> load.totalReplicas().merge(id, 1, Integer::sum));
+                if (isSameTopic) {
+                    load.topicLeaders().merge(replicas.getFirst(), 1, Integer::sum);
+                    replicas.forEach(id -> load.topicReplicas().merge(id, 1, Integer::sum));
+                }
+            }
+        }
+        return load;
+    }
+}

@@ -1,0 +1,96 @@
+package io.moldau.peer;
+
+import io.moldau.env.RateLimitedLogger;
+import io.netty.handler.ssl.NotSslRecordException;
+import java.net.SocketAddress;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+import org.slf4j.spi.LoggingEventBuilder;
+
+/// Logs failed inter-node handshakes and their reasons. Each kind of failure is rate-limited
+/// separately.
+final class PeerRejectionLog {
+    static final String TLS_FAILED = "the TLS handshake failed: ";
+
+    /// The GOAWAY debug data for a client without a secret. Part of the protocol: nodes of all
+    /// versions match this text, see [PeerSecret#reason].
+    static final String NO_SECRET_GOAWAY =
+            "a connection was refused: it does not prove that it knows this cluster.secret";
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(PeerRejectionLog.class);
+
+    /// The reason for a failed shared-secret handshake.
+    enum Kind {
+        SECRET_MISMATCH(
+                "connection to a node failed: cluster.secret does not match",
+                "rejected a connection: cluster.secret does not match"),
+        NO_SECRET(
+                "connection to a node failed: the node has no cluster.secret",
+                "rejected a connection: the client did not authenticate with cluster.secret");
+
+        private final String clientMessage;
+        private final String serverMessage;
+
+        Kind(String clientMessage, String serverMessage) {
+            this.clientMessage = clientMessage;
+            this.serverMessage = serverMessage;
+        }
+
+        /// The message for the client side.
+        String clientMessage() {
+            return clientMessage;
+        }
+
+        /// The message for the server side.
+        String serverMessage() {
+            return serverMessage;
+        }
+    }
+
+    private final RateLimitedLogger rejections = new RateLimitedLogger(LOGGER, Level.WARN);
+    private final String hint;
+
+    /// @param hint added to each line unless it is empty
+    PeerRejectionLog(String hint) {
+        this.hint = hint;
+    }
+
+    private LoggingEventBuilder event(String kind) {
+        var event = rejections.event(kind);
+        return hint.isEmpty() ? event : event.addKeyValue("hint", hint);
+    }
+
+    /// Logs that a connection from `from` was rejected in the shared-secret handshake.
+    void logInbound(Kind kind, SocketAddress from) {
+        event(kind.name()).addKeyValue("address", from).log(kind.serverMessage());
+    }
+
+    /// Logs that the shared-secret handshake with the node at `to` failed.
+    void logOutbound(Kind kind, PeerAddress to) {
+        event(kind + " " + to).addKeyValue("address", to).log(kind.clientMessage());
+    }
+
+    /// Logs that a connection from `from` was rejected in the TLS handshake or its authorization.
+    void logInbound(Throwable cause, SocketAddress from) {
+        var reason = reason(cause);
+        event(reason)
+                .addKeyValue("address", from)
+                .addKeyValue("reason", reason)
+                .log("rejected a connection: the client did not authenticate as a node");
+    }
+
+    /// Logs that the TLS handshake with the node at `to` failed.
+    void logOutbound(Throwable cause, PeerAddress to) {
+        event("TLS " + to)
+                .addKeyValue("address", to)
+                .addKeyValue("reason", reason(cause))
+                .log("the TLS handshake with another node failed");
+    }
+
+    static String reason(Throwable cause) {
+        return cause instanceof NotSslRecordException // Its message repeats the plaintext.
+                ? "it does not speak TLS"
+                : String.valueOf(cause.getMessage());
+    }
+}

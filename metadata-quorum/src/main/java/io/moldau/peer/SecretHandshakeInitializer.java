@@ -1,0 +1,32 @@
+package io.moldau.peer;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler.Sharable;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+
+/// Installs an [ServerSecretHandshake] on every accepted connection and limits the number of
+/// unauthenticated connections.
+@Sharable
+final class SecretHandshakeInitializer extends ChannelInboundHandlerAdapter {
+    private static final int PENDING_HANDSHAKES_MAX = 500;
+
+    private final PeerProtection protection;
+    private final PeerRejectionLog rejectionLog;
+    private final PendingPeerHandshakes pendingHandshakes = new PendingPeerHandshakes(PENDING_HANDSHAKES_MAX);
+
+    SecretHandshakeInitializer(PeerProtection protection) {
+        this.protection = protection;
+        this.rejectionLog = new PeerRejectionLog(protection.hint());
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        var accepted = (Channel) message;
+        pendingHandshakes.add(accepted);
+        var pendingWrites = new PendingWritesHandler();
+        var handshake = new ServerSecretHandshake(protection, rejectionLog, pendingWrites, () -> pendingHandshakes.remove(accepted));
+        accepted.pipeline().addLast(handshake, pendingWrites);
+        ctx.fireChannelRead(message);
+    }
+}

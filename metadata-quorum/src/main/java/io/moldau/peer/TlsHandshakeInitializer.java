@@ -1,0 +1,31 @@
+package io.moldau.peer;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler.Sharable;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+
+/// Installs a [ServerTlsHandshake] on every accepted connection and limits concurrent handshakes.
+@Sharable
+final class TlsHandshakeInitializer extends ChannelInboundHandlerAdapter {
+    /// Each handshake costs milliseconds of processor time, which would delay heartbeats.
+    private static final int PENDING_HANDSHAKES_MAX = 100;
+
+    private final PeerProtection protection;
+    private final PeerRejectionLog rejectionLog;
+    private final PendingPeerHandshakes pendingHandshakes = new PendingPeerHandshakes(PENDING_HANDSHAKES_MAX);
+
+    TlsHandshakeInitializer(PeerProtection protection) {
+        this.protection = protection;
+        this.rejectionLog = new PeerRejectionLog(protection.hint());
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        var accepted = (Channel) message;
+        pendingHandshakes.add(accepted);
+        accepted.closeFuture().addListener(_ -> pendingHandshakes.remove(accepted));
+        new ServerTlsHandshake(accepted, protection, rejectionLog, () -> pendingHandshakes.remove(accepted)).install();
+        ctx.fireChannelRead(message);
+    }
+}

@@ -1,0 +1,381 @@
+package io.moldau.quorum;
+
+import static io.moldau.env.Invariant.check;
+
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.Outcome;
+import io.moldau.metadata.codec.CommandCodec;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// Submits this node's commands to the leader's log in order. Commands that wait at the same time
+/// form one batch, and some are combined into one command ([CommandCoalescer]).
+///
+/// A few batches are in flight at a time ([#window]), so the next one fills while the disk syncs.
+/// If one fails, the submitter waits for all in-flight batches and then resends them in order to
+/// the current leader; [AppliedBatches] discards duplicates. The submitter learns the outcome of a
+/// batch and its commands when this node applies it.
+///
+/// This class has no thread. The thread that submits a command or completes a batch sends what is
+/// ready, one thread at a time ([#pump()]), which preserves the order.
+final class CommandSubmitter {
+    /// The maximum number of batches in flight.
+    private static final int IN_FLIGHT_BATCHES_MAX = 4;
+
+    private static final int MAX_COMMANDS = 1000;
+    private static final int MAX_BATCH_BYTES = 900 * 1024;
+
+    /// Leaves space in the entry for Ratis's fields and the batch header.
+    static final int MAX_COMMAND_BYTES = RatisSettings.MAX_ENTRY_BYTES - 64 * 1024;
+
+    static final int MAX_LARGE_COMMAND_BYTES = RatisSettings.MAX_LARGE_ENTRY_BYTES - 64 * 1024;
+
+    private static final long SUBMIT_TIMEOUT_MS = 10_000;
+    private static final long APPEND_TIMEOUT_MS = 5_000;
+    private static final long RETRY_MS = 20;
+    private static final long TICK_MS = 250;
+
+    /// Completes the future of an append whose response is no longer needed, because this node has
+    /// seen the batch in the log.
+    private static final long ALREADY_APPLIED = -1;
+
+    private final long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+    private final Supplier<@Nullable EntryAppender> leaderAppender;
+    private final IntSupplier featureLevel;
+    private final Queue<Submission> waiting = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger pumping = new AtomicInteger();
+    private final AtomicBoolean ticking = new AtomicBoolean();
+    private final CommitTimes commitTimes = new CommitTimes();
+    private volatile @Nullable String stopReason;
+
+    // Guarded by this object's lock.
+    private final Deque<SubmissionBatch> window = new ArrayDeque<>();
+    private long lastSequence;
+    private int inFlight;
+    private boolean resendNeeded;
+    private long resumeNanos = System.nanoTime();
+
+    /// @param leaderAppender returns the appender for the leader's log, or `null` while there is no leader
+    /// @param featureLevel returns the finalized feature level
+    CommandSubmitter(Supplier<@Nullable EntryAppender> leaderAppender, IntSupplier featureLevel) {
+        this.leaderAppender = leaderAppender;
+        this.featureLevel = featureLevel;
+    }
+
+    CompletableFuture<Outcome> submit(MetadataCommand requested) {
+        var command = CommandCodec.forFeatureLevel(requested, featureLevel.getAsInt());
+        var encoded = CommandCodec.encode(command);
+        int maxBytes =
+                featureLevel.getAsInt() >= ClusterImage.LARGE_COMMANDS_LEVEL
+                        ? MAX_LARGE_COMMAND_BYTES
+                        : MAX_COMMAND_BYTES;
+        if (encoded.getSerializedSize() > maxBytes) {
+            return CompletableFuture.completedFuture(
+                    new Outcome.Rejected(
+                            Errors.MESSAGE_TOO_LARGE,
+                            "The change has %s bytes, more than the metadata log's limit of %s."
+                                    .formatted(encoded.getSerializedSize(), maxBytes)));
+        }
+        return enqueue(new Submission(command, encoded, new CompletableFuture<>(), deadline()));
+    }
+
+    /// Completes once this node has applied everything that any node acknowledged before this call.
+    /// It appends a batch of its own and waits until that is applied.
+    CompletableFuture<Outcome> barrier() {
+        return enqueue(new Submission(null, null, new CompletableFuture<>(), deadline()));
+    }
+
+    CommitTimes commitTimes() {
+        return commitTimes;
+    }
+
+    private static long deadline() {
+        return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(SUBMIT_TIMEOUT_MS);
+    }
+
+    private CompletableFuture<Outcome> enqueue(Submission submission) {
+        waiting.add(submission);
+        pump();
+        return submission.future();
+    }
+
+    /// Fails all queued, in-flight and future submissions.
+    void stop(String reason) {
+        stopReason = reason;
+        List<SubmissionBatch> pending;
+        synchronized (this) {
+            pending = List.copyOf(window);
+            pending.forEach(this::clearInFlight);
+            window.clear();
+        }
+        pending.forEach(batch -> batch.fail(new QuorumUnavailableException(reason)));
+        pump();
+    }
+
+    /// Sends all batches that are ready. Must also be called when the leader may have changed.
+    void pump() {
+        int seen = pumping.incrementAndGet();
+        if (seen > 1) {
+            return; // The thread that is pumping will run another pass.
+        }
+        do {
+            sendAll();
+            seen = pumping.addAndGet(-seen);
+        } while (seen > 0);
+    }
+
+    private void sendAll() {
+        if (stopReason != null) {
+            failWaiting();
+            return;
+        }
+        var appender = leaderAppender.get();
+        if (appender != null) {
+            for (var batch = next(); batch != null; batch = next()) {
+                send(batch, appender);
+            }
+        }
+        scheduleTick();
+    }
+
+    private void failWaiting() {
+        for (var next = waiting.poll(); next != null; next = waiting.poll()) {
+            next.fail(new QuorumUnavailableException(String.valueOf(stopReason)));
+        }
+    }
+
+    private synchronized @Nullable SubmissionBatch next() {
+        if (resendNeeded) {
+            if (inFlight > 0 || System.nanoTime() < resumeNanos) {
+                return null;
+            }
+            resendNeeded = false;
+            window.forEach(SubmissionBatch::markUnsent);
+        }
+        var batch = firstUnsent();
+        if (batch == null && window.size() < IN_FLIGHT_BATCHES_MAX && !waiting.isEmpty()) {
+            batch = new SubmissionBatch(id, ++lastSequence, takeSubmissions());
+            check(
+                    window.isEmpty() || window.getLast().sequence() == lastSequence - 1,
+                    "batch %s does not follow the previous batch",
+                    lastSequence);
+            window.add(batch);
+        }
+        if (batch != null) {
+            batch.markSent(System.nanoTime());
+            inFlight++;
+        }
+        return batch;
+    }
+
+    private @Nullable SubmissionBatch firstUnsent() {
+        for (var batch : window) {
+            if (!batch.isSent()) {
+                return batch;
+            }
+        }
+        return null;
+    }
+
+    private List<Submission> takeSubmissions() {
+        var submissions = new ArrayList<Submission>();
+        int bytes = 0;
+        for (var next = waiting.peek(); next != null; next = waiting.peek()) {
+            bytes += next.bytes();
+            if (!submissions.isEmpty() && (bytes > MAX_BATCH_BYTES || submissions.size() == MAX_COMMANDS)) {
+                break;
+            }
+            submissions.add(next);
+            waiting.remove();
+        }
+        return CommandCodec.supportsIsrBatches(featureLevel.getAsInt())
+                ? CommandCoalescer.coalesce(submissions)
+                : submissions;
+    }
+
+    private void send(SubmissionBatch batch, EntryAppender appender) {
+        var response = appender.append(batch);
+        boolean alreadyApplied;
+        synchronized (this) {
+            alreadyApplied = !batch.isInFlight();
+            batch.setResponse(response);
+        }
+        if (alreadyApplied) {
+            response.complete(ALREADY_APPLIED); // The batch was applied before the append call returned.
+        }
+        var _ =
+                response.whenComplete((_, failure) -> {
+                    if (failure != null) {
+                        onAppendFailed(batch, response);
+                    }
+                });
+    }
+
+    /// Handles an append with an unknown outcome, unless the batch has since been applied or
+    /// resent.
+    private void onAppendFailed(SubmissionBatch batch, CompletableFuture<Long> response) {
+        synchronized (this) {
+            if (!batch.isCurrentResponse(response) || !clearInFlight(batch)) {
+                return;
+            }
+            scheduleResend();
+        }
+        pump();
+    }
+
+    /// @return false if the batch was not in flight
+    private boolean clearInFlight(SubmissionBatch batch) {
+        if (!batch.isInFlight()) {
+            return false;
+        }
+        batch.clearInFlight();
+        inFlight--;
+        check(inFlight >= 0, "batch %s completed twice", batch.sequence());
+        return true;
+    }
+
+    private void scheduleResend() {
+        resendNeeded = true;
+        resumeNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RETRY_MS);
+        schedule(RETRY_MS, this::pump);
+    }
+
+    /// Returns the batch that this node is applying, if this node submitted it and it has not timed
+    /// out.
+    synchronized @Nullable SubmissionBatch localBatch(long submitter, long sequence) {
+        var batch = inWindow(submitter, sequence);
+        return batch == null || batch.isAbandoned() ? null : batch;
+    }
+
+    private @Nullable SubmissionBatch inWindow(long submitter, long sequence) {
+        if (submitter != id) {
+            return null;
+        }
+        for (var batch : window) {
+            if (batch.sequence() == sequence) {
+                return batch;
+            }
+        }
+        return null;
+    }
+
+    /// Called when this node has applied an entry that contains this batch.
+    ///
+    /// @param accepted false if the batch was skipped because it was out of sequence
+    void onApplied(SubmissionBatch.Part part, boolean accepted) {
+        if (part.submitter() != id) {
+            return;
+        }
+        SubmissionBatch batch;
+        synchronized (this) {
+            batch = inWindow(id, part.sequence());
+            if (batch == null) {
+                return; // A duplicate.
+            }
+            if (accepted) {
+                commitTimes.add(System.nanoTime() - batch.sentNanos());
+                window.remove(batch);
+            }
+            if (clearInFlight(batch) && !accepted) {
+                scheduleResend();
+            }
+        }
+        batch.completeResponse(ALREADY_APPLIED);
+        pump();
+    }
+
+    /// Called when this node has installed a snapshot from the leader. Batches that the snapshot
+    /// includes fail, because their outcomes are no longer available. The others are resent.
+    void onSnapshotInstalled(AppliedBatches appliedBatches) {
+        var inSnapshot = new ArrayList<SubmissionBatch>();
+        List<SubmissionBatch> all;
+        synchronized (this) {
+            long last = appliedBatches.lastSequence(id);
+            all = List.copyOf(window);
+            for (var batch : all) {
+                clearInFlight(batch);
+                if (batch.sequence() <= last) {
+                    inSnapshot.add(batch);
+                }
+            }
+            window.removeAll(inSnapshot);
+            scheduleResend();
+        }
+        all.forEach(batch -> batch.completeResponse(ALREADY_APPLIED));
+        inSnapshot.forEach(batch ->
+                batch.fail(
+                        new QuorumUnavailableException(
+                                "the change was applied while this node was lagging, so its outcome is unknown")));
+        pump();
+    }
+
+    /// Keeps the timeout timer running while any submission is pending.
+    private void scheduleTick() {
+        boolean idle;
+        synchronized (this) {
+            idle = window.isEmpty() && waiting.isEmpty();
+        }
+        if (!idle && ticking.compareAndSet(false, true)) {
+            schedule(
+                    TICK_MS,
+                    () -> {
+                        ticking.set(false);
+                        expire();
+                        pump();
+                    });
+        }
+    }
+
+    private void expire() {
+        long now = System.nanoTime();
+        var expired = new ArrayList<Submission>();
+        var timedOut = new ArrayList<SubmissionBatch>();
+        synchronized (this) {
+            for (var batch : window) {
+                if (batch.isInFlight()
+                        && now - batch.sentNanos()
+                                > TimeUnit.MILLISECONDS.toNanos(APPEND_TIMEOUT_MS)) {
+                    timedOut.add(batch);
+                }
+                if (!batch.isAbandoned() && batch.deadlineNanos() - now <= 0) {
+                    expired.addAll(batch.submissions());
+                    batch.abandon();
+                }
+            }
+            for (var next = waiting.peek();
+                    next != null && next.deadlineNanos() - now <= 0;
+                    next = waiting.peek()) {
+                expired.add(next);
+                waiting.remove();
+            }
+        }
+        timedOut.forEach(batch -> batch.failResponse(new QuorumUnavailableException("the append timed out")));
+        expired.forEach(submission ->
+                submission.fail(
+                        new QuorumUnavailableException(
+                                "the metadata quorum did not commit the change within %s s"
+                                        .formatted(SUBMIT_TIMEOUT_MS / 1000))));
+    }
+
+    private static void schedule(long ms, Runnable task) {
+        Executor delayed =
+                CompletableFuture.delayedExecutor(
+                        ms, TimeUnit.MILLISECONDS, run -> Thread.ofVirtual().start(run));
+        delayed.execute(task);
+    }
+}

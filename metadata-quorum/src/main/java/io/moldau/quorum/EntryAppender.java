@@ -1,0 +1,13 @@
+package io.moldau.quorum;
+
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.protocol.Message;
+
+/// Appends entries to the leader's log, either locally or over the network.
+interface EntryAppender {
+    /// Appends an entry. Consecutive entries of one submitter reach the log in that order or not at
+    /// all.
+    ///
+    /// @return the entry's index, once the leader has applied it; fails if the outcome is unknown
+    CompletableFuture<Long> append(Message entry);
+}

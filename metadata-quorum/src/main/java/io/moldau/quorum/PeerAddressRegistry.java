@@ -1,0 +1,82 @@
+package io.moldau.quorum;
+
+import io.moldau.peer.PeerAddress;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
+import org.jspecify.annotations.Nullable;
+
+/// Resolves the address of a Raft peer from the first of these sources that has one:
+///
+/// 1. the address that the peer has announced since its latest registration;
+/// 2. its latest registration;
+/// 3. the Raft configuration;
+/// 4. the address that was given when this node joined or when the peer was added.
+final class PeerAddressRegistry {
+    private record Announcement(PeerAddress address, long nodeEpoch) {}
+
+    private final Map<RaftPeerId, PeerAddress> initialAddresses = new ConcurrentHashMap<>();
+    private final Map<RaftPeerId, Announcement> announcements = new ConcurrentHashMap<>();
+    private final ToLongFunction<RaftPeerId> nodeEpochs;
+    private final Function<RaftPeerId, @Nullable PeerAddress> registered;
+    private volatile @Nullable RaftConfiguration membership;
+
+    /// @param nodeEpochs returns a peer's node epoch, which changes with every registration
+    PeerAddressRegistry(
+            Function<RaftPeerId, @Nullable PeerAddress> registered,
+            ToLongFunction<RaftPeerId> nodeEpochs) {
+        this.registered = registered;
+        this.nodeEpochs = nodeEpochs;
+    }
+
+    void setInitialAddress(RaftPeerId peer, PeerAddress address) {
+        initialAddresses.put(peer, address);
+    }
+
+    /// Records an address that the peer announced itself. It is valid until the peer registers
+    /// again.
+    void onAnnouncement(RaftPeerId peer, PeerAddress address) {
+        var last = announcements.get(peer);
+        long epoch = nodeEpochs.applyAsLong(peer);
+        if (last == null || last.nodeEpoch() != epoch || !last.address().equals(address)) {
+            announcements.put(peer, new Announcement(address, epoch));
+        }
+    }
+
+    void setMembership(RaftConfiguration current) {
+        membership = current;
+    }
+
+    /// @throws NoSuchElementException if the peer's address is unknown
+    PeerAddress of(RaftPeerId id) {
+        var found = find(id);
+        if (found == null) {
+            throw new NoSuchElementException("the address of %s is unknown".formatted(id));
+        }
+        return found;
+    }
+
+    /// Returns `null` if the peer's address is unknown.
+    @Nullable PeerAddress find(RaftPeerId id) {
+        var announced = announcements.get(id);
+        if (announced != null && announced.nodeEpoch() == nodeEpochs.applyAsLong(id)) {
+            return announced.address();
+        }
+        var newest = registered.apply(id);
+        if (newest != null) {
+            return newest;
+        }
+        var current = membership;
+        var peer =
+                current == null
+                        ? null
+                        : current.getPeer(id, RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER);
+        var configured = QuorumMember.addressOf(peer);
+        return configured == null ? initialAddresses.get(id) : configured;
+    }
+}

@@ -1,0 +1,244 @@
+package io.moldau.quorum;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.protocol.exceptions.NotLeaderException;
+import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
+import org.apache.ratis.rpc.CallId;
+import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.Nullable;
+
+/// Reads and changes the voters and observers of the quorum.
+///
+/// Only the leader makes changes. They are serialized and change one member each, because changing
+/// two at once could produce two disjoint majorities. Changes are idempotent, so a change with an
+/// unknown outcome may be retried.
+public final class QuorumMembership {
+    private static final long CHANGE_TIMEOUT_MS = 20_000;
+    private static final long RETRY_MS = 50;
+    private static final int ATTEMPTS = 40;
+
+    private static final Executor EXECUTOR =
+            task -> Thread.ofVirtual().name("quorum-members").start(task);
+
+    private final QuorumRuntime runtime;
+    private final PeerAddressRegistry addresses;
+    private final ClientId clientId = ClientId.randomId();
+    private CompletableFuture<?> lastChange = CompletableFuture.completedFuture(null);
+
+    QuorumMembership(QuorumRuntime runtime, PeerAddressRegistry addresses) {
+        this.runtime = runtime;
+        this.addresses = addresses;
+    }
+
+    private record Roles(List<RaftPeer> voters, List<RaftPeer> observers) {
+        static Roles of(RaftServer.Division division) {
+            var current = division.getRaftConf();
+            return new Roles(
+                    List.copyOf(current.getCurrentPeers()),
+                    List.copyOf(current.getAllPeers(RaftPeerRole.LISTENER)));
+        }
+
+        Roles without(QuorumMember member) {
+            return new Roles(without(voters, member), without(observers, member));
+        }
+
+        private static List<RaftPeer> without(List<RaftPeer> peers, QuorumMember member) {
+            return peers.stream().filter(peer -> !peer.getId().equals(member.peerId())).toList();
+        }
+
+        Roles withVoter(QuorumMember member) {
+            var others = without(member);
+            return new Roles(
+                    plus(others.voters, member.peer(RaftPeerRole.FOLLOWER)), others.observers);
+        }
+
+        Roles withObserver(QuorumMember member) {
+            var others = without(member);
+            return new Roles(
+                    others.voters, plus(others.observers, member.peer(RaftPeerRole.LISTENER)));
+        }
+
+        private static List<RaftPeer> plus(List<RaftPeer> peers, RaftPeer one) {
+            var all = new ArrayList<>(peers);
+            all.add(one);
+            return List.copyOf(all);
+        }
+
+        boolean isVoter(QuorumMember member) {
+            return voters.stream().anyMatch(peer -> peer.getId().equals(member.peerId()));
+        }
+
+        boolean isObserver(QuorumMember member) {
+            return observers.stream().anyMatch(peer -> peer.getId().equals(member.peerId()));
+        }
+    }
+
+    private Roles roles() {
+        return Roles.of(runtime.node().division());
+    }
+
+    /// Returns the voters with their current addresses.
+    public List<QuorumMember> voters() {
+        return roles().voters().stream().map(this::member).toList();
+    }
+
+    /// Returns the observers with their current addresses.
+    public List<QuorumMember> observers() {
+        return roles().observers().stream().map(this::member).toList();
+    }
+
+    private QuorumMember member(RaftPeer peer) {
+        var configured = QuorumMember.of(peer);
+        return new QuorumMember(configured.nodeId(), configured.directoryId(), addresses.find(peer.getId()));
+    }
+
+    /// Adds a node that has started in joining mode. It becomes an observer first, because only a
+    /// node that has caught up may count towards a majority.
+    public CompletableFuture<Void> add(QuorumMember member, boolean asVoter) {
+        if (member.address() != null) {
+            addresses.setInitialAddress(member.peerId(), member.address());
+        }
+        var addedAsObserver =
+                change(roles ->
+                        roles.isVoter(member) || roles.isObserver(member)
+                                ? roles
+                                : roles.withObserver(member));
+        return asVoter ? addedAsObserver.thenCompose(_ -> promote(member)) : addedAsObserver;
+    }
+
+    /// Records the address at which a member has restarted, until it registers again. A voter
+    /// announces its address in its vote requests, but an observer sends none.
+    public void restartedAt(QuorumMember member) {
+        if (member.address() != null) {
+            addresses.onAnnouncement(member.peerId(), member.address());
+        }
+    }
+
+    /// Makes an observer a voter.
+    public CompletableFuture<Void> promote(QuorumMember member) {
+        return change(roles -> roles.isVoter(member) ? roles : roles.withVoter(member));
+    }
+
+    /// Makes a voter an observer.
+    public CompletableFuture<Void> demote(QuorumMember member) {
+        return change(roles -> roles.isVoter(member) ? roles.withObserver(member) : roles);
+    }
+
+    /// Removes a member. The removed node then reports a fatal error, see
+    /// [MetadataQuorum#onFailure].
+    public CompletableFuture<Void> remove(QuorumMember member) {
+        return change(roles -> roles.without(member));
+    }
+
+    /// Replaces a member, which need not be alive, with `successor` in the same role.
+    public CompletableFuture<Void> replace(QuorumMember replaced, QuorumMember successor) {
+        return add(successor, false)
+                .thenCompose(_ ->
+                        change(roles ->
+                                roles.isVoter(replaced)
+                                        ? roles.without(replaced).withVoter(successor)
+                                        : roles.without(replaced)));
+    }
+
+    private synchronized CompletableFuture<Void> change(UnaryOperator<Roles> edit) {
+        // Switch threads: Ratis completes a change while it holds its locks, and waits for other
+        // threads when it starts one.
+        var done = lastChange.handle((_, _) -> 0).thenComposeAsync(_ -> attempt(edit, ATTEMPTS), EXECUTOR);
+        lastChange = done;
+        return done;
+    }
+
+    private CompletableFuture<Void> attempt(UnaryOperator<Roles> edit, int attempts) {
+        var node = runtime.current();
+        if (node == null || !node.isReadyLeader()) {
+            return CompletableFuture.failedFuture(notLeader());
+        }
+        var before = Roles.of(node.division());
+        var after = edit.apply(before);
+        if (after.equals(before)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return send(node, before, after)
+                .handleAsync(QuorumMembership::failureOf, EXECUTOR)
+                .thenCompose(failure -> {
+                    if (failure == null) {
+                        return CompletableFuture.completedFuture(null);
+                    }
+                    if (failure instanceof NotLeaderException) {
+                        return CompletableFuture.failedFuture(notLeader());
+                    }
+                    if (failure instanceof ReconfigurationInProgressException && attempts > 1) {
+                        return backoff().thenCompose(_ -> attempt(edit, attempts - 1));
+                    }
+                    return CompletableFuture.failedFuture(
+                            new QuorumUnavailableException(
+                                    "failed to change the quorum membership: "
+                                            + failure.getMessage(),
+                                    failure));
+                });
+    }
+
+    private static CompletableFuture<Void> backoff() {
+        return CompletableFuture.runAsync(
+                () -> {},
+                CompletableFuture.delayedExecutor(
+                        RETRY_MS, TimeUnit.MILLISECONDS, task -> Thread.ofVirtual().start(task)));
+    }
+
+    private CompletableFuture<RaftClientReply> send(RaftNode node, Roles before, Roles after) {
+        var arguments =
+                SetConfigurationRequest.Arguments.newBuilder()
+                        .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
+                        .setServersInCurrentConf(before.voters())
+                        .setListenersInCurrentConf(before.observers())
+                        .setServersInNewConf(after.voters())
+                        .setListenersInNewConf(after.observers())
+                        .build();
+        var request =
+                new SetConfigurationRequest(
+                        clientId,
+                        node.id(),
+                        node.division().getMemberId().getGroupId(),
+                        CallId.getAndIncrement(),
+                        arguments);
+        try {
+            return node.server()
+                    .setConfigurationAsync(request)
+                    .orTimeout(CHANGE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        } catch (IOException | RuntimeException failed) {
+            return CompletableFuture.failedFuture(failed);
+        }
+    }
+
+    private static @Nullable Throwable failureOf(
+            @Nullable RaftClientReply reply, @Nullable Throwable thrown) {
+        var failure = thrown;
+        while (failure instanceof CompletionException && failure.getCause() != null) {
+            failure = failure.getCause();
+        }
+        if (failure == null && reply != null && !reply.isSuccess()) {
+            failure = reply.getException();
+        }
+        return failure;
+    }
+
+    private io.moldau.quorum.NotLeaderException notLeader() {
+        var leader = runtime.node().leader();
+        return new io.moldau.quorum.NotLeaderException(
+                leader == null
+                        ? "the metadata quorum has no leader"
+                        : "the metadata quorum leader is node %s".formatted(PeerIds.nodeId(leader)));
+    }
+}

@@ -1,0 +1,153 @@
+package io.moldau.quorum;
+
+import io.grpc.stub.StreamObserver;
+import io.moldau.peer.PeerAddress;
+import io.moldau.peer.PeerChannels;
+import io.moldau.peer.PeerServer;
+import io.moldau.proto.quorum.AppendReply;
+import io.moldau.proto.quorum.AppendRequest;
+import io.moldau.proto.quorum.ForwardGrpc;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.jspecify.annotations.Nullable;
+
+/// The quorum's gRPC services and clients. All use of gRPC starts here, so that a single node does
+/// not load it.
+final class QuorumPeerServices {
+    private final PeerChannels channels;
+    private final PeerAddressRegistry addresses;
+    private final String clusterId;
+    private final Supplier<EntryAppender> local;
+    private @Nullable ForwardingAppender remote;
+    private boolean closed;
+
+    /// @param local appends to this node's log; it rejects entries if this node is not the leader
+    /// @param status this node's view of the quorum; empty while Ratis is not running
+    QuorumPeerServices(
+            PeerServer server,
+            PeerChannels channels,
+            PeerAddressRegistry addresses,
+            RaftLink link,
+            String clusterId,
+            @Nullable PeerAddress ownAddress,
+            Supplier<EntryAppender> local,
+            Supplier<Optional<QuorumStatus>> status) {
+        this.channels = channels;
+        this.addresses = addresses;
+        this.clusterId = clusterId;
+        this.local = local;
+        var calls = new RaftCalls(channels, addresses, link, ownAddress);
+        link.open(calls);
+        server.serve(calls.service());
+        server.serveOnEventLoop(calls.streams());
+        server.serveOnEventLoop(new ForwardService().bindService());
+        server.serve(new QuorumStatusService(clusterId, status).bindService());
+    }
+
+    CompletableFuture<QuorumStatus> fetchStatus(RaftPeerId leader) {
+        return QuorumStatusService.fetch(channels.to(addresses.of(leader)), clusterId);
+    }
+
+    /// Returns an appender that forwards to `leader`, and closes the one for a previous leader.
+    synchronized @Nullable EntryAppender appenderTo(RaftPeerId leader) {
+        var existing = remote;
+        if (existing != null && existing.isOpenTo(leader)) {
+            return existing;
+        }
+        if (existing != null) {
+            existing.close();
+        }
+        if (closed) {
+            return null;
+        }
+        try {
+            remote = new ForwardingAppender(leader, channels.to(addresses.of(leader)), clusterId);
+        } catch (RuntimeException unreachable) {
+            remote = null; // The leader's address is unknown, or this node is stopping.
+        }
+        return remote;
+    }
+
+    synchronized void close() {
+        closed = true;
+        var existing = remote;
+        if (existing != null) {
+            existing.close();
+        }
+    }
+
+    /// Appends entries that other nodes forward to this one. It runs on the event loop, which is
+    /// safe because passing an entry to the log cache, the log writer and the followers does not
+    /// block.
+    private final class ForwardService extends ForwardGrpc.ForwardImplBase {
+        @Override
+        public StreamObserver<AppendRequest> append(StreamObserver<AppendReply> replies) {
+            return new StreamObserver<>() {
+                @Override
+                public void onNext(AppendRequest request) {
+                    appendForwarded(request, replies);
+                }
+
+                @Override
+                public void onError(Throwable error) {
+                    // The sender's entries may still commit. It learns that when it applies the
+                    // log.
+                }
+
+                @Override
+                public void onCompleted() {
+                    synchronized (replies) {
+                        replies.onCompleted();
+                    }
+                }
+            };
+        }
+    }
+
+    private void appendForwarded(AppendRequest request, StreamObserver<AppendReply> replies) {
+        if (!request.getClusterId().equals(clusterId)) {
+            reply(request, -1, "cluster id mismatch: this node belongs to cluster " + clusterId, replies);
+            return;
+        }
+        var entry = UnsafeByteOperations.unsafeWrap(request.getEntry().asReadOnlyByteBuffer());
+        if (entry.size() < SubmissionBatch.HEADER_BYTES) {
+            reply(request, -1, "the entry is truncated", replies);
+            return;
+        }
+        var _ =
+                local.get()
+                        .append(Message.valueOf(entry))
+                        .whenComplete((index, failure) -> {
+                            if (failure != null) {
+                                reply(request, -1, failure.toString(), replies);
+                            } else if (!request.getQuiet()) {
+                                reply(request, index, "", replies);
+                            }
+                        });
+    }
+
+    private static void reply(
+            AppendRequest request,
+            long index,
+            String failure,
+            StreamObserver<AppendReply> replies) {
+        var reply =
+                AppendReply.newBuilder()
+                        .setNumber(request.getNumber())
+                        .setIndex(index)
+                        .setFailure(failure)
+                        .build();
+        synchronized (replies) {
+            try {
+                replies.onNext(reply);
+            } catch (RuntimeException streamClosed) {
+                // The sender has seen the stream end and will retry.
+                return;
+            }
+        }
+    }
+}

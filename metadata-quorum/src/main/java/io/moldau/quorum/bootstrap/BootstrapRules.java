@@ -1,0 +1,15 @@
+package io.moldau.quorum.bootstrap;
+
+/// The conditions under which a new node bootstraps a cluster with the configured nodes.
+///
+/// @param setting the name of the setting that lists the addresses, for messages
+/// @param brokerOnly the node never bootstraps a cluster and is never an initial voter
+/// @param partialList the list may contain any subset of the controllers, so the node also contacts
+///     the nodes that those list
+/// @param initialNodesMin how many distinct nodes the addresses must lead to
+public record BootstrapRules(
+        String setting, boolean brokerOnly, boolean partialList, int initialNodesMin) {
+    /// All nodes have the same `cluster.join`, and each of them may vote.
+    public static final BootstrapRules CLUSTER_JOIN =
+            new BootstrapRules("cluster.join", false, false, 1);
+}

@@ -1,0 +1,283 @@
+package io.moldau.quorum.bootstrap;
+
+import io.grpc.StatusRuntimeException;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.peer.PeerAddress;
+import io.moldau.peer.PeerChannels;
+import io.moldau.proto.membership.Admitted;
+import io.moldau.proto.membership.JoinRequest;
+import io.moldau.proto.membership.MembershipGrpc;
+import io.moldau.quorum.bootstrap.StoredMembership.NodeMembership;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Obtains the membership of a new node: polls the other nodes and acts on the results of
+/// [ClusterDiscovery].
+///
+/// One thread sends the requests and processes the responses. The service that responds to other
+/// nodes reads the latest state that this thread has published.
+public final class ClusterBootstrap {
+    private static final Logger LOGGER = LoggerFactory.getLogger(ClusterBootstrap.class);
+    private static final long POLL_INTERVAL_MS = 25;
+    private static final long RESPONSE_TIMEOUT_MS = 1_000;
+    private static final long JOIN_TIMEOUT_MS = 20_000;
+    private static final long REPORT_AFTER_MS = 1_000;
+    private static final long REPORT_INTERVAL_MS = 10_000;
+
+    private final Path directory;
+    private final StoredMembership stored;
+    private final Config config;
+    private final PeerChannels channels;
+    private final DiscoveryClient client;
+    private final ClusterDiscovery discovery;
+    private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
+    private final Set<PeerAddress> inFlight = new HashSet<>();
+    private volatile DiscoveryResponse discoveryResponse;
+    private long reportAtNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(REPORT_AFTER_MS);
+    private long nextPollNanos = System.nanoTime();
+    private String reported = "";
+
+    /// The node's bootstrap configuration.
+    ///
+    /// @param nodeId empty to have one assigned
+    /// @param clusterId empty to accept any cluster
+    /// @param address the advertised address, if it is configured
+    /// @param port the port that the inter-node server is bound to
+    /// @param addresses the addresses of the other nodes, possibly including this node's own
+    public record Config(
+            OptionalInt nodeId,
+            Optional<String> clusterId,
+            Optional<PeerAddress> address,
+            int port,
+            List<PeerAddress> addresses,
+            BootstrapRules rules) {}
+
+    private sealed interface Event {
+        record Replied(PeerAddress address, DiscoveryClient.Reply reply) implements Event {}
+
+        record Contacted(PeerAddress name) implements Event {}
+    }
+
+    /// @param stored the contents of `directory`, which has no membership yet
+    public ClusterBootstrap(Path directory, StoredMembership stored, Config config, PeerChannels channels) {
+        this.directory = directory;
+        this.stored = stored;
+        this.config = config;
+        this.channels = channels;
+        this.client = new DiscoveryClient(channels);
+        this.discovery =
+                new ClusterDiscovery(
+                        new ClusterDiscovery.Self(
+                                stored.directoryId(),
+                                config.nodeId(),
+                                config.clusterId(),
+                                config.address(),
+                                Uuid.randomUuid().toString()),
+                        config.addresses(),
+                        config.rules());
+        this.discoveryResponse = discovery.discoveryResponse();
+    }
+
+    /// Returns this node's discovery response until it is a member.
+    public DiscoveryResponse onDiscoveryRequest(Optional<PeerAddress> contactedAs) {
+        contactedAs.ifPresent(name -> events.add(new Event.Contacted(name)));
+        return discoveryResponse;
+    }
+
+    /// Blocks until the node has a membership and has persisted it.
+    ///
+    /// @throws BootstrapException if the node cannot become a member
+    public StoredMembership awaitMembership() {
+        try {
+            while (true) {
+                pollIdleAddresses();
+                var membership = handle(events.poll(POLL_INTERVAL_MS, TimeUnit.MILLISECONDS));
+                if (membership.isPresent()) {
+                    var updated = stored.with(membership.get());
+                    updated.write(directory);
+                    return updated;
+                }
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new BootstrapException(false, "cluster discovery was interrupted");
+        }
+    }
+
+    /// At most once per interval: a request to a closed port fails immediately, and retrying
+    /// without a delay would occupy a processor.
+    private void pollIdleAddresses() {
+        long now = System.nanoTime();
+        if (now - nextPollNanos < 0) {
+            return;
+        }
+        nextPollNanos = now + TimeUnit.MILLISECONDS.toNanos(POLL_INTERVAL_MS);
+        for (var address : discovery.addresses()) {
+            if (inFlight.add(address)) {
+                var _ =
+                        client.discover(address, RESPONSE_TIMEOUT_MS)
+                                .thenAccept(reply -> events.add(new Event.Replied(address, reply)));
+            }
+        }
+    }
+
+    private Optional<NodeMembership> handle(@Nullable Event event) throws InterruptedException {
+        var membership =
+                switch (event) {
+                    case null -> Optional.<NodeMembership>empty();
+                    case Event.Contacted(var name) -> {
+                        discovery.onContacted(name);
+                        yield Optional.<NodeMembership>empty();
+                    }
+                    case Event.Replied(var address, var reply) -> {
+                        inFlight.remove(address);
+                        yield act(onReply(address, reply));
+                    }
+                };
+        discoveryResponse = discovery.discoveryResponse();
+        return membership;
+    }
+
+    private DiscoveryResult onReply(PeerAddress address, DiscoveryClient.Reply reply) {
+        return switch (reply) {
+            case DiscoveryClient.Reply.Received(var response) -> discovery.onResponse(address, response);
+            case DiscoveryClient.Reply.Failed(var reason) -> discovery.onNoResponse(address, reason);
+        };
+    }
+
+    private Optional<NodeMembership> act(DiscoveryResult result) throws InterruptedException {
+        return switch (result) {
+            case DiscoveryResult.Pending(var reason) -> {
+                report(reason);
+                yield Optional.empty();
+            }
+            case DiscoveryResult.CreateCluster(var initialMembership) when mayBeSharedName(initialMembership) -> {
+                report(
+                        ("%s resolves to this node but also to another address, so there may be more controllers: list each controller by its own name")
+                                .formatted(config.rules().setting()));
+                yield Optional.empty();
+            }
+            case DiscoveryResult.CreateCluster(var initialMembership) -> Optional.of(initialVoterMembership(initialMembership));
+            case DiscoveryResult.InitialVoter(var initialMembership, _) -> Optional.of(initialVoterMembership(initialMembership));
+            case DiscoveryResult.Join(var clusterId, var via) -> join(clusterId, via);
+            case DiscoveryResult.Reject(var otherCluster, var message) ->
+                    throw new BootstrapException(otherCluster, message);
+        };
+    }
+
+    /// Behind a load balancer or a name with several addresses, each controller could reach only
+    /// itself and bootstrap a single-node cluster.
+    private boolean mayBeSharedName(InitialMembership initialMembership) {
+        return config.rules().partialList()
+                && initialMembership.voters().size() == 1
+                && !config.addresses().stream().allMatch(ClusterBootstrap::resolvesOnlyToThisMachine);
+    }
+
+    private static boolean resolvesOnlyToThisMachine(PeerAddress name) {
+        try {
+            for (var address : InetAddress.getAllByName(name.host())) {
+                if (!address.isLoopbackAddress()
+                        && NetworkInterface.getByInetAddress(address) == null) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (IOException unresolved) {
+            LOGGER.atDebug()
+                    .addKeyValue("address", name)
+                    .setCause(unresolved)
+                    .log("cannot resolve the address");
+            return false;
+        }
+    }
+
+    private NodeMembership initialVoterMembership(InitialMembership initialMembership) {
+        var self = initialMembership.voter(stored.directoryId()).orElseThrow();
+        return new NodeMembership(self.nodeId(), initialMembership, initialMembership.voters(), self.address());
+    }
+
+    private Optional<NodeMembership> join(String clusterId, PeerAddress via) throws InterruptedException {
+        var own = ownAddress(via);
+        var request =
+                JoinRequest.newBuilder()
+                        .setClusterId(clusterId)
+                        .setDirectoryId(MembershipCodec.of(stored.directoryId()))
+                        .setAddress(MembershipCodec.of(own))
+                        .setBrokerOnly(config.rules().brokerOnly())
+                        .setFeatureLevel(ClusterImage.FEATURE_LEVEL);
+        config.nodeId().ifPresent(request::setNodeId);
+        try {
+            var response =
+                    MembershipGrpc.newBlockingStub(channels.to(via))
+                            .withDeadlineAfter(JOIN_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                            .joinCluster(request.build());
+            return switch (response.getResultCase()) {
+                case ADMITTED -> Optional.of(toMembership(response.getAdmitted(), own));
+                case REFUSED -> throw new BootstrapException(false, response.getRefused());
+                case NOT_NOW, RESULT_NOT_SET -> retryLater(response.getNotNow());
+            };
+        } catch (StatusRuntimeException unreachable) {
+            return retryLater("the node at %s no longer responds".formatted(via));
+        }
+    }
+
+    private static NodeMembership toMembership(Admitted admitted, PeerAddress own) {
+        return new NodeMembership(
+                admitted.getNodeId(),
+                MembershipCodec.from(admitted.getFormation()),
+                MembershipCodec.from(admitted.getVotersList()),
+                own);
+    }
+
+    private Optional<NodeMembership> retryLater(String reason) throws InterruptedException {
+        report(reason);
+        TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MS);
+        return Optional.empty();
+    }
+
+    /// If no list names this node and no address is configured, it advertises the local address of
+    /// its route to `via`.
+    private PeerAddress ownAddress(PeerAddress via) {
+        return discovery
+                .ownAddress()
+                .orElseGet(() -> new PeerAddress(localHostTowards(via), config.port()));
+    }
+
+    private static String localHostTowards(PeerAddress via) {
+        try (var socket = new DatagramSocket()) {
+            // Connecting a UDP socket sends nothing; it only selects the route.
+            socket.connect(new InetSocketAddress(via.host(), via.port()));
+            return socket.getLocalAddress().getHostAddress();
+        } catch (IOException | UncheckedIOException noRoute) {
+            LOGGER.atDebug().setCause(noRoute).log("no route to the other node");
+            return "127.0.0.1";
+        }
+    }
+
+    private void report(String reason) {
+        long now = System.nanoTime();
+        boolean isNew = !reason.equals(reported) && now - reportAtNanos >= 0;
+        if (isNew || now - reportAtNanos >= TimeUnit.MILLISECONDS.toNanos(REPORT_INTERVAL_MS)) {
+            LOGGER.atInfo().addKeyValue("reason", reason).log("waiting for the cluster");
+            reported = reason;
+            reportAtNanos = now + TimeUnit.MILLISECONDS.toNanos(REPORT_AFTER_MS);
+        }
+    }
+}

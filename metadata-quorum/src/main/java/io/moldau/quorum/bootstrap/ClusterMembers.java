@@ -1,0 +1,51 @@
+package io.moldau.quorum.bootstrap;
+
+import io.moldau.peer.PeerAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/// A member's view of the cluster's membership, and the operations that change it.
+///
+/// Changes succeed only on the quorum leader and fail on other nodes.
+public interface ClusterMembers {
+    boolean isLeader();
+
+    /// Returns the quorum leader's address; empty if there is no leader or its address is unknown.
+    Optional<PeerAddress> leader();
+
+    List<ClusterPeer> voters();
+
+    List<ClusterPeer> observers();
+
+    /// Returns the node ids that are or were in use: those of registered nodes and those in replica
+    /// assignments.
+    Set<Integer> takenNodeIds();
+
+    /// Returns true if the controller considers the node alive.
+    boolean isAlive(int nodeId);
+
+    /// Returns the finalized feature level, which every node must support.
+    int featureLevel();
+
+    /// Records that a member has restarted, possibly at another address.
+    void restartedAt(ClusterPeer peer);
+
+    CompletableFuture<Void> addObserver(ClusterPeer peer);
+
+    /// Replaces a member with `peer`.
+    CompletableFuture<Void> replace(ClusterPeer replaced, ClusterPeer peer);
+
+    CompletableFuture<Void> remove(ClusterPeer peer);
+
+    CompletableFuture<Void> promote(ClusterPeer peer);
+
+    CompletableFuture<Void> demote(ClusterPeer peer);
+
+    /// Returns the voters and the observers.
+    default List<ClusterPeer> all() {
+        return Stream.concat(voters().stream(), observers().stream()).toList();
+    }
+}

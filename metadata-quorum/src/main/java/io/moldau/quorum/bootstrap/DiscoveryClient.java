@@ -1,0 +1,81 @@
+package io.moldau.quorum.bootstrap;
+
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import io.moldau.peer.PeerAddress;
+import io.moldau.peer.PeerChannels;
+import io.moldau.peer.PeerSecret;
+import io.moldau.proto.membership.GreetRequest;
+import io.moldau.proto.membership.MembershipGrpc;
+import io.netty.channel.ConnectTimeoutException;
+import java.net.ConnectException;
+import java.net.UnknownHostException;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/// Sends discovery requests (the `Greet` RPC) to other nodes.
+final class DiscoveryClient {
+    private final PeerChannels channels;
+
+    DiscoveryClient(PeerChannels channels) {
+        this.channels = channels;
+    }
+
+    /// The result of a discovery request.
+    sealed interface Reply {
+        record Received(DiscoveryResponse response) implements Reply {}
+
+        /// @param reason a short description of the failure
+        record Failed(String reason) implements Reply {}
+    }
+
+    /// Sends a request. The future never fails; a failure is a [Reply.Failed].
+    CompletableFuture<Reply> discover(PeerAddress address, long timeoutMs) {
+        var reply = new CompletableFuture<Reply>();
+        var request = GreetRequest.newBuilder().setDialled(MembershipCodec.of(address)).build();
+        MembershipGrpc.newStub(channels.to(address))
+                .withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS)
+                .greet(
+                        request,
+                        new StreamObserver<>() {
+                            @Override
+                            public void onNext(io.moldau.proto.membership.Greeting response) {
+                                reply.complete(new Reply.Received(MembershipCodec.from(response)));
+                            }
+
+                            @Override
+                            public void onError(Throwable failure) {
+                                reply.complete(new Reply.Failed(describeFailure(failure)));
+                            }
+
+                            @Override
+                            public void onCompleted() {
+                                reply.complete(new Reply.Failed("empty response"));
+                            }
+                        });
+        return reply;
+    }
+
+    private static String describeFailure(Throwable failure) {
+        var root = failure;
+        while (root.getCause() != null) {
+            root = root.getCause();
+        }
+        return switch (root) {
+            case UnknownHostException _ -> "unknown host";
+            case ConnectTimeoutException _ -> "no response";
+            case ConnectException _ -> "connection refused";
+            default -> {
+                var status = Status.fromThrowable(failure);
+                yield PeerSecret.reason(status).orElseGet(() -> describeCode(status.getCode()));
+            }
+        };
+    }
+
+    private static String describeCode(Status.Code code) {
+        return code == Status.Code.DEADLINE_EXCEEDED
+                ? "no response"
+                : code.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    }
+}

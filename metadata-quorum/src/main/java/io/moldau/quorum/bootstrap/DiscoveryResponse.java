@@ -1,0 +1,40 @@
+package io.moldau.quorum.bootstrap;
+
+import io.moldau.peer.PeerAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import org.apache.kafka.common.Uuid;
+
+/// A node's description of itself, in response to a discovery request.
+///
+/// @param nodeId its assigned or configured id; empty if the cluster is to assign one
+/// @param clusterId the cluster that it belongs to or is configured for
+/// @param address its advertised address; empty while it is unknown
+public record DiscoveryResponse(
+        Uuid directoryId,
+        OptionalInt nodeId,
+        Optional<String> clusterId,
+        Optional<PeerAddress> address,
+        State state) {
+
+    /// The node's bootstrap state.
+    public sealed interface State {}
+
+    /// The node is still discovering the other nodes.
+    ///
+    /// @param seen the directory ids at all of its addresses, and its own; empty until every
+    ///     address has responded
+    /// @param addresses its configured addresses
+    /// @param brokerOnly it does not take part in bootstrapping a cluster
+    public record Waiting(Set<Uuid> seen, List<PeerAddress> addresses, boolean brokerOnly)
+            implements State {}
+
+    /// The node belongs to a cluster.
+    ///
+    /// @param members the current members; empty while the node does not know them
+    /// @param isLeader whether the node is the quorum leader, whose member list is authoritative
+    public record Formed(InitialMembership initialMembership, List<ClusterPeer> members, boolean isLeader)
+            implements State {}
+}

@@ -1,0 +1,115 @@
+package io.moldau.quorum.bootstrap;
+
+import io.moldau.peer.PeerAddress;
+import io.moldau.proto.membership.Address;
+import io.moldau.proto.membership.Formed;
+import io.moldau.proto.membership.Member;
+import io.moldau.proto.membership.Waiting;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.Uuid;
+
+/// Converts discovery and membership types to and from their Protobuf messages.
+final class MembershipCodec {
+    private MembershipCodec() {}
+
+    static io.moldau.proto.metadata.Uuid of(Uuid id) {
+        return io.moldau.proto.metadata.Uuid.newBuilder()
+                .setHigh(id.getMostSignificantBits())
+                .setLow(id.getLeastSignificantBits())
+                .build();
+    }
+
+    static Uuid from(io.moldau.proto.metadata.Uuid id) {
+        return new Uuid(id.getHigh(), id.getLow());
+    }
+
+    static Address of(PeerAddress address) {
+        return Address.newBuilder().setHost(address.host()).setPort(address.port()).build();
+    }
+
+    static PeerAddress from(Address address) {
+        return new PeerAddress(address.getHost(), address.getPort());
+    }
+
+    static Member of(ClusterPeer peer) {
+        return Member.newBuilder()
+                .setNodeId(peer.nodeId())
+                .setDirectoryId(of(peer.directoryId()))
+                .setAddress(of(peer.address()))
+                .build();
+    }
+
+    static List<ClusterPeer> from(List<Member> members) {
+        return members.stream()
+                .map(member ->
+                        new ClusterPeer(
+                                member.getNodeId(),
+                                from(member.getDirectoryId()),
+                                from(member.getAddress())))
+                .toList();
+    }
+
+    private static List<Member> of(List<ClusterPeer> peers) {
+        return peers.stream().map(MembershipCodec::of).toList();
+    }
+
+    static io.moldau.proto.membership.Formation of(InitialMembership initialMembership) {
+        return io.moldau.proto.membership.Formation.newBuilder()
+                .setClusterId(initialMembership.clusterId())
+                .addAllVoters(of(initialMembership.voters()))
+                .build();
+    }
+
+    static InitialMembership from(io.moldau.proto.membership.Formation initialMembership) {
+        return new InitialMembership(initialMembership.getClusterId(), from(initialMembership.getVotersList()));
+    }
+
+    static io.moldau.proto.membership.Greeting of(DiscoveryResponse response) {
+        var wire =
+                io.moldau.proto.membership.Greeting.newBuilder()
+                        .setDirectoryId(of(response.directoryId()));
+        response.nodeId().ifPresent(wire::setNodeId);
+        response.clusterId().ifPresent(wire::setClusterId);
+        response.address().ifPresent(address -> wire.setAddress(of(address)));
+        switch (response.state()) {
+            case DiscoveryResponse.Waiting(var seen, var addresses, var brokerOnly) ->
+                    wire.setWaiting(
+                            Waiting.newBuilder()
+                                    .setBrokerOnly(brokerOnly)
+                                    .addAllSeen(seen.stream().map(MembershipCodec::of).toList())
+                                    .addAllNamed(addresses.stream().map(MembershipCodec::of).toList()));
+            case DiscoveryResponse.Formed(var initialMembership, var members, var isLeader) ->
+                    wire.setFormed(
+                            Formed.newBuilder()
+                                    .setFormation(of(initialMembership))
+                                    .addAllMembers(of(members))
+                                    .setLeads(isLeader));
+        }
+        return wire.build();
+    }
+
+    static DiscoveryResponse from(io.moldau.proto.membership.Greeting wire) {
+        return new DiscoveryResponse(
+                from(wire.getDirectoryId()),
+                wire.hasNodeId() ? OptionalInt.of(wire.getNodeId()) : OptionalInt.empty(),
+                wire.hasClusterId() ? Optional.of(wire.getClusterId()) : Optional.empty(),
+                wire.hasAddress() ? Optional.of(from(wire.getAddress())) : Optional.empty(),
+                state(wire));
+    }
+
+    private static DiscoveryResponse.State state(io.moldau.proto.membership.Greeting wire) {
+        if (wire.hasFormed()) {
+            var formed = wire.getFormed();
+            return new DiscoveryResponse.Formed(
+                    from(formed.getFormation()), from(formed.getMembersList()), formed.getLeads());
+        }
+        var waiting = wire.getWaiting();
+        return new DiscoveryResponse.Waiting(
+                waiting.getSeenList().stream().map(MembershipCodec::from).collect(Collectors.toSet()),
+                waiting.getNamedList().stream().map(MembershipCodec::from).toList(),
+                waiting.getBrokerOnly());
+    }
+}

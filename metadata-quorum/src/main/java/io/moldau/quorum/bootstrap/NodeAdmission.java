@@ -1,0 +1,112 @@
+package io.moldau.quorum.bootstrap;
+
+import io.moldau.peer.PeerAddress;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.apache.kafka.common.Uuid;
+
+/// Decides whether a node may join the cluster, and with which node id. It has no side effects: the
+/// caller applies the decision.
+final class NodeAdmission {
+    private NodeAdmission() {}
+
+    /// The node that requests to join.
+    record JoiningNode(
+            Uuid directoryId, OptionalInt nodeId, PeerAddress address, boolean brokerOnly) {}
+
+    sealed interface Decision {
+        /// The node is already a member: the response to its first request was lost, or it lost its
+        /// stored membership.
+        record AlreadyMember(ClusterPeer peer) implements Decision {}
+
+        record Admit(ClusterPeer peer) implements Decision {}
+
+        /// The node replaces a member whose disk was lost.
+        record Replace(ClusterPeer replaced, ClusterPeer peer) implements Decision {}
+
+        record Reject(String message) implements Decision {}
+    }
+
+    /// @param reservations the node ids that are reserved for joining nodes, possibly including this
+    ///     one
+    static Decision decide(JoiningNode node, ClusterMembers members, NodeIdReservations reservations) {
+        for (var member : members.all()) {
+            if (member.directoryId().equals(node.directoryId())) {
+                return new Decision.AlreadyMember(member);
+            }
+        }
+        var decision =
+                node.nodeId().isPresent()
+                        ? decideWithNodeId(node, node.nodeId().getAsInt(), members, reservations)
+                        : decideWithoutNodeId(node, members, reservations);
+        if (node.brokerOnly()
+                && decision instanceof Decision.Replace(var replaced, _)
+                && members.voters().contains(replaced)) {
+            return new Decision.Reject(
+                    ("this node would replace node %s, which is a voter of the metadata quorum, but it has process.roles=broker: set another node.id, or set process.roles=broker,controller")
+                            .formatted(replaced.nodeId()));
+        }
+        return decision;
+    }
+
+    private static Decision decideWithNodeId(
+            JoiningNode node, int nodeId, ClusterMembers members, NodeIdReservations reservations) {
+        var other = reservations.holder(nodeId).filter(holder -> !isSameNode(holder, node));
+        if (other.isPresent()) {
+            return new Decision.Reject(
+                    "node.id=%s is reserved for the joining node at %s: set another node.id, or leave it unset"
+                            .formatted(nodeId, other.get().address()));
+        }
+        var peer = new ClusterPeer(nodeId, node.directoryId(), node.address());
+        var former = members.all().stream().filter(member -> member.nodeId() == nodeId).findFirst();
+        if (former.isPresent() && former.get().address().equals(node.address())) {
+            return new Decision.Replace(former.get(), peer);
+        }
+        if (members.isAlive(nodeId)) {
+            return new Decision.Reject(
+                    "node.id=%s is in use by the live node at %s: set another node.id, or leave it unset"
+                            .formatted(
+                                    nodeId,
+                                    former.map(member -> member.address().toString())
+                                            .orElse("another address")));
+        }
+        return former.<Decision>map(replaced -> new Decision.Replace(replaced, peer))
+                .orElseGet(() -> new Decision.Admit(peer));
+    }
+
+    /// Returns true if `holder` is the joining node, possibly from before it lost its disk.
+    private static boolean isSameNode(ClusterPeer holder, JoiningNode node) {
+        return holder.directoryId().equals(node.directoryId())
+                || holder.address().equals(node.address());
+    }
+
+    /// A node at the address of an existing member inherits its node id and partitions. Two nodes
+    /// cannot listen on one address, so that member no longer exists.
+    private static Decision decideWithoutNodeId(
+            JoiningNode node, ClusterMembers members, NodeIdReservations reservations) {
+        Optional<ClusterPeer> former =
+                members.all().stream()
+                        .filter(member -> member.address().equals(node.address()))
+                        .findFirst();
+        int nodeId =
+                former.map(ClusterPeer::nodeId)
+                        .orElseGet(() ->
+                                reservations.nodeIdOf(node.directoryId())
+                                        .orElseGet(() -> firstFree(members, reservations)));
+        var peer = new ClusterPeer(nodeId, node.directoryId(), node.address());
+        return former.<Decision>map(replaced -> new Decision.Replace(replaced, peer))
+                .orElseGet(() -> new Decision.Admit(peer));
+    }
+
+    private static int firstFree(ClusterMembers members, NodeIdReservations reservations) {
+        var taken = new HashSet<>(members.takenNodeIds());
+        taken.addAll(reservations.nodeIds());
+        members.all().forEach(member -> taken.add(member.nodeId()));
+        int nodeId = 1;
+        while (taken.contains(nodeId)) {
+            nodeId++;
+        }
+        return nodeId;
+    }
+}

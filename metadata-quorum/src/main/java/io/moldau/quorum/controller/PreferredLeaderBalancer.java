@@ -1,0 +1,132 @@
+package io.moldau.quorum.controller;
+
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.MetadataCommand.ElectLeaders;
+import io.moldau.metadata.MetadataCommand.ElectionType;
+import io.moldau.metadata.MetadataCommand.TopicPartitions;
+import io.moldau.metadata.NodeImage;
+import io.moldau.metadata.PartitionImage;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.IntPredicate;
+
+/// Runs preferred leader elections periodically, and once after the whole cluster has started.
+///
+/// After a full restart the node that stopped last may lead all partitions. Moving leaders at that
+/// time disturbs few clients.
+final class PreferredLeaderBalancer {
+    private static final Object SUBJECT = "preferred leaders";
+
+    /// A cluster that takes longer to start is balanced at the next periodic check.
+    private static final long STARTUP_WINDOW_MS = 60_000;
+
+    private final int self;
+    private final ControllerSettings settings;
+    private final ControllerRequestTracker requests;
+    private final Map<Integer, Long> epochsAtElection = new HashMap<>();
+    private Set<Integer> lastLiveNodes = Set.of();
+    private long stableSinceMs;
+    private long startUntilMs;
+    private long nextCheckMs;
+
+    PreferredLeaderBalancer(int self, ControllerSettings settings, ControllerRequestTracker requests) {
+        this.self = self;
+        this.settings = settings;
+        this.requests = requests;
+    }
+
+    void onElected(ClusterImage image, long nowMs) {
+        image.nodes().forEach((id, node) -> epochsAtElection.put(id, node.nodeEpoch()));
+        startUntilMs = nowMs + STARTUP_WINDOW_MS;
+        nextCheckMs = nowMs + settings.rebalanceIntervalMs();
+    }
+
+    /// @param hasSession tests whether a node's current incarnation has a session
+    void tick(ClusterImage image, IntPredicate hasSession, long nowMs, List<ControllerEffect> effects) {
+        if (!settings.autoRebalance()) {
+            return;
+        }
+        if (hasJustStarted(image, hasSession, nowMs)) {
+            startUntilMs = nowMs;
+        } else if (nowMs < nextCheckMs) {
+            return;
+        }
+        nextCheckMs = nowMs + settings.rebalanceIntervalMs();
+        var imbalanced = imbalancedPartitions(image);
+        if (!imbalanced.isEmpty()) {
+            requests.submit(SUBJECT, new ElectLeaders(ElectionType.PREFERRED, imbalanced), effects);
+        }
+    }
+
+    /// Returns true if all other live nodes registered after this node became the controller, the
+    /// set of live nodes has been stable for a session timeout, and the preferred replicas are in
+    /// sync.
+    private boolean hasJustStarted(ClusterImage image, IntPredicate hasSession, long nowMs) {
+        if (nowMs >= startUntilMs) {
+            return false;
+        }
+        var liveNodes = new TreeSet<Integer>();
+        for (var node : image.nodes().values()) {
+            if (node.id() != self && hasSession.test(node.id())) {
+                if (!registeredSinceElection(node)) {
+                    startUntilMs = nowMs; // The cluster was already running.
+                    return false;
+                }
+                liveNodes.add(node.id());
+            }
+        }
+        if (!liveNodes.equals(lastLiveNodes)) {
+            lastLiveNodes = liveNodes;
+            stableSinceMs = nowMs;
+        }
+        return !liveNodes.isEmpty()
+                && nowMs - stableSinceMs >= settings.sessionTimeoutMs()
+                && isInSync(image);
+    }
+
+    private boolean registeredSinceElection(NodeImage node) {
+        Long known = epochsAtElection.get(node.id());
+        return known == null || known < node.nodeEpoch();
+    }
+
+    private static boolean isInSync(ClusterImage image) {
+        return image.topics().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .allMatch(partition -> {
+                    int preferred = partition.replicas().getFirst();
+                    return partition.isr().contains(preferred) || !isEligible(preferred, image);
+                });
+    }
+
+    private static boolean isEligible(int nodeId, ClusterImage image) {
+        var node = image.node(nodeId);
+        return node != null && node.eligible();
+    }
+
+    private static List<TopicPartitions> imbalancedPartitions(ClusterImage image) {
+        var imbalanced = new ArrayList<TopicPartitions>();
+        for (var topic : image.topics()) {
+            var partitionIndexes = new ArrayList<Integer>();
+            for (int i = 0; i < topic.partitions().size(); i++) {
+                if (canElectPreferred(topic.partitions().get(i), image)) {
+                    partitionIndexes.add(i);
+                }
+            }
+            if (!partitionIndexes.isEmpty()) {
+                imbalanced.add(new TopicPartitions(topic.name(), List.copyOf(partitionIndexes)));
+            }
+        }
+        return List.copyOf(imbalanced);
+    }
+
+    private static boolean canElectPreferred(PartitionImage partition, ClusterImage image) {
+        int preferred = partition.replicas().getFirst();
+        return partition.leader() != preferred
+                && partition.isr().contains(preferred)
+                && isEligible(preferred, image);
+    }
+}

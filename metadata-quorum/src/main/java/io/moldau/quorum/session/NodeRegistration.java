@@ -1,0 +1,52 @@
+package io.moldau.quorum.session;
+
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.MetadataCommand.RegisterNode;
+import io.moldau.metadata.NodeAddress;
+import io.moldau.metadata.NodeEndpoint;
+import java.util.List;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+
+/// The information that a node registers when it starts.
+///
+/// @param incarnation a random id that is generated at every process start
+/// @param directoryId the id of the node's metadata directory
+/// @param clusterAddress the node's inter-node address; `null` for a single node
+/// @param clean true if everything that the node had acknowledged is still on its disk
+/// @param beforeSession commands that are committed after the registration and before the node
+///     opens a session
+public record NodeRegistration(
+        int nodeId,
+        Uuid incarnation,
+        Uuid directoryId,
+        List<NodeEndpoint> endpoints,
+        @Nullable NodeAddress clusterAddress,
+        @Nullable String rack,
+        boolean clean,
+        List<MetadataCommand> beforeSession) {
+    public NodeRegistration(
+            int nodeId,
+            Uuid incarnation,
+            Uuid directoryId,
+            List<NodeEndpoint> endpoints,
+            @Nullable NodeAddress clusterAddress,
+            @Nullable String rack,
+            boolean clean) {
+        this(nodeId, incarnation, directoryId, endpoints, clusterAddress, rack, clean, List.of());
+    }
+
+    RegisterNode command(long knownEpoch) {
+        return new RegisterNode(
+                nodeId,
+                incarnation,
+                directoryId,
+                endpoints,
+                clusterAddress,
+                rack,
+                ClusterImage.FEATURE_LEVEL,
+                knownEpoch,
+                clean);
+    }
+}

@@ -1,0 +1,402 @@
+package io.moldau.quorum.session;
+
+import io.moldau.env.Tasks;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.peer.PeerAddress;
+import io.moldau.peer.PeerChannels;
+import io.moldau.peer.ProbeResult;
+import io.moldau.quorum.MetadataQuorum;
+import io.moldau.quorum.controller.ControllerCore;
+import io.moldau.quorum.controller.ControllerEffect;
+import io.moldau.quorum.controller.ControllerEffect.CloseSession;
+import io.moldau.quorum.controller.ControllerEffect.Promote;
+import io.moldau.quorum.controller.ControllerEffect.Remove;
+import io.moldau.quorum.controller.ControllerEffect.ShutdownProgress;
+import io.moldau.quorum.controller.ControllerEffect.Submit;
+import io.moldau.quorum.controller.ControllerEvent;
+import io.moldau.quorum.controller.ControllerEvent.Member;
+import io.moldau.quorum.controller.ControllerEvent.Membership;
+import io.moldau.quorum.controller.ControllerSettings;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs the cluster's controller while this node is the quorum leader: passes events to
+/// [ControllerCore] and performs its effects. It is inactive on other nodes.
+///
+/// All state is confined to one thread, which is started on first use.
+public final class QuorumController implements SessionHost, AutoCloseable {
+    private static final Logger LOGGER = LoggerFactory.getLogger(QuorumController.class);
+    private static final long PROBE_TIMEOUT_MS = 500;
+    private static final int TICKS_PER_SESSION_TIMEOUT = 10;
+    private static final int SHUTDOWN_NOT_STARTED = -1;
+
+    private final MetadataQuorum quorum;
+    private final int nodeId;
+    private final Supplier<PeerChannels> channels;
+    private final Supplier<ControllerSettings> settings;
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(
+                    Thread.ofPlatform().name("controller").daemon(true).factory());
+    private final AtomicLong lastSession = new AtomicLong();
+    private final AtomicBoolean imageUpdateQueued = new AtomicBoolean();
+
+    private volatile boolean isLeader;
+    private @Nullable ControllerCore core;
+    private @Nullable ScheduledFuture<?> tickTask;
+    private final Map<Long, HostedSession> sessions = new HashMap<>();
+    private final List<Waiter> waiters = new ArrayList<>();
+    private Membership membership = Membership.NONE;
+    private ControllerSettings appliedSettings = ControllerSettings.DEFAULTS;
+    private ClusterImage lastImage = ClusterImage.empty();
+
+    /// The controller's side of one session.
+    private final class HostedSession implements Handle {
+        private final long sessionId;
+        private final int sessionNodeId;
+        private final SessionClient client;
+        private int waiting = SHUTDOWN_NOT_STARTED;
+
+        private HostedSession(long sessionId, int sessionNodeId, SessionClient client) {
+            this.sessionId = sessionId;
+            this.sessionNodeId = sessionNodeId;
+            this.client = client;
+        }
+
+        @Override
+        public void heartbeat(Heartbeat heartbeat) {
+            run(() -> {
+                if (sessions.containsKey(sessionId)) {
+                    step(
+                            new ControllerEvent.Heartbeat(
+                                    sessionId,
+                                    heartbeat.appliedIndex(),
+                                    heartbeat.visibleIndex(),
+                                    heartbeat.wantsShutdown()));
+                    client.onResponse(new HeartbeatResponse(quorum.committedIndex(), waiting));
+                }
+            });
+        }
+
+        @Override
+        public void disconnect() {
+            run(() -> {
+                if (sessions.remove(sessionId) != null) {
+                    step(new ControllerEvent.SessionBroken(sessionId));
+                    LOGGER.atInfo().addKeyValue("node", sessionNodeId).log("node session ended");
+                }
+            });
+        }
+    }
+
+    private record Waiter(long index, CompletableFuture<Boolean> visible) {}
+
+    private QuorumController(
+            MetadataQuorum quorum,
+            int nodeId,
+            Supplier<PeerChannels> channels,
+            Supplier<ControllerSettings> settings) {
+        this.quorum = quorum;
+        this.nodeId = nodeId;
+        this.channels = channels;
+        this.settings = settings;
+    }
+
+    /// Creates a controller that becomes active whenever this node is the quorum leader.
+    ///
+    /// @param channels called only when another node must be probed
+    /// @param settings read repeatedly while this node is the controller
+    public static QuorumController open(
+            MetadataQuorum quorum,
+            int nodeId,
+            Supplier<PeerChannels> channels,
+            Supplier<ControllerSettings> settings) {
+        var controller = new QuorumController(quorum, nodeId, channels, settings);
+        quorum.onPublished((_, _) -> controller.onPublished());
+        quorum.onLeaderChanged((term, _, isLocalLeader) -> controller.onLeadership(term, isLocalLeader));
+        return controller;
+    }
+
+    private void onLeadership(long term, boolean isLocalLeader) {
+        if (isLocalLeader == isLeader) {
+            return;
+        }
+        isLeader = isLocalLeader;
+        run(isLocalLeader ? () -> activate(term) : this::deactivate);
+    }
+
+    private void onPublished() {
+        if (isLeader && imageUpdateQueued.compareAndSet(false, true)) {
+            run(() -> {
+                imageUpdateQueued.set(false);
+                var next = image();
+                NodeEventLogger.log(lastImage, next);
+                lastImage = next;
+                step(new ControllerEvent.ImageChanged(next));
+            });
+        }
+    }
+
+    @Override
+    public Handle open(Hello hello, SessionClient client) {
+        var hosted = new HostedSession(lastSession.incrementAndGet(), hello.nodeId(), client);
+        run(() -> {
+            if (core == null) {
+                client.onSessionEnd(SessionEnd.NOT_CONTROLLER);
+                return;
+            }
+            sessions.put(hosted.sessionId, hosted);
+            step(
+                    new ControllerEvent.SessionOpened(
+                            hosted.sessionId, hello.nodeId(), hello.incarnation(), hello.nodeEpoch()));
+        });
+        return hosted;
+    }
+
+    @Override
+    public CompletableFuture<Boolean> awaitVisible(long index, long timeoutMs) {
+        var waiter = new Waiter(index, new CompletableFuture<>());
+        run(() -> {
+            if (core == null) {
+                waiter.visible.complete(false);
+                return;
+            }
+            waiters.add(waiter);
+            completeWaiters();
+        });
+        return waiter.visible.completeOnTimeout(false, timeoutMs, TimeUnit.MILLISECONDS);
+    }
+
+    // ---- Controller thread ----
+
+    private void run(Runnable task) {
+        try {
+            thread.execute(() -> runSafely(task));
+        } catch (RejectedExecutionException closed) {
+            LOGGER.atDebug().setCause(closed).log("controller is closed");
+        }
+    }
+
+    private void schedule(Runnable task, long delayMs) {
+        try {
+            var _ = thread.schedule(() -> runSafely(task), delayMs, TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException closed) {
+            LOGGER.atDebug().setCause(closed).log("controller is closed");
+        }
+    }
+
+    private static void runSafely(Runnable task) {
+        Tasks.runSafely(task, LOGGER, "controller step failed");
+    }
+
+    private void activate(long term) {
+        LOGGER.atInfo().addKeyValue("term", term).log("this node is the controller");
+        var currentSettings = settings.get();
+        appliedSettings = currentSettings;
+        core = new ControllerCore(nodeId, currentSettings);
+        membership = members();
+        lastImage = image();
+        step(new ControllerEvent.Elected(lastImage, membership));
+        long tickMs = Math.max(1, currentSettings.sessionTimeoutMs() / TICKS_PER_SESSION_TIMEOUT);
+        tickTask =
+                thread.scheduleWithFixedDelay(
+                        () -> runSafely(this::tick), tickMs, tickMs, TimeUnit.MILLISECONDS);
+    }
+
+    private void deactivate() {
+        LOGGER.atInfo().log("this node is no longer the controller");
+        core = null;
+        if (tickTask != null) {
+            tickTask.cancel(false);
+        }
+        sessions.values().forEach(hosted -> hosted.client.onSessionEnd(SessionEnd.NOT_CONTROLLER));
+        sessions.clear();
+        waiters.forEach(waiter -> waiter.visible.complete(false));
+        waiters.clear();
+    }
+
+    private void tick() {
+        var current = members();
+        if (!current.equals(membership)) {
+            membership = current;
+            step(new ControllerEvent.MembershipChanged(current));
+        }
+        var currentSettings = settings.get();
+        if (!currentSettings.equals(appliedSettings)) {
+            appliedSettings = currentSettings;
+            step(new ControllerEvent.SettingsChanged(currentSettings));
+        }
+        step(new ControllerEvent.Tick());
+    }
+
+    private void step(ControllerEvent event) {
+        var activeCore = core;
+        if (activeCore == null) {
+            return; // A late event from a leadership that has ended.
+        }
+        long nowMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+        activeCore.step(event, nowMs).forEach(effect -> perform(effect, activeCore));
+        completeWaiters();
+    }
+
+    /// Delivers a completion event unless its controller has been replaced, because request ids are
+    /// valid only within one controller.
+    private void deliver(ControllerCore requester, ControllerEvent event) {
+        run(() -> {
+            if (isCurrent(requester)) {
+                step(event);
+            }
+        });
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private boolean isCurrent(ControllerCore requester) {
+        return core == requester;
+    }
+
+    private void perform(ControllerEffect effect, ControllerCore requester) {
+        switch (effect) {
+            case Submit(long id, var command) -> {
+                LOGGER.atDebug().addKeyValue("command", command).log("submitting a controller command");
+                var _ =
+                        quorum.submit(command)
+                                .whenComplete((outcome, _) ->
+                                        deliver(requester, new ControllerEvent.CommandCompleted(id, outcome)));
+            }
+            case ControllerEffect.Probe probe -> probe(probe, requester);
+            case CloseSession(long session, var reason) -> {
+                var hosted = sessions.remove(session);
+                if (hosted != null) {
+                    hosted.client.onSessionEnd(toSessionEnd(reason));
+                }
+            }
+            case ShutdownProgress(long session, int waiting) -> {
+                var hosted = sessions.get(session);
+                if (hosted != null) {
+                    hosted.waiting = waiting;
+                    hosted.client.onResponse(new HeartbeatResponse(quorum.committedIndex(), waiting));
+                }
+            }
+            case Promote(var member) ->
+                    awaitMembershipChange(quorum.membership().promote(toQuorumMember(member)), "promoted", member);
+            case Remove(var member) ->
+                    awaitMembershipChange(quorum.membership().remove(toQuorumMember(member)), "removed", member);
+        }
+    }
+
+    private void probe(ControllerEffect.Probe probe, ControllerCore requester) {
+        if (probe.delayMs() > 0) {
+            var immediate = new ControllerEffect.Probe(probe.id(), probe.nodeId(), probe.address(), 0);
+            schedule(() -> probe(immediate, requester), probe.delayMs());
+            return;
+        }
+        LOGGER.atDebug().addKeyValue("node", probe.nodeId()).log("probing a node that has no session");
+        var address = new PeerAddress(probe.address().host(), probe.address().port());
+        var _ =
+                channels.get()
+                        .probe(address, PROBE_TIMEOUT_MS)
+                        .thenAccept(result ->
+                                deliver(
+                                        requester,
+                                        new ControllerEvent.ProbeCompleted(probe.id(), toReachability(result))));
+    }
+
+    private static ControllerEvent.Reachability toReachability(ProbeResult probe) {
+        return switch (probe) {
+            case CONNECTED -> ControllerEvent.Reachability.CONNECTED;
+            case REFUSED -> ControllerEvent.Reachability.REFUSED;
+            case TIMED_OUT -> ControllerEvent.Reachability.TIMED_OUT;
+        };
+    }
+
+    private static SessionEnd toSessionEnd(ControllerEffect.Reason reason) {
+        return switch (reason) {
+            case UNKNOWN_NODE -> SessionEnd.UNKNOWN_NODE;
+            case REPLACED -> SessionEnd.REPLACED;
+            case SILENT -> SessionEnd.BROKEN;
+        };
+    }
+
+    private void awaitMembershipChange(CompletableFuture<Void> change, String action, Member member) {
+        var _ =
+                change.whenComplete((_, failure) ->
+                        run(() -> {
+                            LOGGER.atInfo()
+                                    .addKeyValue("node", member.nodeId())
+                                    .setCause(failure)
+                                    .log(
+                                            failure == null
+                                                    ? "quorum member " + action
+                                                    : "quorum member not " + action);
+                            membership = members();
+                            step(new ControllerEvent.MembershipChanged(membership));
+                        }));
+    }
+
+    /// Returns the quorum's record of the member, which includes its address.
+    private io.moldau.quorum.QuorumMember toQuorumMember(Member member) {
+        var all = new ArrayList<>(quorum.membership().voters());
+        all.addAll(quorum.membership().observers());
+        return all.stream()
+                .filter(known -> toControllerMember(known).equals(member))
+                .findFirst()
+                .orElseGet(() ->
+                        new io.moldau.quorum.QuorumMember(member.nodeId(), member.directoryId(), null));
+    }
+
+    private Membership members() {
+        var all = quorum.membership();
+        return new Membership(
+                all.voters().stream().map(QuorumController::toControllerMember).toList(),
+                all.observers().stream().map(QuorumController::toControllerMember).toList());
+    }
+
+    private static Member toControllerMember(io.moldau.quorum.QuorumMember member) {
+        return new Member(member.nodeId(), member.directoryId());
+    }
+
+    private ClusterImage image() {
+        return quorum.image();
+    }
+
+    private void completeWaiters() {
+        if (waiters.isEmpty() || core == null) {
+            return;
+        }
+        long visible = core.visibleIndex();
+        waiters.removeIf(waiter -> {
+            if (waiter.index <= visible) {
+                waiter.visible.complete(true);
+            }
+            return waiter.visible.isDone();
+        });
+    }
+
+    /// Closes all sessions.
+    @Override
+    public void close() {
+        isLeader = false;
+        run(this::deactivate);
+        thread.shutdown();
+        try {
+            if (!thread.awaitTermination(1, TimeUnit.SECONDS)) {
+                thread.shutdownNow();
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package io.moldau.quorum.session;
+
+import io.grpc.Channel;
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import io.moldau.proto.cluster.AwaitVisibleRequest;
+import io.moldau.proto.cluster.AwaitVisibleResponse;
+import io.moldau.proto.cluster.FromController;
+import io.moldau.proto.cluster.FromNode;
+import io.moldau.proto.cluster.SessionsGrpc;
+import io.moldau.proto.metadata.Uuid;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/// The gRPC client for a controller on another node.
+final class RemoteSessionHost implements SessionHost {
+    private static final long NETWORK_MARGIN_MS = 500;
+
+    private final Channel channel;
+    private final String clusterId;
+
+    RemoteSessionHost(Channel channel, String clusterId) {
+        this.channel = channel;
+        this.clusterId = clusterId;
+    }
+
+    @Override
+    public Handle open(Hello hello, SessionClient client) {
+        var requests = SessionsGrpc.newStub(channel).session(new ResponseObserver(client));
+        requests.onNext(
+                FromNode.newBuilder()
+                        .setHello(
+                                io.moldau.proto.cluster.Hello.newBuilder()
+                                        .setClusterId(clusterId)
+                                        .setNodeId(hello.nodeId())
+                                        .setIncarnation(
+                                                Uuid.newBuilder()
+                                                        .setHigh(
+                                                                hello.incarnation()
+                                                                        .getMostSignificantBits())
+                                                        .setLow(
+                                                                hello.incarnation()
+                                                                        .getLeastSignificantBits()))
+                                        .setNodeEpoch(hello.nodeEpoch()))
+                        .build());
+        return new RequestStream(requests);
+    }
+
+    private record RequestStream(StreamObserver<FromNode> requests) implements Handle {
+        @Override
+        public void heartbeat(Heartbeat heartbeat) {
+            requests.onNext(
+                    FromNode.newBuilder()
+                            .setBeat(
+                                    io.moldau.proto.cluster.Beat.newBuilder()
+                                            .setAppliedIndex(heartbeat.appliedIndex())
+                                            .setVisibleIndex(heartbeat.visibleIndex())
+                                            .setWantsShutdown(heartbeat.wantsShutdown()))
+                            .build());
+        }
+
+        @Override
+        public void disconnect() {
+            requests.onError(Status.CANCELLED.asRuntimeException());
+        }
+    }
+
+    private record ResponseObserver(SessionClient client) implements StreamObserver<FromController> {
+        @Override
+        public void onNext(FromController message) {
+            client.onResponse(new HeartbeatResponse(message.getCommittedIndex(), message.getShutdownWaiting()));
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            client.onSessionEnd(
+                    switch (Status.fromThrowable(failure).getCode()) {
+                        case FAILED_PRECONDITION -> SessionEnd.NOT_CONTROLLER;
+                        case NOT_FOUND -> SessionEnd.UNKNOWN_NODE;
+                        case ABORTED -> SessionEnd.REPLACED;
+                        default -> SessionEnd.BROKEN;
+                    });
+        }
+
+        @Override
+        public void onCompleted() {
+            client.onSessionEnd(SessionEnd.BROKEN);
+        }
+    }
+
+    @Override
+    public CompletableFuture<Boolean> awaitVisible(long index, long timeoutMs) {
+        var visible = new CompletableFuture<Boolean>();
+        SessionsGrpc.newStub(channel)
+                .withDeadlineAfter(timeoutMs + NETWORK_MARGIN_MS, TimeUnit.MILLISECONDS)
+                .awaitVisible(
+                        AwaitVisibleRequest.newBuilder()
+                                .setIndex(index)
+                                .setTimeoutMs((int) timeoutMs)
+                                .build(),
+                        new StreamObserver<>() {
+                            @Override
+                            public void onNext(AwaitVisibleResponse response) {
+                                visible.complete(response.getVisible());
+                            }
+
+                            @Override
+                            public void onError(Throwable failure) {
+                                visible.complete(false);
+                            }
+
+                            @Override
+                            public void onCompleted() {
+                                visible.complete(false);
+                            }
+                        });
+        return visible;
+    }
+}

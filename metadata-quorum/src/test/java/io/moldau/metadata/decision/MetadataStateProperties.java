@@ -1,0 +1,64 @@
+package io.moldau.metadata.decision;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.codec.CommandCodec;
+import io.moldau.metadata.codec.SnapshotCodec;
+import io.moldau.proto.metadata.Command;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.List;
+import net.jqwik.api.Arbitrary;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.Provide;
+
+/// Properties that must hold for any command sequence that a subclass generates.
+abstract class MetadataStateProperties {
+    @Provide
+    abstract Arbitrary<List<MetadataCommand>> commands();
+
+    /// Returns the state before the first command.
+    MetadataState state() {
+        return new MetadataState();
+    }
+
+    /// Decoding an encoded command returns an equal command.
+    @Property(tries = 150)
+    void commandsRoundTripThroughTheirEncoding(@ForAll("commands") List<MetadataCommand> commands)
+            throws IOException {
+        for (var command : commands) {
+            var bytes = CommandCodec.encode(command).toByteArray();
+            assertThat(CommandCodec.decode(Command.parseFrom(bytes))).isEqualTo(command);
+        }
+    }
+
+    /// Restoring a snapshot and applying further commands gives the same bytes as applying all
+    /// commands directly.
+    @Property(tries = 150)
+    void aRestoredStateBehavesLikeTheOriginal(
+            @ForAll("commands") List<MetadataCommand> before,
+            @ForAll("commands") List<MetadataCommand> after)
+            throws IOException {
+        var original = state();
+        before.forEach(original::apply);
+        original.advanceTo(before.size());
+        var restored = new MetadataState();
+        SnapshotCodec.read(restored, new ByteArrayInputStream(bytes(original)));
+
+        for (var command : after) {
+            assertThat(restored.apply(command)).isEqualTo(original.apply(command));
+        }
+
+        assertThat(restored.image().transactions()).isEqualTo(original.image().transactions());
+        assertThat(bytes(restored)).isEqualTo(bytes(original));
+    }
+
+    private static byte[] bytes(MetadataState state) throws IOException {
+        var out = new ByteArrayOutputStream();
+        SnapshotCodec.write(state, out);
+        return out.toByteArray();
+    }
+}

@@ -1,0 +1,209 @@
+package io.moldau.quorum;
+
+import static io.moldau.metadata.Images.node;
+import static io.moldau.metadata.Images.topic;
+import static io.moldau.quorum.TestCluster.TIMEOUT;
+import static io.moldau.quorum.TestCluster.submitAndWait;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.moldau.quorum.QuorumConfig.Group;
+import io.moldau.quorum.TestCluster.Node;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(60)
+class QuorumMembershipTest {
+    @TempDir Path temp;
+
+    private static void awaitChange(CompletableFuture<?> change) {
+        change.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+    }
+
+    /// Starts a joining node while the leader adds it to the quorum.
+    private static void join(TestCluster cluster, Node joiner, boolean asVoter) {
+        var leader = cluster.leader().quorum();
+        var member = joiner.member();
+        var started =
+                CompletableFuture.runAsync(() ->
+                        joiner.start(
+                                new Group.Joining(
+                                        TestCluster.CLUSTER, List.of(cluster.leader().member()))));
+        awaitChange(leader.membership().add(member, asVoter));
+        awaitChange(started);
+    }
+
+    /// Classic bug 20, RATIS-1911: a joining node starts with an empty configuration.
+    @Test
+    void growsARunningSingleNodeQuorumToThreeVoters() {
+        try (var cluster = new TestCluster(temp).standalone()) {
+            var first = cluster.node(1);
+            submitAndWait(first, node(1, 1, null));
+            submitAndWait(first, topic("t", 1, 1, 1));
+
+            first.open();
+            join(cluster, cluster.addNode(2), true);
+            join(cluster, cluster.addNode(3), true);
+
+            assertThat(first.quorum().membership().voters())
+                    .extracting(QuorumMember::nodeId)
+                    .containsExactlyInAnyOrder(1, 2, 3);
+            first.kill();
+            cluster.node(2).quorum().forceElection(1);
+            submitAndWait(cluster.node(3), topic("u", 2, 1, 1));
+            assertThat(cluster.node(3).quorum().image().topic("t")).isNotNull();
+            first.restart();
+            assertThat(first.quorum().image().topic("u")).isNotNull();
+        }
+    }
+
+    @Test
+    void replicatesToAnObserverAcrossPromotionAndDemotion() {
+        try (var cluster = new TestCluster(temp).bootstrap(1)) {
+            var voter = cluster.node(1).quorum();
+            var joiner = cluster.addNode(2);
+            join(cluster, joiner, false);
+            assertThat(voter.membership().observers())
+                    .extracting(QuorumMember::nodeId)
+                    .containsExactly(2);
+            submitAndWait(joiner, node(2, 1, null));
+
+            awaitChange(voter.membership().promote(joiner.member()));
+            assertThat(voter.membership().voters()).hasSize(2);
+            awaitChange(voter.membership().demote(joiner.member()));
+
+            assertThat(voter.membership().voters()).hasSize(1);
+            await().atMost(TIMEOUT)
+                    .untilAsserted(
+                            () -> assertThat(joiner.quorum().membership().observers()).hasSize(1));
+            submitAndWait(joiner, topic("t", 1, 1, 1));
+            awaitChange(voter.membership().promote(joiner.member()));
+            submitAndWait(joiner, topic("u", 2, 1, 1));
+            assertThat(joiner.quorum().image().topic("t")).isNotNull();
+        }
+    }
+
+    @Test
+    void replacesAFailedVoterWithANewNode() {
+        try (var cluster = new TestCluster(temp).bootstrap(3)) {
+            var failed = cluster.follower();
+            failed.kill();
+            var successor = cluster.addNode(4);
+            var member = successor.member();
+
+            var leader = cluster.leader().quorum();
+            var started =
+                    CompletableFuture.runAsync(() ->
+                            successor.start(
+                                    new Group.Joining(
+                                            TestCluster.CLUSTER, leader.membership().voters())));
+            awaitChange(leader.membership().replace(failed.member(), member));
+            awaitChange(started);
+
+            assertThat(leader.membership().voters())
+                    .extracting(QuorumMember::nodeId)
+                    .hasSize(3)
+                    .contains(4)
+                    .doesNotContain(failed.id);
+            assertThat(submitAndWait(successor, node(4, 1, null))).isNotNull();
+        }
+    }
+
+    /// The next leader's log ends in the joint configuration, in which one voter is also an
+    /// observer.
+    @Test
+    void electsALeaderAfterADemotionWasInterrupted() {
+        try (var cluster = new TestCluster(temp).bootstrap(3)) {
+            // given
+            var leader = cluster.leader();
+            var others = cluster.running().stream().filter(node -> node != leader).toList();
+            var demoted = others.getFirst();
+            demoted.kill();
+            others.getLast().server().close();
+            others.getLast().channels().close();
+            var _ = leader.quorum().membership().demote(demoted.member());
+            await().atMost(TIMEOUT).until(() -> votersOf(leader) == 2);
+            others.getLast().kill();
+            await().atMost(TIMEOUT).until(() -> !leader.quorum().isLeader());
+
+            // when
+            others.getLast().restart();
+
+            // then
+            submitAndWait(leader, node(1, 1, null));
+            assertThat(leader.quorum().image().node(1)).isNotNull();
+        }
+    }
+
+    private static int votersOf(Node node) {
+        return node.quorum().membership().voters().size();
+    }
+
+    @Test
+    void notifiesANodeThatItWasRemoved() {
+        try (var cluster = new TestCluster(temp).bootstrap(3)) {
+            var removed = cluster.follower();
+            var failure = new CompletableFuture<String>();
+            removed.quorum().onFailure(failure::complete);
+
+            awaitChange(cluster.leader().quorum().membership().remove(removed.member()));
+
+            assertThat(failure).succeedsWithin(TIMEOUT).asString().contains("removed");
+            removed.kill();
+            submitAndWait(cluster.leader(), node(1, 1, null));
+        }
+    }
+
+    @Test
+    void changesMembersOnlyOnTheLeader() {
+        try (var cluster = new TestCluster(temp).bootstrap(2)) {
+            var follower = cluster.follower();
+
+            assertThat(follower.quorum().membership().remove(follower.member()))
+                    .failsWithin(TIMEOUT)
+                    .withThrowableThat()
+                    .withCauseInstanceOf(NotLeaderException.class);
+        }
+    }
+
+    /// Classic bug 20, RATIS-2487.
+    @Test
+    void sendsASnapshotToANodeThatIsBehindThePurgedLog() {
+        try (var cluster = new TestCluster(temp, Optional.empty(), 20).bootstrap(3)) {
+            submitAndWait(cluster.node(1), node(1, 1, null));
+            var behind = cluster.follower();
+            behind.kill();
+            var leader = cluster.leader();
+            for (int i = 1; i <= 150; i++) {
+                submitAndWait(leader, topic("t" + i, i, 1, 1));
+            }
+
+            behind.restart();
+
+            assertThat(behind.quorum().image().topics()).hasSize(150);
+            submitAndWait(behind, topic("last", 151, 1, 1));
+            behind.kill();
+            behind.restart();
+            assertThat(behind.quorum().image().topics()).hasSize(151);
+        }
+    }
+
+    @Test
+    void reachesANodeThatRestartsAtAnotherAddress() {
+        try (var cluster = new TestCluster(temp).bootstrap(3)) {
+            var moved = cluster.follower();
+            moved.kill();
+            submitAndWait(cluster.leader(), node(1, 1, null));
+
+            moved.restartElsewhere();
+
+            assertThat(moved.quorum().image().node(1)).isNotNull();
+        }
+    }
+}

@@ -1,0 +1,194 @@
+package io.moldau.quorum;
+
+import static io.moldau.quorum.TestCluster.TIMEOUT;
+import static io.moldau.quorum.TestCluster.submitAndWait;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.Images;
+import io.moldau.metadata.MetadataCommand.CreateTopic;
+import io.moldau.metadata.NodeAddress;
+import io.moldau.metadata.PartitionImage;
+import io.moldau.quorum.controller.ControllerSettings;
+import io.moldau.quorum.session.NodeRegistration;
+import io.moldau.quorum.session.NodeSession;
+import io.moldau.quorum.session.QuorumController;
+import io.moldau.quorum.session.SessionService;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Three nodes with sessions in one process, connected by real sockets.
+class ThreeNodeControllerTest {
+    private static final ControllerSettings SETTINGS = ControllerSettings.DEFAULTS;
+
+    /// Well below the session timeout, so the controller must have detected the closed connection.
+    private static final Duration FAST_FAILOVER = Duration.ofMillis(SETTINGS.sessionTimeoutMs() - 500);
+
+    @TempDir Path temp;
+
+    private final Map<Integer, NodeSession> sessions = new HashMap<>();
+    private final Map<Integer, QuorumController> controllers = new HashMap<>();
+    private TestCluster cluster;
+
+    @BeforeEach
+    void start() {
+        cluster = new TestCluster(temp).bootstrap(3);
+        TestCluster.forEachConcurrently(cluster.running(), node -> join(node, true));
+        var controller = cluster.leader();
+        awaitImage(controller, image -> image.nodes().size() == 3);
+        for (int id = 1; id <= 3; id++) {
+            awaitEligible(controller, id);
+        }
+        var created =
+                new CreateTopic(
+                        "t",
+                        Images.id(1),
+                        -1,
+                        (short) -1,
+                        List.of(List.of(1, 2, 3), List.of(2, 3, 1), List.of(3, 1, 2)),
+                        Map.of(),
+                        0);
+        submitAndWait(controller, created);
+    }
+
+    @AfterEach
+    void stop() {
+        sessions.values().forEach(NodeSession::close);
+        controllers.values().forEach(QuorumController::close);
+        cluster.close();
+    }
+
+    private void join(TestCluster.Node node, boolean clean) {
+        var controller = QuorumController.open(node.quorum(), node.id, node::channels, () -> SETTINGS);
+        var service = new SessionService(controller, () -> node.quorum().image().clusterId());
+        node.server().serve(service.bindService());
+        var address = Objects.requireNonNull(node.member().address());
+        var session =
+                NodeSession.open(
+                        node.quorum(),
+                        node::channels,
+                        controller,
+                        new NodeRegistration(
+                                node.id,
+                                Uuid.randomUuid(),
+                                node.member().directoryId(),
+                                List.of(),
+                                new NodeAddress(address.host(), address.port()),
+                                null,
+                                clean),
+                        node.quorum()::appliedIndex,
+                        SETTINGS.sessionTimeoutMs(),
+                        _ -> {});
+        synchronized (this) {
+            controllers.put(node.id, controller);
+            sessions.put(node.id, session);
+        }
+        session.registered().orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+    }
+
+    private void kill(TestCluster.Node node) {
+        node.kill();
+        sessions.remove(node.id).close();
+        controllers.remove(node.id).close();
+    }
+
+    private static void awaitImage(TestCluster.Node node, Predicate<ClusterImage> condition) {
+        await().atMost(TIMEOUT)
+                .pollInterval(Duration.ofMillis(2))
+                .until(() -> condition.test(node.quorum().image()));
+    }
+
+    private static void awaitEligible(TestCluster.Node seenBy, int id) {
+        awaitImage(seenBy, image -> image.node(id) != null && image.node(id).eligible());
+    }
+
+    private static Duration timeUntilFailover(TestCluster.Node seenBy, int id) {
+        long startNanos = System.nanoTime();
+        awaitImage(seenBy, image -> image.node(id).fenced() && leader(image, id - 1) > 0);
+        return Duration.ofNanos(System.nanoTime() - startNanos);
+    }
+
+    /// Returns the leader of partition `number`, or `NO_LEADER` while its preferred replica, node
+    /// `number + 1`, is still the leader.
+    private static int leader(ClusterImage image, int number) {
+        var partition = Objects.requireNonNull(image.partition("t", number));
+        return partition.leader() == number + 1 ? PartitionImage.NO_LEADER : partition.leader();
+    }
+
+    @Test
+    void aKilledNodeIsFencedImmediatelyAndItsLeadersMove() {
+        var controller = cluster.leader();
+        var victim = cluster.follower();
+
+        kill(victim);
+        var elapsed = timeUntilFailover(controller, victim.id);
+
+        assertThat(elapsed).isLessThan(FAST_FAILOVER);
+    }
+
+    @Test
+    void aKilledControllerIsReplacedAndFencedImmediately() {
+        var victim = cluster.leader();
+        var survivor = cluster.follower();
+
+        kill(victim);
+        var elapsed = timeUntilFailover(survivor, victim.id);
+
+        assertThat(elapsed).isLessThan(FAST_FAILOVER);
+    }
+
+    @Test
+    void aKilledNodeThatRestartsImmediatelyRegistersWithANewEpoch() {
+        var controller = cluster.leader();
+        var victim = cluster.follower();
+        long former =
+                Objects.requireNonNull(controller.quorum().image().node(victim.id)).nodeEpoch();
+
+        kill(victim);
+        victim.restart();
+        join(victim, false);
+
+        awaitImage(
+                controller,
+                image ->
+                        image.node(victim.id).nodeEpoch() > former
+                                && image.node(victim.id).eligible());
+    }
+
+    @Test
+    void controlledShutdownMovesLeadersBeforeTheNodeStops() {
+        var controller = cluster.leader();
+        var leaving = cluster.follower();
+
+        sessions.get(leaving.id).shutDown(TIMEOUT.toMillis()).join();
+
+        awaitImage(controller, image -> leader(image, leaving.id - 1) > 0);
+        assertThat(controller.quorum().image().node(leaving.id).shuttingDown()).isTrue();
+    }
+
+    @Test
+    void awaitVisibleCompletesWhenEveryNodeHasTheChange() {
+        var controller = cluster.leader();
+        submitAndWait(controller, Images.topic("u", 2, 3, 3));
+        long index = controller.quorum().appliedIndex();
+
+        for (var session : sessions.values()) {
+            assertThat(session.awaitVisible(index, TIMEOUT.toMillis()).join()).isTrue();
+        }
+        for (var node : cluster.running()) {
+            assertThat(node.quorum().image().topic("u")).isNotNull();
+        }
+    }
+}

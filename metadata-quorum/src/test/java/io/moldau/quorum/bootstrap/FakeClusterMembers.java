@@ -1,0 +1,93 @@
+package io.moldau.quorum.bootstrap;
+
+import io.moldau.peer.PeerAddress;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/// An in-memory [ClusterMembers].
+final class FakeClusterMembers implements ClusterMembers {
+    final List<ClusterPeer> voters = new CopyOnWriteArrayList<>();
+    final List<ClusterPeer> observers = new CopyOnWriteArrayList<>();
+    final Set<Integer> taken = new HashSet<>();
+    final Set<Integer> alive = new HashSet<>();
+    Optional<PeerAddress> leader = Optional.empty();
+    int featureLevel = 1;
+
+    @Override
+    public boolean isLeader() {
+        return leader.isEmpty();
+    }
+
+    @Override
+    public Optional<PeerAddress> leader() {
+        return leader;
+    }
+
+    @Override
+    public List<ClusterPeer> voters() {
+        return List.copyOf(voters);
+    }
+
+    @Override
+    public List<ClusterPeer> observers() {
+        return List.copyOf(observers);
+    }
+
+    @Override
+    public Set<Integer> takenNodeIds() {
+        return taken;
+    }
+
+    @Override
+    public boolean isAlive(int nodeId) {
+        return alive.contains(nodeId);
+    }
+
+    @Override
+    public int featureLevel() {
+        return featureLevel;
+    }
+
+    @Override
+    public void restartedAt(ClusterPeer peer) {
+        observers.replaceAll(
+                known -> known.directoryId().equals(peer.directoryId()) ? peer : known);
+    }
+
+    @Override
+    public CompletableFuture<Void> addObserver(ClusterPeer peer) {
+        observers.add(peer);
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public CompletableFuture<Void> replace(ClusterPeer replaced, ClusterPeer peer) {
+        var _ = remove(replaced);
+        return addObserver(peer);
+    }
+
+    @Override
+    public CompletableFuture<Void> remove(ClusterPeer peer) {
+        voters.remove(peer);
+        observers.remove(peer);
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public CompletableFuture<Void> promote(ClusterPeer peer) {
+        observers.remove(peer);
+        voters.add(peer);
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public CompletableFuture<Void> demote(ClusterPeer peer) {
+        voters.remove(peer);
+        observers.add(peer);
+        return CompletableFuture.completedFuture(null);
+    }
+}

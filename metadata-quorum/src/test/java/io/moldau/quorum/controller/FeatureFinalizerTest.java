@@ -1,0 +1,74 @@
+package io.moldau.quorum.controller;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.Images;
+import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
+import io.moldau.metadata.MetadataCommand.RequireFeatureLevel;
+import io.moldau.metadata.MetadataCommand.SetClusterId;
+import io.moldau.quorum.controller.ControllerEvent.Elected;
+import io.moldau.quorum.controller.ControllerEvent.Member;
+import io.moldau.quorum.controller.ControllerEvent.Membership;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class FeatureFinalizerTest extends ControllerFixture {
+    private static ClusterImage named(ClusterImage image) {
+        return Images.after(new SetClusterId("c"), image);
+    }
+
+    /// A cluster whose nodes have all restarted at least once.
+    private static ClusterImage restarted(int nodes) {
+        var image = named(Images.cluster(nodes));
+        for (int id = 1; id <= nodes; id++) {
+            image = Images.after(Images.node(id, 100 + id, null), image);
+        }
+        return image;
+    }
+
+    @Test
+    void finalizesTheLatestLevelImmediatelyInANewCluster() {
+        elected(named(Images.cluster(3)));
+
+        advance(100);
+
+        assertThat(image.featureLevel()).isEqualTo(ClusterImage.FEATURE_LEVEL);
+    }
+
+    @Test
+    void requiresTheFinalizedLevelOnce() {
+        elected(named(Images.cluster(3)));
+
+        advance(1_000);
+
+        assertThat(committed).containsOnlyOnce(new RequireFeatureLevel(ClusterImage.FEATURE_LEVEL));
+    }
+
+    @Test
+    void delaysFinalizationAfterAnUpgrade() {
+        elected(restarted(1));
+
+        advance(1_000);
+        assertThat(committed).doesNotHaveAnyElementsOfTypes(RaiseFeatureLevel.class);
+
+        nowMs += SETTINGS.finalizeAfterMs();
+        advance(100);
+        assertThat(image.featureLevel()).isEqualTo(ClusterImage.FEATURE_LEVEL);
+    }
+
+    @Test
+    void waitsForAMemberOfTheQuorumThatHasNotRegistered() {
+        image = named(Images.cluster(2));
+        var members =
+                List.of(
+                        new Member(1, Images.id(1001)),
+                        new Member(2, Images.id(1002)),
+                        new Member(3, Images.id(1003)));
+        step(new Elected(image, new Membership(members, List.of())));
+
+        advance(1_000);
+
+        assertThat(committed).doesNotHaveAnyElementsOfTypes(RaiseFeatureLevel.class);
+    }
+}

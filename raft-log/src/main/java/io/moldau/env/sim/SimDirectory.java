@@ -1,0 +1,42 @@
+package io.moldau.env.sim;
+
+import java.util.Map;
+import java.util.TreeMap;
+
+/// A simulated directory, with its cached entries and its durable entries. An entry is a [SimFile]
+/// or a [SimDirectory].
+final class SimDirectory {
+    Map<String, Object> entries = new TreeMap<>();
+    private final Map<String, Object> durable = new TreeMap<>();
+
+    /// An atomic change that removes the entry `removedName` and adds the entry `addedName`. Either may be
+    /// null.
+    record Change(SimDirectory directory, String removedName, String addedName, Object node) {
+        void applyToCache() {
+            apply(directory.entries);
+        }
+
+        void makeDurable() {
+            apply(directory.durable);
+        }
+
+        private void apply(Map<String, Object> entries) {
+            if (removedName != null) {
+                entries.remove(removedName);
+            }
+            if (addedName != null) {
+                entries.put(addedName, node);
+            }
+        }
+    }
+
+    /// Recursively discards the changes that are not durable.
+    void crash() {
+        entries = new TreeMap<>(durable);
+        for (var node : entries.values()) {
+            if (node instanceof SimDirectory directory) {
+                directory.crash();
+            }
+        }
+    }
+}

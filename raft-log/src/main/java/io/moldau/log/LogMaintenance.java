@@ -1,0 +1,168 @@
+package io.moldau.log;
+
+import io.moldau.log.clean.IdleRollPolicy;
+import io.moldau.log.clean.RetentionPolicy;
+import java.util.ArrayList;
+
+/// Periodic maintenance of one log: producer expiration, time-based segment rolls and retention.
+/// Confined to the partition's shard thread.
+final class LogMaintenance {
+    private final LogBounds bounds;
+    private final LogSegments segments;
+    private final EpochCache epochs;
+    private final ProducerStore producers;
+    private final LogAppender appender;
+
+    private LogConfig config;
+    private boolean epochPruningPending;
+    private long dueMs; // The next time that work is due; 0 if it must be recomputed.
+
+    LogMaintenance(LogBounds bounds, LoadedLog loaded, LogAppender appender) {
+        this.bounds = bounds;
+        this.segments = loaded.segments();
+        this.epochs = loaded.epochs();
+        this.producers = loaded.producers();
+        this.appender = appender;
+    }
+
+    void reconfigure(LogConfig newConfig) {
+        config = newConfig;
+        onChange();
+    }
+
+    /// Makes the next run recompute when work is due.
+    void onChange() {
+        dueMs = 0;
+    }
+
+    /// See [PartitionLog#maintain].
+    boolean run(long nowMs, long highWatermark) {
+        segments.deferredOps().schedule();
+        if (epochPruningPending) {
+            pruneOldEpochs();
+        }
+        if (nowMs < dueMs) {
+            return false;
+        }
+        var states = producers.loaded();
+        long nextMs =
+                states == null
+                        ? Long.MAX_VALUE
+                        : states.expire(nowMs, config.producerIdExpirationMs());
+        boolean dropped = false;
+        if (!segments.isEmpty()) {
+            int expired = Math.max(countExpired(nowMs, highWatermark), countBelowLogStart());
+            // Keep one segment: its base offset records the log end offset.
+            if (expired == segments.count() || rollDueMs() <= nowMs) {
+                appender.roll(nowMs);
+            }
+            if (expired > 0) {
+                drop(expired, nowMs);
+                bounds.startAt(Math.max(bounds.startOffset(), segments.first().baseOffset()));
+                dropped = true;
+            }
+            nextMs = Math.min(nextMs, Math.min(rollDueMs(), expiryMs()));
+        }
+        dueMs = nextMs;
+        return dropped;
+    }
+
+    private RetentionPolicy retention() {
+        return config.deletes()
+                ? new RetentionPolicy(config.retentionMs(), config.retentionBytes())
+                : RetentionPolicy.NONE;
+    }
+
+    private long rollDueMs() {
+        var active = segments.last();
+        if (active.sizeBytes() == 0) {
+            return Long.MAX_VALUE;
+        }
+        return new IdleRollPolicy(appender.segmentMs(active), retention().retentionMs())
+                .dueMs(active.startedMs(), appender.lastAppendMs());
+    }
+
+    /// Returns when the oldest segment expires. The time is in the past if the high watermark
+    /// blocks its deletion.
+    private long expiryMs() {
+        var oldest = segments.first();
+        return oldest.sizeBytes() == 0
+                ? Long.MAX_VALUE
+                : retention().expiryMs(oldest.largestTimestampMs());
+    }
+
+    private int countExpired(long nowMs, long highWatermark) {
+        var candidates =
+                segments.all().stream()
+                        .map(segment ->
+                                new RetentionPolicy.Candidate(
+                                        segment.sizeBytes(), segment.largestTimestampMs()))
+                        .toList();
+        int expired = retention().countExpired(candidates, nowMs);
+        if (expired == segments.count() && segments.last().sizeBytes() == 0) {
+            expired--;
+        }
+        while (expired > 0 && segments.endOffset(expired - 1, bounds.endOffset()) > highWatermark) {
+            expired--;
+        }
+        return expired;
+    }
+
+    /// See [PartitionLog#summary].
+    LogSummary summary(long nowMs, long stableEnd, LogCleaning cleaning, long recoveryPoint) {
+        var summaries = new ArrayList<LogSummary.Segment>(segments.count());
+        for (int i = 0; i < segments.count(); i++) {
+            var segment = segments.get(i);
+            summaries.add(
+                    new LogSummary.Segment(
+                            segment.baseOffset(),
+                            segments.endOffset(i, bounds.endOffset()),
+                            segment.sizeBytes(),
+                            segment.startedMs(),
+                            segment.largestTimestampMs()));
+        }
+        long segmentMs =
+                segments.isEmpty() ? config.segmentMsMax() : appender.segmentMs(segments.last());
+        return new LogSummary(
+                summaries,
+                segmentMs,
+                appender.lastAppendMs(),
+                cleaning.plan(nowMs, stableEnd),
+                cleaning.cleanedUpTo(),
+                Math.min(stableEnd, recoveryPoint));
+    }
+
+    /// Returns the number of segments that lie entirely below the log start offset. A crash may
+    /// have restored such segments.
+    int countBelowLogStart() {
+        int count = 0;
+        while (count + 1 < segments.count()
+                && segments.get(count + 1).baseOffset() <= bounds.startOffset()) {
+            count++;
+        }
+        return count;
+    }
+
+    /// Deletes the `count` oldest segments.
+    void drop(int count, long nowMs) {
+        if (count > 0) {
+            if (count < segments.count()) {
+                producers.ensureDurableSnapshot(segments, segments.get(count).baseOffset(), nowMs);
+            }
+            segments.dropFirst(count, nowMs + config.fileDeleteDelayMs());
+            producers.dropBelow(segments.first().baseOffset());
+            pruneOldEpochs();
+            bounds.resize(segments.sizeBytes());
+        }
+    }
+
+    /// Removes the epochs of deleted segments. Waits until their files are renamed, and stops at
+    /// the first segment instead of the log start offset, because a crash may undo either change
+    /// and expose the records again.
+    private void pruneOldEpochs() {
+        epochPruningPending = !segments.deferredOps().isEmpty();
+        if (!epochPruningPending && !segments.isEmpty()) {
+            epochs.rebuildIfCorrupt(segments).truncateFromStart(segments.first().baseOffset());
+        }
+    }
+}

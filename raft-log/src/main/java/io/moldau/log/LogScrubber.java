@@ -1,0 +1,196 @@
+package io.moldau.log;
+
+import io.moldau.log.batch.BatchContinuityCheck;
+import io.moldau.log.batch.OutboundBatchValidator;
+import io.moldau.log.segment.CorruptLogException;
+import io.moldau.log.segment.LogCorruption;
+import io.moldau.log.segment.Segment;
+import io.moldau.log.segment.SegmentCheck;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/// Detects corruption in the files of one log, during background scrubs and on reads. Confined to
+/// the partition's shard thread.
+final class LogScrubber {
+    private final LogContext context;
+    private final LogBounds bounds;
+    private final LogCleaning cleaning;
+    private final LogSegments segments;
+    private final EpochCache epochs;
+    private final ProducerStore producers;
+    private final FlushState flushes;
+
+    LogScrubber(
+            LogContext context,
+            LoadedLog loaded,
+            LogBounds bounds,
+            FlushState flushes,
+            LogCleaning cleaning) {
+        this.context = context;
+        this.bounds = bounds;
+        this.cleaning = cleaning;
+        this.segments = loaded.segments();
+        this.epochs = loaded.epochs();
+        this.producers = loaded.producers();
+        this.flushes = flushes;
+    }
+
+    /// See [PartitionLog#beginScrub].
+    @Nullable ScrubTicket begin(long offset) {
+        for (int i = Math.max(0, segments.floor(offset)); i + 1 < segments.count(); i++) {
+            long end = segments.endOffset(i, bounds.endOffset());
+            if (end > offset && end <= flushes.recoveryPoint()) {
+                return begin(segments.get(i), end);
+            }
+        }
+        return null;
+    }
+
+    private ScrubTicket begin(Segment segment, long end) {
+        var snapshot = producers.snapshotAt(segment.baseOffset());
+        var txnIndexCheck =
+                new TransactionIndexCheck(context.disk(), segment, end, snapshot, cleaning.mayHaveGaps());
+        var check = segment.check(end, epochs.rebuildIfCorrupt(segments).snapshot(), txnIndexCheck);
+        return new ScrubTicket(segment, withGapPolicy(check), txnIndexCheck, flushes.truncations(), end);
+    }
+
+    /// See [PartitionLog#beginTailScrub].
+    @Nullable ScrubTicket beginTail(long offset) {
+        int last = segments.count() - 1;
+        if (last < 0 || offset > Math.max(segments.get(last).baseOffset(), bounds.startOffset())) {
+            return null;
+        }
+        var segment = segments.get(last);
+        long end = Math.min(flushes.recoveryPoint(), bounds.endOffset());
+        if (end <= offset) {
+            return null;
+        }
+        var check = segment.checkUpTo(end, epochs.rebuildIfCorrupt(segments).snapshot());
+        return new ScrubTicket(segment, withGapPolicy(check), null, flushes.truncations(), end);
+    }
+
+    /// See [PartitionLog#findCorruptionNear].
+    @Nullable LogCorruption findCorruptionNear(long offset, int maxBytes) {
+        if (offset >= bounds.endOffset()) {
+            return null;
+        }
+        int i = segments.floor(offset);
+        long end = segments.endOffset(i, bounds.endOffset());
+        var leaderEpochs = epochs.rebuildIfCorrupt(segments).snapshot();
+        try (var check = withGapPolicy(segments.get(i).checkNear(offset, end, leaderEpochs))) {
+            while (check.nextOffset() <= offset && check.read(maxBytes)) {
+                // The index lookup may start well before the offset.
+            }
+            check.read(maxBytes);
+            return check.corruption();
+        } catch (CorruptLogException e) {
+            return e.corruption();
+        }
+    }
+
+    /// See [PartitionLog#validEndBefore].
+    long validEndBefore(LogCorruption corruption) {
+        for (var segment : segments.all()) {
+            if (segment.file().path().equals(corruption.file())) {
+                return segment.search().validEndBefore(corruption);
+            }
+        }
+        return corruption.fromOffset();
+    }
+
+    /// See [PartitionLog#validateRead].
+    void validateRead(ByteBuffer read, WholeBatches batches, long offset) {
+        var leaderEpochs = epochs.rebuildIfCorrupt(segments);
+        var error =
+                OutboundBatchValidator.validate(
+                        read,
+                        offset,
+                        batches.nextOffset(),
+                        !cleaning.mayHaveGaps(),
+                        at -> leaderEpochs.epochOf(at).orElse(-1));
+        if (error != null) {
+            var file = segments.get(segments.floor(offset)).file().path();
+            throw new CorruptLogException(
+                    new LogCorruption(file, batches.slice().position(), offset, -1, error));
+        }
+    }
+
+    /// Validates the header fields that the CRC does not cover before batches are returned to a
+    /// consumer, which would adopt a corrupt offset as its position. Skips batches at or after the
+    /// recovery point, where caught-up consumers read: those were just written or were validated by
+    /// recovery.
+    ///
+    /// @param index the index of the segment
+    /// @param offset the fetch offset
+    /// @param isSearched whether the position was found by scanning headers. If so, the first batch
+    ///     is always validated, because a corrupt header can end the search for any later offset.
+    /// @return how many of the `length` bytes may be returned, at least one batch; the next read
+    ///     reports any corruption after them
+    /// @throws DamagedLogException if the first batch is corrupt
+    int validBytes(int index, int position, int length, long offset, boolean isSearched) {
+        boolean isFlushed = offset < flushes.recoveryPoint();
+        if (!isFlushed && !isSearched) {
+            return length;
+        }
+        int validateUpTo = position + (isFlushed ? length : 1);
+        var segment = segments.get(index);
+        long end = segments.endOffset(index, bounds.endOffset());
+        var leaderEpochs = epochs.rebuildIfCorrupt(segments);
+        var continuity =
+                new BatchContinuityCheck(
+                        offset, end, !cleaning.mayHaveGaps(), at -> leaderEpochs.epochOf(at).orElse(-1));
+        var batches = segment.batchesFrom(position);
+        long validEnd = position;
+        String error = null;
+        // Confirming the offsets of the last batch may require the header of the next one.
+        while (error == null && Math.max(validEnd, batches.position()) < validateUpTo) {
+            if (!batches.next()) {
+                error = batches.error() == null ? continuity.validateEnd() : batches.error();
+                break;
+            }
+            error = continuity.validateNext(batches.header(), batches.headerAt());
+            if (error == null && continuity.isConfirmed()) {
+                validEnd = batches.position() + batches.sizeBytes();
+            }
+        }
+        if (error == null) {
+            return length;
+        }
+        if (validEnd > position) {
+            return (int) (validEnd - position);
+        }
+        // The corruption may start before the position that the lookup returned.
+        long from = segment.search().batchBoundaryBefore(offset);
+        throw new CorruptLogException(
+                new LogCorruption(segment.file().path(), batches.position(), from, -1, error));
+    }
+
+    /// Handles a read that found no records at `offset`, although it is within the log.
+    ///
+    /// @throws DamagedLogException unless compaction may have removed the records
+    void onMissing(long offset) {
+        if (!cleaning.mayHaveGaps()) {
+            var segment = segments.get(segments.floor(offset));
+            long from = segment.search().batchBoundaryBefore(offset);
+            var reason = "cannot locate offset " + offset;
+            throw new CorruptLogException(
+                    new LogCorruption(segment.file().path(), 0, from, -1, reason));
+        }
+    }
+
+    private SegmentCheck withGapPolicy(SegmentCheck check) {
+        return cleaning.mayHaveGaps() ? check : check.rejectingGaps();
+    }
+
+    /// See [PartitionLog#completeScrub].
+    @Nullable LogCorruption complete(ScrubTicket ticket) {
+        boolean current =
+                ticket.truncations() == flushes.truncations()
+                        && segments.all().contains(ticket.segment());
+        if (!current) {
+            return null;
+        }
+        var corruption = cleaning.mayHaveGaps() ? ticket.corruption() : ticket.corruptionOrLoss();
+        return corruption != null ? corruption : ticket.repairTransactionIndex();
+    }
+}

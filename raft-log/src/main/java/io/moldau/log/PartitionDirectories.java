@@ -1,0 +1,234 @@
+package io.moldau.log;
+
+import io.moldau.env.Disk;
+import io.moldau.log.segment.AsyncFileDeleter;
+import io.moldau.log.segment.SegmentNames;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Lists, creates and renames the partition directories of one log directory. Thread-safe.
+final class PartitionDirectories {
+    private static final Logger LOGGER = LoggerFactory.getLogger(PartitionDirectories.class);
+
+    /// The files of a log that hold no records.
+    private static final Pattern AUXILIARY_FILE =
+            Pattern.compile(
+                    "(partition\\.metadata|leader-epoch-checkpoint|sync-failed"
+                            + "|[0-9]{20}\\.(index|timeindex|txnindex|snapshot))(\\.tmp|\\.deleted)?");
+
+    private final Path root;
+    private final Disk disk;
+    private final DirectoryCheckpoints checkpoints;
+    private final Runnable checkpoint;
+
+    /// Partitions whose directory was renamed but whose offsets may still be in a checkpoint file.
+    private final Set<TopicPartition> removedSinceCheckpoint = ConcurrentHashMap.newKeySet();
+
+    /// Starts at 1, because an earlier process may have left unsynced directory entries.
+    private final AtomicLong createdCount = new AtomicLong(1);
+
+    private final Set<Path> strays = ConcurrentHashMap.newKeySet();
+
+    private long syncedCount;
+
+    /// @param checkpoint writes the checkpoints
+    PartitionDirectories(Path root, Disk disk, DirectoryCheckpoints checkpoints, Runnable checkpoint) {
+        this.root = root;
+        this.disk = disk;
+        this.checkpoints = checkpoints;
+        this.checkpoint = checkpoint;
+    }
+
+    List<LogName> all() {
+        var names = new ArrayList<LogName>();
+        for (var name : disk.list(root)) {
+            PartitionDirectoryName.parse(name)
+                    .filter(_ -> disk.isDirectory(root.resolve(name)))
+                    .map(partition ->
+                            new LogName(
+                                    partition, PartitionMetadata.read(disk, root.resolve(name))))
+                    .filter(this::isLog)
+                    .ifPresent(names::add);
+        }
+        return names;
+    }
+
+    /// Returns true if the directory has a topic id or a segment. A name such as `backup-2024`
+    /// alone does not make it a partition directory.
+    private boolean isLog(LogName name) {
+        return !name.topicId().equals(Uuid.ZERO_UUID)
+                || disk.list(of(name.partition())).stream()
+                        .anyMatch(file -> SegmentNames.parse(file, SegmentNames.LOG) >= 0);
+    }
+
+    /// Renames the partition's directory to a stray one, which only an operator removes.
+    void markAsStray(TopicPartition partition, String reason) {
+        var topicId = PartitionMetadata.read(disk, of(partition));
+        var renamed = rename(partition, PartitionDirectoryName.STRAY);
+        strays.add(renamed);
+        LOGGER.atError()
+                .addKeyValue("partition", partition)
+                .addKeyValue("topicId", topicId)
+                .addKeyValue("directory", renamed)
+                .addKeyValue("reason", reason)
+                .log("partition directory set aside, not deleted; see moldau strays list");
+    }
+
+    /// Counts a stray directory from before this start.
+    void onStrayFound(Path stray) {
+        strays.add(stray);
+    }
+
+    int strayCount() {
+        return strays.size();
+    }
+
+    void pruneRemovedStrays() {
+        strays.removeIf(stray -> !disk.exists(stray));
+    }
+
+    Path of(TopicPartition partition) {
+        return root.resolve(PartitionDirectoryName.of(partition));
+    }
+
+    /// Returns the partition's directory, creating it if it is missing or belongs to another topic.
+    ///
+    /// The topic id is not durable until the first flush, so that creating ten thousand partitions
+    /// needs no fsync.
+    Path getOrCreate(TopicPartition partition, Uuid topicId) {
+        var directory = of(partition);
+        if (disk.exists(directory)) {
+            var storedTopicId = PartitionMetadata.read(disk, directory);
+            if (storedTopicId.equals(topicId)) {
+                return directory;
+            }
+            if (storedTopicId.equals(Uuid.ZERO_UUID) && wasFlushed(partition)) {
+                LOGGER.atError()
+                        .addKeyValue("folder", directory)
+                        .addKeyValue("topicId", topicId)
+                        .log("partition.metadata is corrupt; matching the topic by name");
+                PartitionMetadata.write(disk, directory, topicId, true);
+                return directory;
+            }
+            releaseName(partition, storedTopicId);
+        }
+        clearPreviousCheckpoints(partition);
+        disk.createDirectories(directory);
+        PartitionMetadata.write(disk, directory, topicId);
+        createdCount.incrementAndGet();
+        return directory;
+    }
+
+    /// Returns true if the partition's directory exists and has this topic id.
+    boolean hasTopicId(TopicPartition partition, Uuid topicId) {
+        var directory = of(partition);
+        return disk.exists(directory) && PartitionMetadata.read(disk, directory).equals(topicId);
+    }
+
+    /// Returns the size of the segments that may hold unflushed records, using only file names and
+    /// sizes.
+    long unflushedBytes(TopicPartition partition) {
+        var directory = of(partition);
+        var bases = new TreeMap<Long, String>();
+        for (var name : disk.list(directory)) {
+            long base = SegmentNames.parse(name, SegmentNames.LOG);
+            if (base >= 0) {
+                bases.put(base, name);
+            }
+        }
+        long flushed = checkpoints.recoveryPoint(partition).orElse(0);
+        long bytes = 0;
+        for (var segment : bases.entrySet()) {
+            var next = bases.higherKey(segment.getKey());
+            if (next == null || next >= flushed) {
+                bytes += disk.size(directory.resolve(segment.getValue()));
+            }
+        }
+        return bytes;
+    }
+
+    /// Returns true if some of the partition's records were flushed, and therefore its topic id
+    /// too. Otherwise an unreadable id was lost in a machine crash: the topic of the records is
+    /// unknown, and no flush guaranteed their durability.
+    private boolean wasFlushed(TopicPartition partition) {
+        return checkpoints.recoveryPoint(partition).orElse(0) > 0;
+    }
+
+    /// Frees the directory name for a partition of another topic. A directory with records is
+    /// marked as stray, not deleted.
+    private void releaseName(TopicPartition partition, Uuid storedTopicId) {
+        if (!storedTopicId.equals(Uuid.ZERO_UUID)) {
+            markAsStray(partition, "it belongs to another topic of the same name");
+        } else if (isEmptyLog(of(partition))) {
+            AsyncFileDeleter.removeTree(disk, of(partition));
+        } else {
+            markAsStray(partition, "its topic id is missing or corrupt");
+        }
+    }
+
+    /// Returns true if the directory holds only what an interrupted creation leaves: no records,
+    /// and no files other than a log's.
+    private boolean isEmptyLog(Path directory) {
+        return disk.list(directory).stream()
+                .allMatch(name ->
+                        !disk.isDirectory(directory.resolve(name))
+                                && (AUXILIARY_FILE.matcher(name).matches()
+                                        || disk.size(directory.resolve(name)) == 0));
+    }
+
+    /// Durably removes the checkpointed offsets of a previous log with the same name. Otherwise the
+    /// new log would inherit its log start offset and recovery point, now or after a crash.
+    private synchronized void clearPreviousCheckpoints(TopicPartition partition) {
+        if (checkpoints.remove(partition) || removedSinceCheckpoint.contains(partition)) {
+            removedSinceCheckpoint.add(partition);
+            checkpoint.run();
+        }
+    }
+
+    /// Renames the partition's directory and returns the new path.
+    ///
+    /// @param suffix a [PartitionDirectoryName] suffix, which marks the directory as deleted or stray
+    Path rename(TopicPartition partition, String suffix) {
+        checkpoints.remove(partition);
+        removedSinceCheckpoint.add(partition);
+        var renamed = root.resolve(PartitionDirectoryName.withSuffix(partition, Uuid.randomUuid(), suffix));
+        disk.rename(of(partition), renamed);
+        return renamed;
+    }
+
+    /// Returns true if a checkpoint file may still list renamed directories.
+    boolean hasRemovedPartitions() {
+        return !removedSinceCheckpoint.isEmpty();
+    }
+
+    /// Returns the partitions that were renamed but may still be listed in a checkpoint file.
+    List<TopicPartition> removedPartitions() {
+        return List.copyOf(removedSinceCheckpoint);
+    }
+
+    /// Records that the checkpoints were written without these partitions.
+    void onCheckpointed(List<TopicPartition> removed) {
+        removed.forEach(removedSinceCheckpoint::remove);
+    }
+
+    /// Makes the entries of all partition directories created so far durable, with one fsync.
+    void sync() {
+        long until = createdCount.get();
+        synchronized (createdCount) {
+            if (syncedCount < until) {
+                disk.syncDirectory(root);
+                syncedCount = until;
+            }
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package io.moldau.log;
+
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+
+/// Kafka's names for partition directories: `<topic>-<partition>`, with a suffix for deleted and
+/// stray directories.
+final class PartitionDirectoryName {
+    static final String DELETED = "-delete";
+    static final String STRAY = "-stray";
+
+    private static final int NAME_MAX = 255;
+    private static final Pattern LIVE = Pattern.compile("([a-zA-Z0-9._-]+)-([0-9]{1,9})");
+
+    /// Matches only names created by [#withSuffix]. Kafka's have 32 hexadecimal digits in the middle.
+    private static final Pattern OWN_DELETED = Pattern.compile(".+\\.[A-Za-z0-9_]{22}" + DELETED);
+
+    private static final Pattern ANY_SUFFIXED =
+            Pattern.compile("(.+)\\.(?:[A-Za-z0-9_]{22}|[0-9a-f]{32})-(?:stray|delete|future)");
+
+    private PartitionDirectoryName() {}
+
+    static String of(TopicPartition partition) {
+        return partition.topic() + '-' + partition.partition();
+    }
+
+    /// Returns a unique name that cannot belong to a live partition. Long topic names are shortened
+    /// to fit the file name limit.
+    static String withSuffix(TopicPartition partition, Uuid unique, String suffix) {
+        var tail = '.' + unique.toString().replace('-', '_') + suffix;
+        var head = of(partition);
+        return head.substring(0, Math.min(head.length(), NAME_MAX - tail.length())) + tail;
+    }
+
+    /// Returns true if Moldau renamed this directory in order to delete it.
+    static boolean isDeleted(String name) {
+        return OWN_DELETED.matcher(name).matches();
+    }
+
+    /// Returns the former name of a stray directory: one that Moldau marked as stray, or one that
+    /// Kafka left as `-stray`, `-delete` or `-future`. Empty for any other name.
+    static Optional<String> parseStray(String name) {
+        var matcher = ANY_SUFFIXED.matcher(name);
+        return matcher.matches() && !isDeleted(name)
+                ? Optional.of(matcher.group(1))
+                : Optional.empty();
+    }
+
+    /// Returns the partition, or empty if this is not the name of a live partition directory.
+    static Optional<TopicPartition> parse(String name) {
+        var matcher = LIVE.matcher(name);
+        return matcher.matches()
+                ? Optional.of(
+                        new TopicPartition(matcher.group(1), Integer.parseInt(matcher.group(2))))
+                : Optional.empty();
+    }
+}

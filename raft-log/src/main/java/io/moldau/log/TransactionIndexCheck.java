@@ -1,0 +1,142 @@
+package io.moldau.log;
+
+import io.moldau.env.Disk;
+import io.moldau.log.batch.BatchLayout;
+import io.moldau.log.segment.AbortedTransaction;
+import io.moldau.log.segment.BatchScanner;
+import io.moldau.log.segment.BatchVisitor;
+import io.moldau.log.segment.LogCorruption;
+import io.moldau.log.segment.Segment;
+import io.moldau.log.segment.TransactionIndex;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Verifies the transaction index of a closed segment against the segment's records during a scrub.
+/// No checksum covers the index, and `read_committed` consumers rely on it.
+///
+/// The expected entries are derived from the segment's markers and from the transactions that were
+/// open at its base offset, which are in the producer snapshot. Used by one thread at a time.
+final class TransactionIndexCheck implements BatchVisitor {
+    private static final Logger LOGGER = LoggerFactory.getLogger(TransactionIndexCheck.class);
+
+    private final Disk disk;
+    private final Path file;
+    private final long baseOffset;
+    private final long endOffset;
+    private final @Nullable Path snapshot;
+    private final List<AbortedTransaction> expected = new ArrayList<>();
+    private boolean mayHaveGaps;
+    private @Nullable ProducerStates producerStates;
+    private boolean corrupt;
+
+    /// @param endOffset the exclusive end offset of the segment
+    /// @param snapshot the producer snapshot at the segment's base offset; null if there is none
+    /// @param mayHaveGaps whether compaction may have removed records; if so, only the format and
+    ///     order of the index can be verified
+    TransactionIndexCheck(
+            Disk disk,
+            Segment segment,
+            long endOffset,
+            @Nullable Path snapshot,
+            boolean mayHaveGaps) {
+        this.disk = disk;
+        this.file = segment.files().transactions().path();
+        this.baseOffset = segment.baseOffset();
+        this.endOffset = endOffset;
+        this.snapshot = snapshot;
+        this.mayHaveGaps = mayHaveGaps;
+    }
+
+    @Override
+    public void visit(BatchScanner batch) {
+        if (mayHaveGaps || !BatchLayout.isTransactional(batch.header(), batch.headerAt())) {
+            return;
+        }
+        if (producerStates == null) {
+            producerStates = producersAtBase();
+        }
+        if (producerStates == null) {
+            mayHaveGaps = true;
+            return;
+        }
+        var aborted = ProducerStore.applyBatch(producerStates, batch, baseOffset, 0);
+        if (aborted != null) {
+            expected.add(aborted);
+        }
+    }
+
+    private @Nullable ProducerStates producersAtBase() {
+        var found =
+                snapshot == null
+                        ? Optional.of(List.<ProducerEntry>of())
+                        : ProducerSnapshot.read(disk, snapshot);
+        if (found.isEmpty() || (snapshot == null && baseOffset > 0)) {
+            return null;
+        }
+        var states = new ProducerStates();
+        found.get().forEach(entry -> states.restore(entry, 0));
+        return states;
+    }
+
+    /// Compares the index with the expected entries. Call after the whole segment has been read.
+    void compare() {
+        var found = read();
+        corrupt =
+                mayHaveGaps
+                        ? found.isEmpty() || !isInOrder(found.get())
+                        : found.isEmpty() || !found.get().equals(expected);
+    }
+
+    private Optional<List<AbortedTransaction>> read() {
+        try {
+            return TransactionIndex.decode(AtomicFile.read(disk, file));
+        } catch (UncheckedIOException e) { // Treat an unreadable sector as lost.
+            LOGGER.atWarn().addKeyValue("file", file).setCause(e).log("failed to read transaction index");
+            return Optional.empty();
+        }
+    }
+
+    private boolean isInOrder(List<AbortedTransaction> found) {
+        long last = baseOffset - 1;
+        for (var aborted : found) {
+            if (aborted.lastOffset() <= last
+                    || aborted.lastOffset() >= endOffset
+                    || aborted.firstOffset() < 0
+                    || aborted.firstOffset() > aborted.lastOffset()) {
+                return false;
+            }
+            last = aborted.lastOffset();
+        }
+        return true;
+    }
+
+    /// Rebuilds a corrupt index if its entries could be derived from the records. Otherwise returns
+    /// the corruption. Must run on the partition's shard thread.
+    @Nullable LogCorruption repair(Segment segment) {
+        if (!corrupt) {
+            return null;
+        }
+        if (mayHaveGaps) {
+            return new LogCorruption(
+                    file, 0, baseOffset, endOffset, "corrupt transaction index");
+        }
+        LOGGER.atError()
+                .addKeyValue("file", file)
+                .addKeyValue("transactions", expected.size())
+                .log("rebuilding corrupt transaction index");
+        if (expected.isEmpty()) {
+            disk.delete(file);
+            disk.syncDirectory(file.getParent());
+        } else {
+            AtomicFile.replace(disk, file, TransactionIndex.encode(expected), true);
+        }
+        segment.files().transactions().reload();
+        return null;
+    }
+}

@@ -1,0 +1,65 @@
+package io.moldau.log;
+
+import io.moldau.log.segment.AbortedTransaction;
+import io.moldau.log.segment.CorruptLogException;
+import io.moldau.log.segment.LogCorruption;
+import io.moldau.log.segment.PooledFile;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Operations that span the transaction indexes of all segments of a log.
+final class TransactionIndexes {
+    private TransactionIndexes() {}
+
+    /// Returns the aborted transactions that overlap the offsets from `from` (inclusive) to `below`
+    /// (exclusive), including those that start before `from`.
+    static List<AbortedTransaction> find(LogSegments segments, long from, long below) {
+        var found = new ArrayList<AbortedTransaction>();
+        for (int i = Math.max(0, segments.floor(from)); i < segments.count(); i++) {
+            if (segments.get(i).files().transactions().collect(from, below, found)) {
+                break;
+            }
+        }
+        return found;
+    }
+
+    /// Rebuilds the index entries for markers at or after `trusted` from the records, starting with
+    /// the segment at index `first`. A crash may have lost these entries or left stale ones.
+    /// Entries for earlier markers were flushed and are not changed.
+    ///
+    /// @return the first unreadable records, whose transactions are therefore unknown; null if
+    ///     there are none
+    static @Nullable LogCorruption rebuild(
+            LogSegments segments, int first, long trusted, ProducerStore producers, long nowMs) {
+        for (int i = first; i < segments.count(); i++) {
+            segments.get(i).recoverTransactions(trusted);
+        }
+        var states = new ProducerStates();
+        long start = producers.restore(states, segments, trusted, nowMs);
+        LogCorruption unreadable = null;
+        for (int i = Math.max(0, segments.floor(start)); i < segments.count(); i++) {
+            var segment = segments.get(i);
+            if (segment.sizeBytes() == 0) {
+                continue;
+            }
+            try {
+                segment.visit(
+                        Math.max(start, segment.baseOffset()),
+                        batch -> {
+                            var aborted = ProducerStore.applyBatch(states, batch, start, nowMs);
+                            if (aborted != null && aborted.lastOffset() >= trusted) {
+                                segment.files().transactions().add(aborted);
+                            }
+                        });
+            } catch (CorruptLogException e) {
+                unreadable = unreadable == null ? e.corruption() : unreadable;
+            }
+        }
+        // Flush now: a clean shutdown without unflushed records would skip these files.
+        for (int i = first; i < segments.count(); i++) {
+            segments.get(i).files().toFlush().forEach(PooledFile::force);
+        }
+        return unreadable;
+    }
+}

@@ -1,4 +1,0 @@
-package io.moldau.log.segment;
-
-/// The timestamp, offset and leader epoch of a record.
-public record RecordPoint(long timestampMs, long offset, int leaderEpoch) {}
