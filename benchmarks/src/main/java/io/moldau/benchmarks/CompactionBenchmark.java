@@ -65,7 +65,9 @@ public class CompactionBenchmark {
         var log = MoldauLog.open(templateDirectory, config());
         long nowMs = System.currentTimeMillis();
         for (long written = 0; written < LOG_BYTES; ) {
-            var batch = BenchmarkBatches.buildKeyed(random, keys, RECORDS_PER_BATCH, VALUE_BYTES, nowMs);
+            var batch =
+                    BenchmarkBatches.buildKeyed(
+                            random, keys, RECORDS_PER_BATCH, VALUE_BYTES, nowMs);
             written += batch.remaining();
             log.append(batch, nowMs);
         }

@@ -41,8 +41,7 @@ public final class CpuProfiler implements InternalProfiler {
     @Override
     public Collection<? extends Result<?>> afterIteration(
             BenchmarkParams benchmark, IterationParams iteration, IterationResult result) {
-        double perOperation =
-                (cpuNanos() - startNanos) / (double) result.getMetadata().getAllOps();
+        double perOperation = (cpuNanos() - startNanos) / (double) result.getMetadata().getAllOps();
         return List.of(new ScalarResult("cpu", perOperation, "ns/op", AggregationPolicy.AVG));
     }
 

@@ -68,6 +68,7 @@ public class LookupBenchmark {
 
     @Benchmark
     public Object timestamp() {
-        return log.offsetForTimestamp(filled.firstTimestampMs() + randomOffset() / filled.records());
+        return log.offsetForTimestamp(
+                filled.firstTimestampMs() + randomOffset() / filled.records());
     }
 }

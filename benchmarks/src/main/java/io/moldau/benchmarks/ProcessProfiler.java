@@ -63,9 +63,13 @@ public final class ProcessProfiler implements InternalProfiler {
         var kindById = threadKinds();
         double totalWakes = 0;
         for (var entry : wakes().entrySet()) {
-            double wakesPerOperation = (entry.getValue() - wakes.getOrDefault(entry.getKey(), 0L)) / operations;
+            double wakesPerOperation =
+                    (entry.getValue() - wakes.getOrDefault(entry.getKey(), 0L)) / operations;
             totalWakes += wakesPerOperation;
-            wakesByKind.merge(kindById.getOrDefault(entry.getKey(), "the JVM's own"), wakesPerOperation, Double::sum);
+            wakesByKind.merge(
+                    kindById.getOrDefault(entry.getKey(), "the JVM's own"),
+                    wakesPerOperation,
+                    Double::sum);
         }
         results.add(scalar("process.wakes", totalWakes, "1/op"));
         wakesByKind.forEach((kind, wakesPerOperation) -> {

@@ -81,8 +81,11 @@ public class QuorumBenchmark {
                     RegisterNode.standalone(
                             id, Uuid.randomUuid(), Uuid.randomUuid(), List.of(), null, -1));
         }
-        submitAndWait(first, new RaiseFeatureLevel(QuorumNodes.CLUSTER, ClusterImage.FEATURE_LEVEL));
-        submitAndWait(first, CreateTopic.withAutomaticPlacement("orders", TOPIC, partitions, 1, Map.of(), 1));
+        submitAndWait(
+                first, new RaiseFeatureLevel(QuorumNodes.CLUSTER, ClusterImage.FEATURE_LEVEL));
+        submitAndWait(
+                first,
+                CreateTopic.withAutomaticPlacement("orders", TOPIC, partitions, 1, Map.of(), 1));
         nodes.all().forEach(node -> node.readBarrier().join());
     }
 

@@ -44,7 +44,10 @@ record QuorumNodes(List<MetadataQuorum> all, List<PeerServer> servers, List<Peer
                                 CompletableFuture.supplyAsync(
                                         () ->
                                                 MetadataQuorum.start(
-                                                        QuorumConfig.of(nodeDirectory(directory, id), id)
+                                                        QuorumConfig.of(
+                                                                        nodeDirectory(
+                                                                                directory, id),
+                                                                        id)
                                                                 .withGroup(
                                                                         new Group.Bootstrapping(
                                                                                 CLUSTER, members))

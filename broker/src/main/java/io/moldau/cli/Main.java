@@ -42,14 +42,18 @@ import picocli.CommandLine.ParameterException;
 /// The `moldau` command: selects a subcommand, runs it, and reports any failure in one line.
 @Command(
         name = "moldau",
-        description = "A Kafka-compatible broker with a built-in metadata quorum, and its command-line tools.",
+        description =
+                "A Kafka-compatible broker with a built-in metadata quorum, and its command-line"
+                        + " tools.",
         mixinStandardHelpOptions = true,
         versionProvider = MoldauVersion.class,
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",
-            "Use moldau COMMAND --help for details. MOLDAU_BOOTSTRAP=HOST:PORT sets the bootstrap server.",
-            "Exit status: 0 success, 1 failure, 2 usage error, 3 invalid setting, 4 address in use,",
+            "Use moldau COMMAND --help for details. MOLDAU_BOOTSTRAP=HOST:PORT sets the bootstrap"
+                    + " server.",
+            "Exit status: 0 success, 1 failure, 2 usage error, 3 invalid setting, 4 address in"
+                    + " use,",
             "5 data directory in use, not writable or rejected, 6 data of another cluster or node,",
             "7 no Java 25, 8 invariant violation."
         })
@@ -156,15 +160,18 @@ public final class Main implements Callable<Integer>, CliSessionProvider {
             return new CommandLine.RunLast().execute(parsed);
         });
         commandLine.setErr(new PrintWriter(session.err(), true, StandardCharsets.UTF_8));
-        commandLine.setExecutionExceptionHandler((failure, _, _) -> reportFailure(session, failure));
-        commandLine.setParameterExceptionHandler((usageError, arguments) -> reportFailure(session, usageError, arguments));
+        commandLine.setExecutionExceptionHandler(
+                (failure, _, _) -> reportFailure(session, failure));
+        commandLine.setParameterExceptionHandler(
+                (usageError, arguments) -> reportFailure(session, usageError, arguments));
         return commandLine.execute(args);
     }
 
     /// `moldau kafka-topics --list` prints what Kafka's tool of that name prints.
     private static int runKafkaTool(CliSession session, String... args) {
         var toolArgs = new KafkaToolArgs(List.of(args));
-        var advice = toolArgs.has("--zookeeper") ? LegacyFlags.suggestion(List.of(args)) : NO_ADVICE;
+        var advice =
+                toolArgs.has("--zookeeper") ? LegacyFlags.suggestion(List.of(args)) : NO_ADVICE;
         try {
             if (advice.isPresent()) {
                 throw CliException.usage(advice.get());
@@ -196,7 +203,8 @@ public final class Main implements Callable<Integer>, CliSessionProvider {
         return error.exitStatus();
     }
 
-    private static int reportFailure(CliSession session, ParameterException usageError, String[] args) {
+    private static int reportFailure(
+            CliSession session, ParameterException usageError, String[] args) {
         session.err()
                 .println(
                         "moldau: "

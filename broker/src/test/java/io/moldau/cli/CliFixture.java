@@ -28,7 +28,8 @@ public final class CliFixture implements AutoCloseable {
                         "cluster.listen", "127.0.0.1:0",
                         "admin.listen", "none",
                         "group.initial.rebalance.delay.ms", "0");
-        var sources = new SettingSources(Map.of("log.dir", directory.toString()), Map.of(), settings);
+        var sources =
+                new SettingSources(Map.of("log.dir", directory.toString()), Map.of(), settings);
         node = BrokerNode.start(BrokerConfig.load(sources), Clock.system());
     }
 
@@ -39,7 +40,9 @@ public final class CliFixture implements AutoCloseable {
     /// Runs a command, asserts that it succeeds, and returns its output lines.
     public List<String> run(String line) {
         var out = new ByteArrayOutputStream();
-        run(new CliSession(InputStream.nullInputStream(), printingTo(out), System.err, false), line);
+        run(
+                new CliSession(InputStream.nullInputStream(), printingTo(out), System.err, false),
+                line);
         return out.toString(StandardCharsets.UTF_8).lines().toList();
     }
 

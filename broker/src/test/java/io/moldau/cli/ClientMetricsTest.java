@@ -70,7 +70,8 @@ class ClientMetricsTest {
                 assertThat(node.metrics())
                         .anyMatch(line ->
                                 line.matches(
-                                        "org_apache_kafka_producer_connection_creation_total\\{client_id=\"billing\",client_instance_id=\"\\S{22}\".*} \\d+\\.0"))
+                                        "org_apache_kafka_producer_connection_creation_total\\{client_id=\"billing\",client_instance_id=\"\\S{22}\".*}"
+                                                + " \\d+\\.0"))
                         .anyMatch(line ->
                                 line.startsWith(
                                         "org_apache_kafka_consumer_poll_idle_ratio_avg{client_id=\"mails\""));

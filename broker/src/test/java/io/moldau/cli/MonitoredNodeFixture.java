@@ -39,11 +39,13 @@ public final class MonitoredNodeFixture implements AutoCloseable {
         this(directory, Clock.system(), Map.of());
     }
 
-    public MonitoredNodeFixture(Path directory, Clock clock, Map<String, String> overrides) throws Exception {
+    public MonitoredNodeFixture(Path directory, Clock clock, Map<String, String> overrides)
+            throws Exception {
         try (var free = new ServerSocket(0)) {
             adminPort = free.getLocalPort();
         }
-        var certificate = new TestCertificateAuthority(directory.resolve("certificates")).pem("node");
+        var certificate =
+                new TestCertificateAuthority(directory.resolve("certificates")).pem("node");
         var settings = new HashMap<>(overrides);
         settings.putAll(
                 Map.of(
@@ -89,7 +91,8 @@ public final class MonitoredNodeFixture implements AutoCloseable {
             overrides.put("transactional.id", topic);
         }
         try (var producer =
-                new KafkaProducer<>(client(overrides), new StringSerializer(), new StringSerializer())) {
+                new KafkaProducer<>(
+                        client(overrides), new StringSerializer(), new StringSerializer())) {
             if (inTransaction) {
                 producer.initTransactions();
                 producer.beginTransaction();

@@ -47,8 +47,8 @@ public final class ClusterImage {
 
     /// The replicated part of the image. It is equal on any two nodes at the same applied index.
     ///
-    /// @param namesByCollisionKey the names of topics that contain '.' or '_', keyed by the name with each
-    ///     '.' replaced by '_'
+    /// @param namesByCollisionKey the names of topics that contain '.' or '_', keyed by the name
+    ///   with each '.' replaced by '_'
     public record Parts(
             String clusterId,
             int featureLevel,

@@ -16,7 +16,7 @@ import org.pcollections.PMap;
 ///
 /// @param epoch the group epoch, which increases whenever members, subscriptions or topics change
 /// @param stateTimestampMs the time at which the group last became empty or non-empty; offset
-///     expiry is measured from it
+///   expiry is measured from it
 /// @param members the members by member ID
 public record ConsumerGroupImage(
         String groupId, int epoch, long stateTimestampMs, PMap<String, Member> members) {
@@ -30,7 +30,7 @@ public record ConsumerGroupImage(
     /// @param partitions the partitions that the member owns, including those pending revocation
     /// @param classic the metadata of a member that uses the classic protocol, otherwise `null`
     /// @param assignmentEpochs the member epoch in which each of `partitions` was assigned
-    ///     (KIP-1251); empty if an older node wrote the member
+    ///   (KIP-1251); empty if an older node wrote the member
     public record Member(
             String memberId,
             @Nullable String instanceId,

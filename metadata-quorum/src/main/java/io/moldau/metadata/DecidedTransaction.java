@@ -7,7 +7,8 @@ import org.pcollections.PSet;
 ///
 /// @param producer the producer ID and epoch of the transaction's records
 /// @param markerEpoch the epoch of the markers; the next epoch if the markers fence the producer
-/// @param pendingMarkers the partitions whose leaders have not yet confirmed that the marker is committed
+/// @param pendingMarkers the partitions whose leaders have not yet confirmed that the marker is
+///   committed
 public record DecidedTransaction(
         String transactionalId,
         ProducerEpoch producer,
@@ -16,7 +17,6 @@ public record DecidedTransaction(
         PSet<PartitionId> pendingMarkers) {
 
     public DecidedTransaction with(PSet<PartitionId> remaining) {
-        return new DecidedTransaction(
-                transactionalId, producer, markerEpoch, isCommit, remaining);
+        return new DecidedTransaction(transactionalId, producer, markerEpoch, isCommit, remaining);
     }
 }

@@ -145,7 +145,8 @@ public final class ImageEdit {
                         updated.leaderEpoch());
                 check(
                         updated.partitionEpoch() > old.partitionEpoch(),
-                        "partition %s changed but its partition epoch did not increase: from %s to %s",
+                        "partition %s changed but its partition epoch did not increase: from %s to"
+                                + " %s",
                         i,
                         old.partitionEpoch(),
                         updated.partitionEpoch());

@@ -5,7 +5,7 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 /// The address at which clients reach one listener of a node.
 ///
 /// @param host the advertised host; if empty, responses contain the address that the client
-///     connected to
+///   connected to
 /// @param port the advertised port, or else the bound port
 public record NodeEndpoint(
         String listener, String host, int port, SecurityProtocol securityProtocol) {

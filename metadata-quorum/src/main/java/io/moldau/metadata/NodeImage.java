@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 /// @param clusterAddress the address for connections from other nodes, or `null`
 /// @param fenced true while the node must not lead a partition or be in an ISR
 /// @param shuttingDown true during controlled shutdown: the node keeps leading partitions for which
-///     it is the only in-sync replica, but gets no new leaderships or ISR memberships
+///   it is the only in-sync replica, but gets no new leaderships or ISR memberships
 /// @param observerOnly true if it must not be promoted to a voter of the metadata quorum: it is
-///     broker-only, or an operator removed its vote
+///   broker-only, or an operator removed its vote
 /// @param featureLevel the highest feature level that the node supports
 public record NodeImage(
         int id,

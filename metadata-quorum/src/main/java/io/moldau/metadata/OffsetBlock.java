@@ -218,7 +218,9 @@ public final class OffsetBlock {
         /// @param values the committed offset of each row; the first one has the block's timestamps
         Rows withTimestampsOf(List<OffsetAndMetadata> values) {
             var timestampRuns = Run.of(values);
-            return timestampRuns.size() == 1 ? this : new Rows(commits, flags | WITH_RUNS, timestampRuns);
+            return timestampRuns.size() == 1
+                    ? this
+                    : new Rows(commits, flags | WITH_RUNS, timestampRuns);
         }
 
         /// Sorts by partition and keeps the last of several commits for one partition. This is the
@@ -250,7 +252,9 @@ public final class OffsetBlock {
             }
             int previous = 0;
             for (var commit : commits) {
-                size += sizeOfVarint(commit.partition() - previous) + sizeOfVarlong(commit.offset());
+                size +=
+                        sizeOfVarint(commit.partition() - previous)
+                                + sizeOfVarlong(commit.offset());
                 previous = commit.partition();
                 if ((flags & WITH_EPOCHS) != 0) {
                     size += sizeOfVarint(commit.leaderEpoch());
@@ -316,7 +320,9 @@ public final class OffsetBlock {
 
     public Uuid topicId(int topic) {
         int startPosition = topicIdsPosition + topic * ID_BYTES;
-        return new Uuid((long) LONG.get(bytes, startPosition), (long) LONG.get(bytes, startPosition + Long.BYTES));
+        return new Uuid(
+                (long) LONG.get(bytes, startPosition),
+                (long) LONG.get(bytes, startPosition + Long.BYTES));
     }
 
     public interface Reader {

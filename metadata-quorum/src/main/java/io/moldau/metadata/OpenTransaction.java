@@ -14,7 +14,7 @@ import org.pcollections.TreePVector;
 /// @param startedAtMs the start time, from the wall clock of the node that submitted the command
 /// @param partitions the partitions that the transaction may write to
 /// @param offsets the pending offset commits by group, in log order; a group that was added but has
-///     no commits yet has an empty list
+///   no commits yet has an empty list
 public record OpenTransaction(
         long startedAtMs,
         PSet<PartitionId> partitions,

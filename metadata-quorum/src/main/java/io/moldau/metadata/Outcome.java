@@ -31,8 +31,8 @@ public sealed interface Outcome {
     /// @param unknownTopics the topics that no longer exist; no offsets were committed for them
     record OffsetsCommitted(List<Uuid> unknownTopics) implements Accepted {}
 
-    /// @param pendingTransfers the number of partitions that the node still leads although they have another
-    ///     live replica, which may join the ISR soon
+    /// @param pendingTransfers the number of partitions that the node still leads although they
+    ///   have another live replica, which may join the ISR soon
     record ControlledShutdownStarted(int pendingTransfers) implements Accepted {}
 
     /// The per-partition results of [MetadataCommand.ElectLeaders] or

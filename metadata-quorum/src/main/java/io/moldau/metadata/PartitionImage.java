@@ -9,12 +9,12 @@ import java.util.List;
 /// @param leaderEpoch increases with every leader change, including a restart of the leader
 /// @param partitionEpoch increases with every change of any field
 /// @param replicas the replicas, preferred leader first. During a reassignment, the target replicas
-///     come before those being removed
+///   come before those being removed
 /// @param isr the in-sync replicas; empty only if there is no leader
 /// @param elr the eligible leader replicas, which are not in the ISR but are known to have all
-///     committed records (KIP-966)
+///   committed records (KIP-966)
 /// @param lastKnownElr the last leader of a leaderless partition, which is the best candidate when
-///     the ISR and the ELR are empty
+///   the ISR and the ELR are empty
 /// @param addingReplicas the replicas that a reassignment is adding; empty if none is in progress
 /// @param removingReplicas the replicas that are removed when the reassignment completes
 public record PartitionImage(

@@ -32,7 +32,8 @@ public final class PartitionOffsets {
         return rows == null ? null : rows.get(partition);
     }
 
-    /// @param partitionCount the topic's partition count; rows for partitions at or above it are ignored
+    /// @param partitionCount the topic's partition count; rows for partitions at or above it are
+    ///   ignored
     void put(CommittedOffsetRows rows, int partitionCount) {
         int last = Math.min(rows.partition(rows.count() - 1), partitionCount - 1);
         if (last >= slots.length()) {
@@ -52,10 +53,7 @@ public final class PartitionOffsets {
                 && partition < slots.length()
                 && slots.getAndSet(partition, null) != null) {
             used--;
-            check(
-                    used >= 0,
-                    "offset count is negative after removing partition %s",
-                    partition);
+            check(used >= 0, "offset count is negative after removing partition %s", partition);
         }
     }
 

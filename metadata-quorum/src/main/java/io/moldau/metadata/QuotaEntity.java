@@ -12,7 +12,7 @@ public record QuotaEntity(@Nullable Name user, @Nullable Name clientId, @Nullabl
     /// The name of one component of an entity.
     ///
     /// @param value null for the default entity, which applies to names without a quota of their
-    ///     own
+    ///   own
     public record Name(@Nullable String value) {
         public static final Name DEFAULT = new Name(null);
 

@@ -11,11 +11,11 @@ import org.pcollections.PSet;
 /// @param producer the current producer ID and epoch; all others are fenced
 /// @param timeoutMs the transaction timeout
 /// @param changedAtMs the time of the last update, from the wall clock of the node that submitted
-///     the command
+///   the command
 /// @param open the open transaction, or null
 /// @param expected partitions in which a node of feature level 4 may have started the producer's
-///     next transaction without a command. Set only at that level, and cleared when that
-///     transaction ends
+///   next transaction without a command. Set only at that level, and cleared when that transaction
+///   ends
 /// @param past the operation that led to the current state; null for a newly initialized producer
 public record TransactionImage(
         String transactionalId,

@@ -79,11 +79,15 @@ public final class TransactionsImage {
             return "Ongoing";
         }
         var lastOperation = transaction.past();
-        if (lastOperation == null || lastOperation.type() == TransactionImage.OperationType.REPLACED) {
+        if (lastOperation == null
+                || lastOperation.type() == TransactionImage.OperationType.REPLACED) {
             return "Empty";
         }
         var prefix = allMarkersWritten(transaction.transactionalId()) ? "Complete" : "Prepare";
-        return prefix + (lastOperation.type() == TransactionImage.OperationType.COMMITTED ? "Commit" : "Abort");
+        return prefix
+                + (lastOperation.type() == TransactionImage.OperationType.COMMITTED
+                        ? "Commit"
+                        : "Abort");
     }
 
     /// Returns true if the partition is part of the producer's open transaction.
@@ -213,7 +217,9 @@ public final class TransactionsImage {
         for (var transaction : decided.values()) {
             var deleted = transaction.pendingMarkers().stream().filter(isDeleted).toList();
             if (!deleted.isEmpty()) {
-                result = result.put(transaction.with(transaction.pendingMarkers().minusAll(deleted)));
+                result =
+                        result.put(
+                                transaction.with(transaction.pendingMarkers().minusAll(deleted)));
             }
         }
         for (var transaction : byId.values()) {

@@ -15,7 +15,8 @@ final class ClientTlsHandshake extends PendingReadsHandler {
     private final Consumer<Throwable> failures;
     private final PendingReadsHandler encrypted = new PendingReadsHandler();
 
-    ClientTlsHandshake(PeerSslEngineFactory engines, PeerAddress address, Consumer<Throwable> failures) {
+    ClientTlsHandshake(
+            PeerSslEngineFactory engines, PeerAddress address, Consumer<Throwable> failures) {
         this.engines = engines;
         this.address = address;
         this.failures = failures;
@@ -65,7 +66,8 @@ final class ClientTlsHandshake extends PendingReadsHandler {
         }
         ctx.fireExceptionCaught(
                 Status.UNAVAILABLE
-                        .withDescription(PeerRejectionLog.TLS_FAILED + PeerRejectionLog.reason(cause))
+                        .withDescription(
+                                PeerRejectionLog.TLS_FAILED + PeerRejectionLog.reason(cause))
                         .asRuntimeException());
         var _ = ctx.close();
     }

@@ -43,7 +43,7 @@ final class PeerCertificates implements PeerSslEngineFactory {
     private volatile @Nullable X509Certificate certificate;
 
     /// @throws UncheckedIOException if the files cannot be read or the key does not match the
-    ///     certificate
+    ///   certificate
     PeerCertificates(PeerTls files) {
         this.files = files;
         try {
@@ -110,7 +110,8 @@ final class PeerCertificates implements PeerSslEngineFactory {
             LOGGER.atWarn()
                     .addKeyValue("reason", invalid.getMessage())
                     .log(
-                            "cannot load the changed inter-node TLS certificates; keeping the previous ones");
+                            "cannot load the changed inter-node TLS certificates; keeping the"
+                                    + " previous ones");
         }
     }
 

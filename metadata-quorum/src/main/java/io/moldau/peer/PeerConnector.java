@@ -42,14 +42,16 @@ final class PeerConnector {
     private void addSecret(Channel socket, PeerAddress address) {
         protection
                 .secret()
-                .map(secret -> new ClientSecretHandshake(secret, kind -> onSecretFailed(address, kind)))
+                .map(secret ->
+                        new ClientSecretHandshake(secret, kind -> onSecretFailed(address, kind)))
                 .ifPresent(socket.pipeline()::addLast);
     }
 
     private void addTls(Channel socket, PeerAddress address) {
         protection
                 .tls()
-                .map(tls -> new ClientTlsHandshake(tls, address, cause -> onTlsFailed(address, cause)))
+                .map(tls ->
+                        new ClientTlsHandshake(tls, address, cause -> onTlsFailed(address, cause)))
                 .ifPresent(socket.pipeline()::addLast);
     }
 
@@ -82,7 +84,10 @@ final class PeerConnector {
             LOGGER.atError()
                     .addKeyValue("controller", address)
                     .log(
-                            "the controller listener is plaintext, so any client that reaches the inter-node port can change the metadata; only replication is protected: use SSL or SASL on the controller listener, or set cluster.secret on all nodes");
+                            "the controller listener is plaintext, so any client that reaches the"
+                                    + " inter-node port can change the metadata; only replication is"
+                                    + " protected: use SSL or SASL on the controller listener, or set"
+                                    + " cluster.secret on all nodes");
         }
     }
 }

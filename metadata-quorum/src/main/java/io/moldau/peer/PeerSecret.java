@@ -52,7 +52,7 @@ public final class PeerSecret {
     private final boolean required;
 
     /// @param required whether to reject peers that do not authenticate; false while a cluster
-    ///     enables the secret in a rolling restart
+    ///   enables the secret in a rolling restart
     public PeerSecret(String secret, boolean required) {
         this.key = new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), ALGORITHM);
         this.required = required;

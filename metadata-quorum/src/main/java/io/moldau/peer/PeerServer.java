@@ -59,7 +59,9 @@ public final class PeerServer implements AutoCloseable {
     private ServerChannel newServerChannel() {
         var port = PeerTransport.serverSocket();
         var initializers = new ArrayList<ChannelHandler>();
-        protection.secret().ifPresent(_ -> initializers.add(new SecretHandshakeInitializer(protection)));
+        protection
+                .secret()
+                .ifPresent(_ -> initializers.add(new SecretHandshakeInitializer(protection)));
         protection.tls().ifPresent(_ -> initializers.add(new TlsHandshakeInitializer(protection)));
         port.pipeline().addLast(connections);
         (protection.isSecretInsideTls() ? initializers.reversed() : initializers)
@@ -91,7 +93,8 @@ public final class PeerServer implements AutoCloseable {
         } catch (IOException failed) {
             PeerTransport.close(opened.eventLoop);
             throw new PeerUnavailableException(
-                    ("Cannot bind the inter-node port %s:%s (%s): stop the process that uses it, or set cluster.listen to another address.")
+                    ("Cannot bind the inter-node port %s:%s (%s): stop the process that uses it, or"
+                                    + " set cluster.listen to another address.")
                             .formatted(
                                     listen.getHostString(), listen.getPort(), rootMessage(failed)),
                     failed);
@@ -109,7 +112,8 @@ public final class PeerServer implements AutoCloseable {
     /// Adds a service, or replaces the one of the same name. Its handlers may block.
     public void serve(ServerServiceDefinition service) {
         boolean isProtected = protection.isProtected(service.getServiceDescriptor().getName());
-        services.addService(isProtected ? ServerInterceptors.intercept(service, connections) : service);
+        services.addService(
+                isProtected ? ServerInterceptors.intercept(service, connections) : service);
     }
 
     /// Adds a service whose handlers run on the event loop and must never block. This is for

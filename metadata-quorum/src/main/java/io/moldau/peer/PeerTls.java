@@ -7,7 +7,7 @@ import java.nio.file.Path;
 /// apply to new connections.
 ///
 /// @param certificateChain PEM, with this node's certificate first; it must match the host name
-///     that other nodes use for this node
+///   that other nodes use for this node
 /// @param privateKey unencrypted PEM: PKCS #8, or OpenSSL's traditional form for RSA and EC
 /// @param trustedCertificates PEM, the CAs that sign the nodes' certificates
 public record PeerTls(Path certificateChain, Path privateKey, Path trustedCertificates) {}

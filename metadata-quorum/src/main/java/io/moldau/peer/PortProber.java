@@ -32,10 +32,13 @@ final class PortProber {
 
     /// @param timeoutMs how long to wait before the result is [ProbeResult#TIMED_OUT]
     /// @param executor an executor whose tasks may block
-    static CompletableFuture<ProbeResult> probe(PeerAddress address, long timeoutMs, Executor executor) {
+    static CompletableFuture<ProbeResult> probe(
+            PeerAddress address, long timeoutMs, Executor executor) {
         var prober = new PortProber(address, executor);
-        executor.execute(() -> prober.attempt(Math.min(timeoutMs, CONNECT_TIMEOUT_MS_MAX), INITIAL_BACKOFF_MS));
-        return prober.result.completeOnTimeout(ProbeResult.TIMED_OUT, timeoutMs, TimeUnit.MILLISECONDS);
+        executor.execute(() ->
+                prober.attempt(Math.min(timeoutMs, CONNECT_TIMEOUT_MS_MAX), INITIAL_BACKOFF_MS));
+        return prober.result.completeOnTimeout(
+                ProbeResult.TIMED_OUT, timeoutMs, TimeUnit.MILLISECONDS);
     }
 
     /// @param backoffMs the delay until the next attempt starts

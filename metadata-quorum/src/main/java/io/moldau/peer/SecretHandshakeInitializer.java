@@ -13,7 +13,8 @@ final class SecretHandshakeInitializer extends ChannelInboundHandlerAdapter {
 
     private final PeerProtection protection;
     private final PeerRejectionLog rejectionLog;
-    private final PendingPeerHandshakes pendingHandshakes = new PendingPeerHandshakes(PENDING_HANDSHAKES_MAX);
+    private final PendingPeerHandshakes pendingHandshakes =
+            new PendingPeerHandshakes(PENDING_HANDSHAKES_MAX);
 
     SecretHandshakeInitializer(PeerProtection protection) {
         this.protection = protection;
@@ -25,7 +26,12 @@ final class SecretHandshakeInitializer extends ChannelInboundHandlerAdapter {
         var accepted = (Channel) message;
         pendingHandshakes.add(accepted);
         var pendingWrites = new PendingWritesHandler();
-        var handshake = new ServerSecretHandshake(protection, rejectionLog, pendingWrites, () -> pendingHandshakes.remove(accepted));
+        var handshake =
+                new ServerSecretHandshake(
+                        protection,
+                        rejectionLog,
+                        pendingWrites,
+                        () -> pendingHandshakes.remove(accepted));
         accepted.pipeline().addLast(handshake, pendingWrites);
         ctx.fireChannelRead(message);
     }

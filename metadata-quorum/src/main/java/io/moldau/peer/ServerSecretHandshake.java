@@ -19,7 +19,11 @@ final class ServerSecretHandshake extends SecretHandshake {
     private final PendingWritesHandler pendingWrites;
     private byte @Nullable [] peerNonce;
 
-    ServerSecretHandshake(PeerProtection protection, PeerRejectionLog rejectionLog, PendingWritesHandler pendingWrites, Runnable onComplete) {
+    ServerSecretHandshake(
+            PeerProtection protection,
+            PeerRejectionLog rejectionLog,
+            PendingWritesHandler pendingWrites,
+            Runnable onComplete) {
         super(protection.secret().orElseThrow(), onComplete);
         this.protection = protection;
         this.rejectionLog = rejectionLog;
@@ -58,7 +62,8 @@ final class ServerSecretHandshake extends SecretHandshake {
             send(ctx, Unpooled.buffer(1 + serverProof.length).writeByte(1).writeBytes(serverProof));
             accept(ctx);
         } else {
-            rejectionLog.logInbound(PeerRejectionLog.Kind.SECRET_MISMATCH, ctx.channel().remoteAddress());
+            rejectionLog.logInbound(
+                    PeerRejectionLog.Kind.SECRET_MISMATCH, ctx.channel().remoteAddress());
             reject(ctx, in, Unpooled.wrappedBuffer(new byte[1]));
         }
     }

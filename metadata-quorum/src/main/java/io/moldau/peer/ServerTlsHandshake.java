@@ -33,7 +33,10 @@ final class ServerTlsHandshake {
 
     /// @param onAccepted runs when the connection has been accepted
     ServerTlsHandshake(
-            Channel channel, PeerProtection protection, PeerRejectionLog rejectionLog, Runnable onAccepted) {
+            Channel channel,
+            PeerProtection protection,
+            PeerRejectionLog rejectionLog,
+            Runnable onAccepted) {
         this.channel = channel;
         this.from = (InetSocketAddress) channel.remoteAddress();
         this.engines = protection.tls().orElseThrow();

@@ -13,7 +13,8 @@ final class TlsHandshakeInitializer extends ChannelInboundHandlerAdapter {
 
     private final PeerProtection protection;
     private final PeerRejectionLog rejectionLog;
-    private final PendingPeerHandshakes pendingHandshakes = new PendingPeerHandshakes(PENDING_HANDSHAKES_MAX);
+    private final PendingPeerHandshakes pendingHandshakes =
+            new PendingPeerHandshakes(PENDING_HANDSHAKES_MAX);
 
     TlsHandshakeInitializer(PeerProtection protection) {
         this.protection = protection;
@@ -25,7 +26,12 @@ final class TlsHandshakeInitializer extends ChannelInboundHandlerAdapter {
         var accepted = (Channel) message;
         pendingHandshakes.add(accepted);
         accepted.closeFuture().addListener(_ -> pendingHandshakes.remove(accepted));
-        new ServerTlsHandshake(accepted, protection, rejectionLog, () -> pendingHandshakes.remove(accepted)).install();
+        new ServerTlsHandshake(
+                        accepted,
+                        protection,
+                        rejectionLog,
+                        () -> pendingHandshakes.remove(accepted))
+                .install();
         ctx.fireChannelRead(message);
     }
 }

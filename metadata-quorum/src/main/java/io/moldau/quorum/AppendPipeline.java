@@ -62,7 +62,7 @@ final class AppendPipeline implements RaftLink.AppendReplies {
 
     /// @param last the last entry in the follower's log
     /// @param onEnd runs once, after the follower's next index has been reset to where replication
-    ///     resumes
+    ///   resumes
     AppendPipeline(LogAppender appender, TermIndex last, Runnable onEnd) {
         this.appender = appender;
         this.follower = appender.getFollower();
@@ -95,7 +95,8 @@ final class AppendPipeline implements RaftLink.AppendReplies {
 
     /// Returns true if the oldest in-flight append has had no response for `ms`.
     boolean isStuckFor(long ms) {
-        return inFlightCount > 0 && System.nanoTime() - oldestNanos > TimeUnit.MILLISECONDS.toNanos(ms);
+        return inFlightCount > 0
+                && System.nanoTime() - oldestNanos > TimeUnit.MILLISECONDS.toNanos(ms);
     }
 
     @Override
@@ -143,7 +144,10 @@ final class AppendPipeline implements RaftLink.AppendReplies {
                 sendCommitIndex(stream);
             }
         } catch (RaftLogIOException | RuntimeException failed) {
-            LogAppender.LOG.info("{}: pipeline failed, falling back to single appends: {}", appender, failed.toString());
+            LogAppender.LOG.info(
+                    "{}: pipeline failed, falling back to single appends: {}",
+                    appender,
+                    failed.toString());
             broken = true;
         }
         if (broken) {

@@ -23,7 +23,7 @@ final class AppliedBatches {
     /// Records a committed batch if it is the submitter's next one.
     ///
     /// @return false if the batch must be skipped: it is a duplicate, or an earlier batch is
-    ///     missing and the submitter will resend both
+    ///   missing and the submitter will resend both
     boolean tryAdvance(long submitter, long sequence) {
         if (sequence != lastSequence(submitter) + 1) {
             return false;

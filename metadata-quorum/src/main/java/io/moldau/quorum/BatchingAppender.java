@@ -174,7 +174,8 @@ final class BatchingAppender implements EntryAppender {
         lastNanos = System.nanoTime() - sent.startNanos();
     }
 
-    private void completeBatches(List<Waiting> group, @Nullable Long index, @Nullable Throwable failure) {
+    private void completeBatches(
+            List<Waiting> group, @Nullable Long index, @Nullable Throwable failure) {
         synchronized (this) {
             commitMarkerDue = failure == null && !group.isEmpty();
         }
@@ -222,7 +223,9 @@ final class BatchingAppender implements EntryAppender {
         expired.forEach(sent ->
                 sent.result()
                         .completeExceptionally(
-                                new QuorumUnavailableException("timed out waiting for a majority to acknowledge the entry")));
+                                new QuorumUnavailableException(
+                                        "timed out waiting for a majority to acknowledge the"
+                                                + " entry")));
         if (idleNow) {
             appendCommitMarker();
         }

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 final class CommandCoalescer {
     private CommandCoalescer() {}
 
-    /// Returns the submissions in the same order, with each run of consecutive [AlterPartition] commands
-    /// replaced by one [AlterPartitionBatch].
+    /// Returns the submissions in the same order, with each run of consecutive [AlterPartition]
+    /// commands replaced by one [AlterPartitionBatch].
     static List<Submission> coalesce(List<Submission> waiting) {
         var coalesced = new ArrayList<Submission>();
         int next = 0;
@@ -47,7 +47,8 @@ final class CommandCoalescer {
     private static Submission combine(List<Submission> run) {
         var byTopic = new ArrayList<>(run);
         byTopic.sort(Comparator.comparing(submission -> change(submission).topicId()));
-        var command = new AlterPartitionBatch(byTopic.stream().map(CommandCoalescer::change).toList());
+        var command =
+                new AlterPartitionBatch(byTopic.stream().map(CommandCoalescer::change).toList());
         var result = new CompletableFuture<Outcome>();
         var _ = result.whenComplete((outcome, failure) -> completeEach(byTopic, outcome, failure));
         return new Submission(
@@ -62,7 +63,10 @@ final class CommandCoalescer {
                 future.complete(outcomes.get(i));
             } else {
                 future.completeExceptionally(
-                        failure == null ? new IllegalStateException("the combined command has no outcome per change") : failure);
+                        failure == null
+                                ? new IllegalStateException(
+                                        "the combined command has no outcome per change")
+                                : failure);
             }
         }
     }

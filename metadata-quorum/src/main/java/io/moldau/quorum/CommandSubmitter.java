@@ -70,7 +70,8 @@ final class CommandSubmitter {
     private boolean resendNeeded;
     private long resumeNanos = System.nanoTime();
 
-    /// @param leaderAppender returns the appender for the leader's log, or `null` while there is no leader
+    /// @param leaderAppender returns the appender for the leader's log, or `null` while there is no
+    ///   leader
     /// @param featureLevel returns the finalized feature level
     CommandSubmitter(Supplier<@Nullable EntryAppender> leaderAppender, IntSupplier featureLevel) {
         this.leaderAppender = leaderAppender;
@@ -197,7 +198,8 @@ final class CommandSubmitter {
         int bytes = 0;
         for (var next = waiting.peek(); next != null; next = waiting.peek()) {
             bytes += next.bytes();
-            if (!submissions.isEmpty() && (bytes > MAX_BATCH_BYTES || submissions.size() == MAX_COMMANDS)) {
+            if (!submissions.isEmpty()
+                    && (bytes > MAX_BATCH_BYTES || submissions.size() == MAX_COMMANDS)) {
                 break;
             }
             submissions.add(next);
@@ -216,7 +218,8 @@ final class CommandSubmitter {
             batch.setResponse(response);
         }
         if (alreadyApplied) {
-            response.complete(ALREADY_APPLIED); // The batch was applied before the append call returned.
+            response.complete(
+                    ALREADY_APPLIED); // The batch was applied before the append call returned.
         }
         var _ =
                 response.whenComplete((_, failure) -> {
@@ -320,7 +323,8 @@ final class CommandSubmitter {
         inSnapshot.forEach(batch ->
                 batch.fail(
                         new QuorumUnavailableException(
-                                "the change was applied while this node was lagging, so its outcome is unknown")));
+                                "the change was applied while this node was lagging, so its outcome"
+                                        + " is unknown")));
         pump();
     }
 
@@ -364,7 +368,8 @@ final class CommandSubmitter {
                 waiting.remove();
             }
         }
-        timedOut.forEach(batch -> batch.failResponse(new QuorumUnavailableException("the append timed out")));
+        timedOut.forEach(batch ->
+                batch.failResponse(new QuorumUnavailableException("the append timed out")));
         expired.forEach(submission ->
                 submission.fail(
                         new QuorumUnavailableException(

@@ -22,8 +22,8 @@ final class CommitIndexNotifier {
     private @Nullable AppendEntriesRequestProto lastAppend;
     private long sentCommitIndex = -1;
 
-    /// @param sendOnStream sends the commit index on the follower's append stream; returns false if there
-    ///     is no stream
+    /// @param sendOnStream sends the commit index on the follower's append stream; returns false if
+    ///   there is no stream
     CommitIndexNotifier(LogAppender appender, BooleanSupplier sendOnStream) {
         this.appender = appender;
         this.sendOnStream = sendOnStream;
@@ -36,7 +36,7 @@ final class CommitIndexNotifier {
     /// Handles the follower's response to an append.
     ///
     /// @return the commit notification to send now; empty if the next append will carry the commit
-    ///     index
+    ///   index
     synchronized Optional<AppendEntriesRequestProto> onAppended(
             AppendEntriesRequestProto request, AppendEntriesReplyProto reply) {
         if (reply.getResult() != AppendResult.SUCCESS || request.getEntriesCount() == 0) {
@@ -55,7 +55,9 @@ final class CommitIndexNotifier {
     }
 
     private synchronized Optional<AppendEntriesRequestProto> afterLastAppend() {
-        return lastAppend == null || !appender.isRunning() ? Optional.empty() : notification(lastAppend);
+        return lastAppend == null || !appender.isRunning()
+                ? Optional.empty()
+                : notification(lastAppend);
     }
 
     private Optional<AppendEntriesRequestProto> notification(AppendEntriesRequestProto append) {

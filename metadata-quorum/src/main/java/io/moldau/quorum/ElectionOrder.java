@@ -68,7 +68,8 @@ final class ElectionOrder {
             Map<Integer, Long> logEnds) {
         int id = PeerIds.nodeId(voter);
         try {
-            return fetchStatus.apply(voter)
+            return fetchStatus
+                    .apply(voter)
                     .handle((status, _) -> {
                         Optional.ofNullable(status)
                                 .flatMap(known -> ownLogEnd(id, known))

@@ -41,8 +41,13 @@ final class LeadershipNotifier {
     private void notifyListeners(List<QuorumLeaderListener> targets, LeaderInfo info) {
         for (var listener : targets) {
             lastNotification =
-                    lastNotification.thenRunAsync(
-                                    () -> listener.onLeaderChanged(info.term(), info.leader(), info.isLocalLeader()),
+                    lastNotification
+                            .thenRunAsync(
+                                    () ->
+                                            listener.onLeaderChanged(
+                                                    info.term(),
+                                                    info.leader(),
+                                                    info.isLocalLeader()),
                                     EXECUTOR)
                             .exceptionally(failure -> {
                                 LOGGER.atError()

@@ -42,8 +42,10 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
     private final AppliedIndex applied = new AppliedIndex();
     private final LeadershipNotifier leadership = new LeadershipNotifier();
     private final RaftLink link = new RaftLink();
-    private final CommandSubmitter submitter = new CommandSubmitter(this::leaderAppender, () -> image().featureLevel());
-    private final PeerAddressRegistry addresses = new PeerAddressRegistry(this::registeredAddress, this::nodeEpoch);
+    private final CommandSubmitter submitter =
+            new CommandSubmitter(this::leaderAppender, () -> image().featureLevel());
+    private final PeerAddressRegistry addresses =
+            new PeerAddressRegistry(this::registeredAddress, this::nodeEpoch);
     private final QuorumRuntime runtime;
     private final QuorumMembership membership;
     private volatile @Nullable QuorumPeerServices peers;
@@ -71,7 +73,7 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
     /// started concurrently.
     ///
     /// @throws QuorumStartException if the data cannot be used or the thread was interrupted; the
-    ///     message gives the cause and the remedy
+    ///   message gives the cause and the remedy
     public static MetadataQuorum start(QuorumConfig config) {
         return QuorumStartup.start(config);
     }
@@ -79,7 +81,8 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
     /// Starts Ratis, after which this node participates in the quorum.
     void open() throws IOException {
         var context =
-                new StateMachineContext(published, failure, submitter, applied, leadership, runtime);
+                new StateMachineContext(
+                        published, failure, submitter, applied, leadership, runtime);
         if (config.server() != null && config.channels() != null) {
             openTo(config.server(), config.channels());
         }
@@ -239,14 +242,16 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
         QuorumElections.force(runtime.node(), failedLeaderId);
     }
 
-    /// Fetches the log end offsets of the other voters. Completes within [ElectionOrder#STATUS_TIMEOUT_MS] with
-    /// the milliseconds that this node must wait before it starts an election to replace the failed
-    /// leader, or with an empty value if this node is not a voter.
+    /// Fetches the log end offsets of the other voters. Completes within
+    /// [ElectionOrder#STATUS_TIMEOUT_MS] with the milliseconds that this node must wait before it
+    /// starts an election to replace the failed leader, or with an empty value if this node is not
+    /// a voter.
     public CompletableFuture<OptionalLong> electionDelayMs(int failedLeaderId) {
         var services = peers;
         return services == null
                 ? CompletableFuture.completedFuture(OptionalLong.empty())
-                : ElectionOrder.delayMs(runtime.node().division(), failedLeaderId, services::fetchStatus);
+                : ElectionOrder.delayMs(
+                        runtime.node().division(), failedLeaderId, services::fetchStatus);
     }
 
     /// Transfers leadership to another live voter before this node shuts down, if this node is the

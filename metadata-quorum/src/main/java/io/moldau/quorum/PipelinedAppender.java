@@ -263,7 +263,8 @@ final class PipelinedAppender extends LogAppenderBase {
         } catch (InterruptedIOException interrupted) {
             throw interrupted;
         } catch (IOException | RuntimeException failed) {
-            onUnreachable(failed instanceof IOException ioFailure ? ioFailure : new IOException(failed));
+            onUnreachable(
+                    failed instanceof IOException ioFailure ? ioFailure : new IOException(failed));
             return;
         }
         if (reply == null) {

@@ -26,7 +26,9 @@ final class PrivateDirectory {
             LOGGER.atWarn()
                     .addKeyValue("directory", directory)
                     .addKeyValue("reason", denied.getMessage())
-                    .log("cannot restrict the directory's permissions, so other local users may read credentials: run chmod 700");
+                    .log(
+                            "cannot restrict the directory's permissions, so other local users may"
+                                    + " read credentials: run chmod 700");
         }
     }
 }

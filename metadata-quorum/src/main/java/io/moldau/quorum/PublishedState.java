@@ -64,7 +64,8 @@ final class PublishedState {
 
     /// During shutdown a listener's executor stops before the quorum does. Its rejection must not
     /// fail the apply thread.
-    private static void notifyListener(ImageListener listener, ClusterImage before, ClusterImage next) {
+    private static void notifyListener(
+            ImageListener listener, ClusterImage before, ClusterImage next) {
         try {
             listener.onImageChanged(before, next);
         } catch (RejectedExecutionException rejected) {

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param dir the quorum's directory; created if it is missing
 /// @param group the initial membership. It applies at the first start; later starts only check the
-///     cluster id, because the quorum then stores its own membership
+///   cluster id, because the quorum then stores its own membership
 /// @param server this node's inter-node port; `null` for a single node, which may open it later,
-///     see [MetadataQuorum#openTo]
+///   see [MetadataQuorum#openTo]
 /// @param channels the connections to other nodes; `null` exactly when `server` is
 /// @param address the advertised address of `server`; `null` if the other nodes already know it
 /// @param snapshotThreshold the number of entries between two snapshots
@@ -74,13 +74,15 @@ public record QuorumConfig(
     /// Adds the inter-node port. The caller owns the server and the channels and closes them after
     /// the quorum.
     public QuorumConfig withPeers(PeerServer newServer, PeerChannels newChannels) {
-        return new QuorumConfig(dir, nodeId, group, newServer, newChannels, address, snapshotThreshold);
+        return new QuorumConfig(
+                dir, nodeId, group, newServer, newChannels, address, snapshotThreshold);
     }
 
     /// Adds the advertised address, so that other nodes find this one after it restarts at a new
     /// address.
     public QuorumConfig withAddress(PeerAddress newAddress) {
-        return new QuorumConfig(dir, nodeId, group, server, channels, newAddress, snapshotThreshold);
+        return new QuorumConfig(
+                dir, nodeId, group, server, channels, newAddress, snapshotThreshold);
     }
 
     public QuorumConfig withSnapshotThreshold(int entries) {

@@ -49,7 +49,8 @@ final class QuorumDirectory implements AutoCloseable {
     private final FileLock lock;
     private final RaftStorageSync storageSync;
 
-    private QuorumDirectory(Path group, QuorumIdentity identity, FileChannel lockFile, FileLock lock) {
+    private QuorumDirectory(
+            Path group, QuorumIdentity identity, FileChannel lockFile, FileLock lock) {
         this.group = group;
         this.identity = identity;
         this.lockFile = lockFile;
@@ -58,7 +59,7 @@ final class QuorumDirectory implements AutoCloseable {
     }
 
     /// @throws QuorumStartException if the directory is in use, belongs to another cluster or is
-    ///     corrupt
+    ///   corrupt
     static QuorumDirectory open(QuorumConfig config) throws IOException {
         DurableFiles.createDirectories(config.dir());
         var lockFile =
@@ -70,7 +71,8 @@ final class QuorumDirectory implements AutoCloseable {
         if (lock == null) {
             lockFile.close();
             throw new QuorumStartException(
-                    ("The directory %s is in use by another process: stop that process, or configure another directory for this node.")
+                    ("The directory %s is in use by another process: stop that process, or"
+                                    + " configure another directory for this node.")
                             .formatted(config.dir()));
         }
         try {
@@ -122,7 +124,8 @@ final class QuorumDirectory implements AutoCloseable {
 
     /// Persists the current members, so that this node does not start as a single-node quorum if
     /// Ratis's own copy is lost.
-    void persistMembers(List<QuorumMember> voters, List<QuorumMember> observers) throws IOException {
+    void persistMembers(List<QuorumMember> voters, List<QuorumMember> observers)
+            throws IOException {
         boolean alone = voters.size() == 1 && observers.isEmpty() && identity.voters().isEmpty();
         var updated = identity.withMembers(voters, observers);
         if (!alone && !updated.equals(identity)) {
@@ -244,7 +247,9 @@ final class QuorumDirectory implements AutoCloseable {
         var first = segments().stream().mapToLong(Segment::start).min();
         if (first.isPresent() && first.getAsLong() > snapshotIndex + 1) {
             throw new QuorumStartException(
-                    ("The metadata in %s has a gap: the last valid snapshot ends at %s and the log starts at %s. Restore the directory from a backup or from another node.")
+                    ("The metadata in %s has a gap: the last valid snapshot ends at %s and the log"
+                                    + " starts at %s. Restore the directory from a backup or from another"
+                                    + " node.")
                             .formatted(group, snapshotIndex, first.getAsLong()));
         }
     }

@@ -115,7 +115,8 @@ public record QuorumIdentity(
     }
 
     /// Returns a copy with the current members of the quorum.
-    QuorumIdentity withMembers(List<QuorumMember> currentVoters, List<QuorumMember> currentObservers) {
+    QuorumIdentity withMembers(
+            List<QuorumMember> currentVoters, List<QuorumMember> currentObservers) {
         return new QuorumIdentity(directoryId, clusterId, nodeId, currentVoters, currentObservers);
     }
 
@@ -127,12 +128,14 @@ public record QuorumIdentity(
         var expected = config.group().clusterId();
         if (expected != null && !expected.equals(clusterId)) {
             throw new QuorumStartException(
-                    ("The directory %s holds data of cluster %s, but this node belongs to cluster %s: configure the correct data directory, or an empty one.")
+                    ("The directory %s holds data of cluster %s, but this node belongs to cluster"
+                                    + " %s: configure the correct data directory, or an empty one.")
                             .formatted(config.dir(), clusterId, expected));
         }
         if (config.nodeId() != nodeId) {
             throw new QuorumStartException(
-                    ("The directory %s holds data of node %s, but this is node %s: set node.id to %s, or configure another data directory.")
+                    ("The directory %s holds data of node %s, but this is node %s: set node.id to"
+                                    + " %s, or configure another data directory.")
                             .formatted(config.dir(), nodeId, config.nodeId(), nodeId));
         }
     }
@@ -177,7 +180,7 @@ public record QuorumIdentity(
     }
 
     /// @return `null` if the file is missing or empty. It is empty if the power failed during its
-    ///     first write, in which case nothing else has been written
+    ///   first write, in which case nothing else has been written
     private static @Nullable QuorumIdentity read(Path file) throws IOException {
         if (!Files.exists(file)) {
             return null;
@@ -208,7 +211,10 @@ public record QuorumIdentity(
     private static List<QuorumMember> members(String text) {
         return text.isBlank()
                 ? List.of()
-                : Arrays.stream(text.split(",", -1)).map(String::strip).map(QuorumMember::parse).toList();
+                : Arrays.stream(text.split(",", -1))
+                        .map(String::strip)
+                        .map(QuorumMember::parse)
+                        .toList();
     }
 
     private static String value(Properties properties, String key) {

@@ -9,7 +9,7 @@ public interface QuorumLeaderListener {
     ///
     /// @param term the Raft term
     /// @param leaderNodeId -1 if this node knows of no leader
-    /// @param isLocalLeader true if this node is the leader and has applied all entries that earlier leaders
-    ///     committed
+    /// @param isLocalLeader true if this node is the leader and has applied all entries that
+    ///   earlier leaders committed
     void onLeaderChanged(long term, int leaderNodeId, boolean isLocalLeader);
 }

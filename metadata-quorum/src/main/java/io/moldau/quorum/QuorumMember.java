@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 /// A voter or observer of the quorum.
 ///
 /// @param directoryId identifies its metadata directory: a node that lost its disk rejoins as a
-///     different member
+///   different member
 /// @param address its address when it became a member; `null` if it started as a single node
-///     without an inter-node port. [MetadataQuorum#addressOf] returns the current address
+///   without an inter-node port. [MetadataQuorum#addressOf] returns the current address
 public record QuorumMember(int nodeId, Uuid directoryId, @Nullable PeerAddress address) {
     RaftPeerId peerId() {
         return PeerIds.of(nodeId, directoryId);

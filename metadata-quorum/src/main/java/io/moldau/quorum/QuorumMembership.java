@@ -101,7 +101,8 @@ public final class QuorumMembership {
 
     private QuorumMember member(RaftPeer peer) {
         var configured = QuorumMember.of(peer);
-        return new QuorumMember(configured.nodeId(), configured.directoryId(), addresses.find(peer.getId()));
+        return new QuorumMember(
+                configured.nodeId(), configured.directoryId(), addresses.find(peer.getId()));
     }
 
     /// Adds a node that has started in joining mode. It becomes an observer first, because only a
@@ -155,7 +156,10 @@ public final class QuorumMembership {
     private synchronized CompletableFuture<Void> change(UnaryOperator<Roles> edit) {
         // Switch threads: Ratis completes a change while it holds its locks, and waits for other
         // threads when it starts one.
-        var done = lastChange.handle((_, _) -> 0).thenComposeAsync(_ -> attempt(edit, ATTEMPTS), EXECUTOR);
+        var done =
+                lastChange
+                        .handle((_, _) -> 0)
+                        .thenComposeAsync(_ -> attempt(edit, ATTEMPTS), EXECUTOR);
         lastChange = done;
         return done;
     }
@@ -239,6 +243,7 @@ public final class QuorumMembership {
         return new io.moldau.quorum.NotLeaderException(
                 leader == null
                         ? "the metadata quorum has no leader"
-                        : "the metadata quorum leader is node %s".formatted(PeerIds.nodeId(leader)));
+                        : "the metadata quorum leader is node %s"
+                                .formatted(PeerIds.nodeId(leader)));
     }
 }

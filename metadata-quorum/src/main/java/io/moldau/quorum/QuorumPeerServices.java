@@ -110,7 +110,11 @@ final class QuorumPeerServices {
 
     private void appendForwarded(AppendRequest request, StreamObserver<AppendReply> replies) {
         if (!request.getClusterId().equals(clusterId)) {
-            reply(request, -1, "cluster id mismatch: this node belongs to cluster " + clusterId, replies);
+            reply(
+                    request,
+                    -1,
+                    "cluster id mismatch: this node belongs to cluster " + clusterId,
+                    replies);
             return;
         }
         var entry = UnsafeByteOperations.unsafeWrap(request.getEntry().asReadOnlyByteBuffer());

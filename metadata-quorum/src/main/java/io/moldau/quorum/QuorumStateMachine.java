@@ -212,7 +212,9 @@ final class QuorumStateMachine extends BaseStateMachine {
         var _ =
                 server.snapshotManagementAsync(request)
                         .exceptionally(failure -> {
-                            LOGGER.atWarn().setCause(failure).log("failed to take a metadata snapshot");
+                            LOGGER.atWarn()
+                                    .setCause(failure)
+                                    .log("failed to take a metadata snapshot");
                             return null;
                         });
     }

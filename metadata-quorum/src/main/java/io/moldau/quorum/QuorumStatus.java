@@ -17,7 +17,7 @@ public record QuorumStatus(
 
     /// @param logEndOffset the index after the replica's last entry
     /// @param lastFetchTimestampMs when the replica last responded to the leader; for the leader,
-    ///     the current time
+    ///   the current time
     /// @param lastCaughtUpTimestampMs when the replica was last caught up with the leader
     public record Replica(
             int id,

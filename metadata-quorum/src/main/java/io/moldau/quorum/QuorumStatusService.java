@@ -63,7 +63,9 @@ final class QuorumStatusService extends MembersGrpc.MembersImplBase {
         if (!request.getClusterId().equals(clusterId)) {
             replies.onError(
                     Status.PERMISSION_DENIED
-                            .withDescription("cluster id mismatch: this node belongs to cluster " + clusterId)
+                            .withDescription(
+                                    "cluster id mismatch: this node belongs to cluster "
+                                            + clusterId)
                             .asRuntimeException());
             return;
         }
@@ -85,7 +87,8 @@ final class QuorumStatusService extends MembersGrpc.MembersImplBase {
                 .setTerm(status.leaderEpoch())
                 .setCommittedIndex(status.highWatermark())
                 .addAllVoters(status.voters().stream().map(QuorumStatusService::write).toList())
-                .addAllObservers(status.observers().stream().map(QuorumStatusService::write).toList())
+                .addAllObservers(
+                        status.observers().stream().map(QuorumStatusService::write).toList())
                 .build();
     }
 

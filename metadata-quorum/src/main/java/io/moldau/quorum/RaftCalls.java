@@ -90,8 +90,10 @@ final class RaftCalls implements RaftLink.Calls {
 
     static final MethodDescriptor<AppendEntriesRequestProto, AppendEntriesReplyProto> APPENDS =
             MethodDescriptor.newBuilder(
-                            new RaftMessageMarshaller<>(AppendEntriesRequestProto.getDefaultInstance()),
-                            new RaftMessageMarshaller<>(AppendEntriesReplyProto.getDefaultInstance()))
+                            new RaftMessageMarshaller<>(
+                                    AppendEntriesRequestProto.getDefaultInstance()),
+                            new RaftMessageMarshaller<>(
+                                    AppendEntriesReplyProto.getDefaultInstance()))
                     .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
                     .setFullMethodName(MethodDescriptor.generateFullMethodName(STREAMS, "Appends"))
                     .build();
@@ -101,11 +103,14 @@ final class RaftCalls implements RaftLink.Calls {
     private final RaftLink link;
     private final ClientInterceptor addressHeader;
 
-    /// @param ownAddress this node's advertised address. It is sent with every call, so that the others
-    ///     learn the new address of a restarted node from its vote requests: the node cannot
-    ///     register until the leader reaches it
+    /// @param ownAddress this node's advertised address. It is sent with every call, so that the
+    ///   others learn the new address of a restarted node from its vote requests: the node cannot
+    ///   register until the leader reaches it
     RaftCalls(
-            PeerChannels channels, PeerAddressRegistry addresses, RaftLink link, @Nullable PeerAddress ownAddress) {
+            PeerChannels channels,
+            PeerAddressRegistry addresses,
+            RaftLink link,
+            @Nullable PeerAddress ownAddress) {
         this.channels = channels;
         this.addresses = addresses;
         this.link = link;
@@ -118,7 +123,8 @@ final class RaftCalls implements RaftLink.Calls {
 
     private static <Q extends MessageLite, A extends MessageLite> MethodDescriptor<Q, A> method(
             String name, Q request, A reply) {
-        return MethodDescriptor.newBuilder(new RaftMessageMarshaller<>(request), new RaftMessageMarshaller<>(reply))
+        return MethodDescriptor.newBuilder(
+                        new RaftMessageMarshaller<>(request), new RaftMessageMarshaller<>(reply))
                 .setType(MethodDescriptor.MethodType.UNARY)
                 .setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE, name))
                 .build();
@@ -169,7 +175,8 @@ final class RaftCalls implements RaftLink.Calls {
         }
     }
 
-    private void sendHeartbeat(AppendEntriesRequestProto request, AtomicBoolean heartbeatInFlight) throws IOException {
+    private void sendHeartbeat(AppendEntriesRequestProto request, AtomicBoolean heartbeatInFlight)
+            throws IOException {
         var heartbeat = request.toBuilder().clearEntries().build();
         var reply = append(heartbeat, HEARTBEAT_TIMEOUT_MS);
         reply.addListener(
@@ -203,8 +210,11 @@ final class RaftCalls implements RaftLink.Calls {
         try {
             var peerChannel = channels.to(addresses.of(follower));
             var options = CallOptions.DEFAULT.withExecutor(MoreExecutors.directExecutor());
-            var call = ClientInterceptors.intercept(peerChannel, addressHeader).newCall(APPENDS, options);
-            return new ClientAppendStream(ClientCalls.asyncBidiStreamingCall(call, new ResponseObserver(replies)));
+            var call =
+                    ClientInterceptors.intercept(peerChannel, addressHeader)
+                            .newCall(APPENDS, options);
+            return new ClientAppendStream(
+                    ClientCalls.asyncBidiStreamingCall(call, new ResponseObserver(replies)));
         } catch (RuntimeException failed) {
             throw new IOException(failed.getMessage(), failed);
         }
@@ -223,7 +233,8 @@ final class RaftCalls implements RaftLink.Calls {
         }
     }
 
-    private record ResponseObserver(AppendReplies replies) implements StreamObserver<AppendEntriesReplyProto> {
+    private record ResponseObserver(AppendReplies replies)
+            implements StreamObserver<AppendEntriesReplyProto> {
         @Override
         public void onNext(AppendEntriesReplyProto reply) {
             replies.onResponse(reply);
@@ -306,7 +317,9 @@ final class RaftCalls implements RaftLink.Calls {
     ServerServiceDefinition streams() {
         var service =
                 ServerServiceDefinition.builder(STREAMS)
-                        .addMethod(APPENDS, ServerCalls.asyncBidiStreamingCall(ServerAppendStream::new))
+                        .addMethod(
+                                APPENDS,
+                                ServerCalls.asyncBidiStreamingCall(ServerAppendStream::new))
                         .build();
         return ServerInterceptors.intercept(service, new SenderReader());
     }
@@ -403,7 +416,8 @@ final class RaftCalls implements RaftLink.Calls {
         A handle(RaftServerProtocol server) throws IOException;
     }
 
-    private <A> void respond(RaftRpcRequestProto header, StreamObserver<A> reply, Handler<A> handler) {
+    private <A> void respond(
+            RaftRpcRequestProto header, StreamObserver<A> reply, Handler<A> handler) {
         A response;
         try {
             response = handler.handle(targetServer(header));
@@ -437,9 +451,7 @@ final class RaftCalls implements RaftLink.Calls {
 
     private static void reject(StreamObserver<?> reply, Throwable error) {
         reply.onError(
-                Status.FAILED_PRECONDITION
-                        .withDescription(error.toString())
-                        .asRuntimeException());
+                Status.FAILED_PRECONDITION.withDescription(error.toString()).asRuntimeException());
     }
 
     /// Records the sender's address and returns the server that the call is addressed to.
@@ -458,7 +470,9 @@ final class RaftCalls implements RaftLink.Calls {
     /// same node with a new disk.
     private static void checkTarget(RaftPeerId self, ByteString targetId) throws IOException {
         if (!RaftPeerId.valueOf(targetId).equals(self)) {
-            throw new IOException("peer id mismatch: this is %s, not %s".formatted(self, RaftPeerId.valueOf(targetId)));
+            throw new IOException(
+                    "peer id mismatch: this is %s, not %s"
+                            .formatted(self, RaftPeerId.valueOf(targetId)));
         }
     }
 }

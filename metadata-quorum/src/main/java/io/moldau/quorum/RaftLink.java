@@ -138,7 +138,10 @@ final class RaftLink {
     void broadcastCommitIndex() {
         var attached = calls;
         if (attached != null) {
-            followers.values().forEach(notifier -> notifier.onCommitted().ifPresent(attached::sendCommitNotification));
+            followers
+                    .values()
+                    .forEach(notifier ->
+                            notifier.onCommitted().ifPresent(attached::sendCommitNotification));
         }
     }
 }

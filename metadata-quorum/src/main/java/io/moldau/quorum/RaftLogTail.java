@@ -22,10 +22,10 @@ import org.slf4j.LoggerFactory;
 /// ```
 ///
 /// An entry is acknowledged only after it has been synced, and each entry records the commit index
-/// at the time it was written, see [SubmissionBatch] (older logs have Ratis's metadata entries for this). An
-/// invalid entry and everything after it are therefore treated as unacknowledged and truncated,
-/// unless a later entry records the invalid one as committed. In that case the log is corrupt and
-/// startup fails.
+/// at the time it was written, see [SubmissionBatch] (older logs have Ratis's metadata entries for
+/// this). An invalid entry and everything after it are therefore treated as unacknowledged and
+/// truncated, unless a later entry records the invalid one as committed. In that case the log is
+/// corrupt and startup fails.
 final class RaftLogTail {
     private static final Logger LOGGER = LoggerFactory.getLogger(RaftLogTail.class);
     private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
@@ -68,7 +68,9 @@ final class RaftLogTail {
         LOGGER.atWarn()
                 .addKeyValue("file", file)
                 .addKeyValue("position", length)
-                .log("truncated a partial write at the end of the metadata log; it was never acknowledged");
+                .log(
+                        "truncated a partial write at the end of the metadata log; it was never"
+                                + " acknowledged");
         try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.truncate(length);
             channel.force(true);
@@ -108,7 +110,8 @@ final class RaftLogTail {
         }
         if (maxCommitIndexAfter(Math.max(end, 1)) > lastIndex) {
             throw new QuorumStartException(
-                    ("The metadata log %s is corrupt at byte %s, within acknowledged entries: restore the directory from a backup or from another node.")
+                    ("The metadata log %s is corrupt at byte %s, within acknowledged entries:"
+                                    + " restore the directory from a backup or from another node.")
                             .formatted(file, end));
         }
         return end;

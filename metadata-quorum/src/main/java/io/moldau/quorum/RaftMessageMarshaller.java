@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// marshaller does not accept.
 ///
 /// @param sample any message of the type
-record RaftMessageMarshaller<T extends MessageLite>(T sample) implements MethodDescriptor.Marshaller<T> {
+record RaftMessageMarshaller<T extends MessageLite>(T sample)
+        implements MethodDescriptor.Marshaller<T> {
     @Override
     public InputStream stream(T message) {
         return new MessageStream(message);

@@ -18,7 +18,8 @@ final class RatisThreads {
         for (var group : server.getGroupIds()) {
             var division = server.getDivision(group);
             if (division.getInfo().isListener()) {
-                named(division.getMemberId() + "-FollowerState").forEach(RatisThreads::interruptAndJoin);
+                named(division.getMemberId() + "-FollowerState")
+                        .forEach(RatisThreads::interruptAndJoin);
             }
         }
     }

@@ -46,7 +46,8 @@ final class SnapshotFiles {
     static SingleFileSnapshotInfo write(
             SnapshotContent content, TermIndex lastApplied, SimpleStateMachineStorage storage)
             throws IOException {
-        var target = storage.getSnapshotFile(lastApplied.getTerm(), lastApplied.getIndex()).toPath();
+        var target =
+                storage.getSnapshotFile(lastApplied.getTerm(), lastApplied.getIndex()).toPath();
         var temporary = target.resolveSibling(target.getFileName() + ".tmp");
         var md5 = writeTemporary(content, temporary);
         MD5FileUtil.saveMD5File(target.toFile(), md5);

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// The submitter id and sequence number let every node detect a duplicate batch, see
-/// [AppliedBatches]. Batches that reach the leader together share a log entry, see [BatchingAppender].
-/// Each entry records the commit index at the time it was written, for [RaftLogTail]. In the older
-/// format an entry is a single batch.
+/// [AppliedBatches]. Batches that reach the leader together share a log entry, see
+/// [BatchingAppender]. Each entry records the commit index at the time it was written, for
+/// [RaftLogTail]. In the older format an entry is a single batch.
 final class SubmissionBatch implements Message {
     static final int HEADER_BYTES = 16;
 

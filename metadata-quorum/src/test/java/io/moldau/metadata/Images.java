@@ -61,17 +61,20 @@ public final class Images {
     }
 
     /// Returns a command that changes the ISR to `members`, each with its current node epoch.
-    public static AlterPartition isr(Uuid topic, int partition, ClusterImage image, Integer... members) {
+    public static AlterPartition isr(
+            Uuid topic, int partition, ClusterImage image, Integer... members) {
         var current = Objects.requireNonNull(image.topic(topic)).partitions().get(partition);
         var isr = new ArrayList<IsrMember>();
         for (int id : members) {
             isr.add(new IsrMember(id, image.node(id) == null ? 0 : epoch(id, image)));
         }
-        return new AlterPartition(topic, partition, current.leaderEpoch(), current.partitionEpoch(), isr);
+        return new AlterPartition(
+                topic, partition, current.leaderEpoch(), current.partitionEpoch(), isr);
     }
 
     public static CreateTopic topic(String name, long number, int partitions, int replicas) {
-        return CreateTopic.withAutomaticPlacement(name, id(number), partitions, replicas, Map.of(), 1);
+        return CreateTopic.withAutomaticPlacement(
+                name, id(number), partitions, replicas, Map.of(), 1);
     }
 
     /// Returns a cluster of `nodes` unfenced nodes, numbered from 1.

@@ -122,7 +122,8 @@ class OffsetBlockTest {
         for (int i = 0; i < 100; i++) {
             long before = threads.getCurrentThreadAllocatedBytes();
             state.apply(CommandCodec.decode(Command.parseFrom(sent)));
-            minAllocatedBytes = Math.min(minAllocatedBytes, threads.getCurrentThreadAllocatedBytes() - before);
+            minAllocatedBytes =
+                    Math.min(minAllocatedBytes, threads.getCurrentThreadAllocatedBytes() - before);
         }
 
         assertThat(minAllocatedBytes).isLessThan(2_500);

@@ -55,7 +55,8 @@ class OffsetHistoryTest {
             commit("g", second * 1_000L, second);
         }
 
-        assertThat(historyOf("g")).containsExactly(entry(0, 0), entry(59_000, 59), entry(118_000, 118));
+        assertThat(historyOf("g"))
+                .containsExactly(entry(0, 0), entry(59_000, 59), entry(118_000, 118));
         assertThat(historyOf("h")).isEmpty();
     }
 
@@ -91,7 +92,10 @@ class OffsetHistoryTest {
         }
 
         long nowMs = week * MINUTE_MS;
-        var ages = historyOf("g").stream().map(entry -> (nowMs - entry.timestampMs()) / MINUTE_MS).toList();
+        var ages =
+                historyOf("g").stream()
+                        .map(entry -> (nowMs - entry.timestampMs()) / MINUTE_MS)
+                        .toList();
         assertThat(ages).hasSizeLessThanOrEqualTo(40);
         assertThat(ages.getFirst()).isEqualTo(week);
         for (int i = 1; i < ages.size(); i++) {
@@ -109,8 +113,12 @@ class OffsetHistoryTest {
 
         history.add("busy", OffsetBlock.of(new CommitOffsets("", 4, -1, List.of(), -1)));
 
-        assertThat(history.of("quiet")).extracting(OffsetHistoryEntry::timestampMs).containsExactly(2L);
-        assertThat(history.of("busy")).extracting(OffsetHistoryEntry::timestampMs).containsExactly(3L, 4L);
+        assertThat(history.of("quiet"))
+                .extracting(OffsetHistoryEntry::timestampMs)
+                .containsExactly(2L);
+        assertThat(history.of("busy"))
+                .extracting(OffsetHistoryEntry::timestampMs)
+                .containsExactly(3L, 4L);
     }
 
     @Test

@@ -37,7 +37,8 @@ class PeerSecretTest {
     private static final Optional<PeerSecret> SECRET = secret("the river under the bridge", true);
     private static final Optional<PeerSecret> OPTIONAL_SECRET =
             secret("the river under the bridge", false);
-    private static final Optional<PeerSecret> OTHER_SECRET = secret("another river, another town", true);
+    private static final Optional<PeerSecret> OTHER_SECRET =
+            secret("another river, another town", true);
     private static final Optional<PeerSecret> OPTIONAL_OTHER_SECRET =
             secret("another river, another town", false);
     private static final MethodDescriptor<AppendRequest, AppendReply> ECHO =
@@ -103,7 +104,10 @@ class PeerSecretTest {
     void acceptsTheCorrectSecretWithAndWithoutTls() throws Exception {
         var tls = Optional.of(PeerTestCertificates.createIn(temp.resolve("ours")));
 
-        assertThat(call(openChannels(Optional.empty(), SECRET), startServer(Optional.empty(), SECRET)))
+        assertThat(
+                        call(
+                                openChannels(Optional.empty(), SECRET),
+                                startServer(Optional.empty(), SECRET)))
                 .isEqualTo(Status.OK);
         assertThat(call(openChannels(tls, SECRET), startServer(tls, SECRET))).isEqualTo(Status.OK);
     }
@@ -120,7 +124,8 @@ class PeerSecretTest {
         assertThat(another.getCode()).isEqualTo(Status.Code.UNAVAILABLE);
         assertThat(PeerSecret.reason(another)).contains("cluster.secret does not match");
         assertThat(none.getCode()).isEqualTo(Status.Code.UNAVAILABLE);
-        assertThat(PeerSecret.reason(none)).contains("the node requires cluster.secret, but this node has none");
+        assertThat(PeerSecret.reason(none))
+                .contains("the node requires cluster.secret, but this node has none");
         assertThat(certified.getCode()).isEqualTo(Status.Code.UNAVAILABLE);
         assertThat(calls).hasValue(0);
     }
@@ -183,7 +188,9 @@ class PeerSecretTest {
                 socket.getOutputStream().write(payload.getBytes(StandardCharsets.ISO_8859_1));
                 socket.setSoTimeout(20_000);
 
-                var response = socket.getInputStream().readAllBytes(); // Returns when the server closes the connection.
+                var response =
+                        socket.getInputStream()
+                                .readAllBytes(); // Returns when the server closes the connection.
 
                 assertThat(response.length).isLessThan(200);
             }

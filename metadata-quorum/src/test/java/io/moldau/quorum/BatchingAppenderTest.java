@@ -17,7 +17,9 @@ class BatchingAppenderTest {
 
     private record Appended(ByteString entry, CompletableFuture<Long> result) {
         List<Long> sequences() {
-            return SubmissionBatch.parts(entry).stream().map(SubmissionBatch.Part::sequence).toList();
+            return SubmissionBatch.parts(entry).stream()
+                    .map(SubmissionBatch.Part::sequence)
+                    .toList();
         }
     }
 
@@ -34,7 +36,10 @@ class BatchingAppenderTest {
     }
 
     private CompletableFuture<Long> appendBatch(long sequence, int bytes) {
-        var batch = ByteBuffer.allocate(SubmissionBatch.HEADER_BYTES + bytes).putLong(7).putLong(sequence);
+        var batch =
+                ByteBuffer.allocate(SubmissionBatch.HEADER_BYTES + bytes)
+                        .putLong(7)
+                        .putLong(sequence);
         return appender.append(Message.valueOf(ByteString.copyFrom(batch.array())));
     }
 

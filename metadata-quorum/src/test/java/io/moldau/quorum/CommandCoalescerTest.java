@@ -65,7 +65,9 @@ class CommandCoalescerTest {
     void failsAllCombinedSubmissionsTogether() {
         var waiting = submissions(change(2, 0), change(1, 0));
 
-        CommandCoalescer.coalesce(waiting).getFirst().fail(new QuorumUnavailableException("no leader"));
+        CommandCoalescer.coalesce(waiting)
+                .getFirst()
+                .fail(new QuorumUnavailableException("no leader"));
 
         assertThat(waiting)
                 .extracting(submission -> submission.future().exceptionNow())

@@ -48,7 +48,8 @@ class CommandSubmitterTest {
         var random = new Random(seed);
         var submitter = new CommandSubmitter[1];
         EntryAppender faulty =
-                new BatchingAppender(entry -> append(entry, random, submitter[0]), () -> 0, () -> {});
+                new BatchingAppender(
+                        entry -> append(entry, random, submitter[0]), () -> 0, () -> {});
         submitter[0] = new CommandSubmitter(() -> faulty, () -> 1);
 
         var outcomes = new ArrayList<CompletableFuture<Outcome>>();
@@ -65,10 +66,12 @@ class CommandSubmitterTest {
         assertThat(applied).hasSize(COMMANDS).isSorted().doesNotHaveDuplicates();
     }
 
-    private CompletableFuture<Long> append(Message message, Random random, CommandSubmitter submitter) {
+    private CompletableFuture<Long> append(
+            Message message, Random random, CommandSubmitter submitter) {
         var entry = message.getContent();
         if (log.isShutdown()) {
-            return CompletableFuture.failedFuture(new QuorumUnavailableException("the log is shut down"));
+            return CompletableFuture.failedFuture(
+                    new QuorumUnavailableException("the log is shut down"));
         }
         return CompletableFuture.supplyAsync(
                 () -> {

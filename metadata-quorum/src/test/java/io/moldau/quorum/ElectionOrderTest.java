@@ -35,8 +35,12 @@ class ElectionOrderTest {
     /// offsets.
     @Test
     void twoVotersThatBothRankFirstStartAtDifferentTimes() {
-        long first = ElectionOrder.delayMs(1, REMAINING_VOTERS, Map.of(1, 8L, 2, 7L, 3, 7L)).orElseThrow();
-        long second = ElectionOrder.delayMs(2, REMAINING_VOTERS, Map.of(1, 7L, 2, 8L, 3, 7L)).orElseThrow();
+        long first =
+                ElectionOrder.delayMs(1, REMAINING_VOTERS, Map.of(1, 8L, 2, 7L, 3, 7L))
+                        .orElseThrow();
+        long second =
+                ElectionOrder.delayMs(2, REMAINING_VOTERS, Map.of(1, 7L, 2, 8L, 3, 7L))
+                        .orElseThrow();
 
         assertThat(second - first).isEqualTo(ElectionOrder.TIE_BREAK_MS);
     }

@@ -234,7 +234,8 @@ class MetadataQuorumTest {
     @Test
     void acceptsALargeCommandAndRejectsOneThatIsTooLarge() throws Exception {
         try (var quorum = MetadataQuorum.start(config)) {
-            assertThat(submitAndWait(quorum, group("large", 1_900_000))).isEqualTo(new Outcome.Done());
+            assertThat(submitAndWait(quorum, group("large", 1_900_000)))
+                    .isEqualTo(new Outcome.Done());
             assertThat(submitAndWait(quorum, group("too large", 2_100_000)))
                     .isInstanceOfSatisfying(
                             Rejected.class,

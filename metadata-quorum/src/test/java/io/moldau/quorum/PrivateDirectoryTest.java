@@ -21,7 +21,8 @@ class PrivateDirectoryTest {
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(directory)))
                     .isEqualTo("rwx------");
             Files.setPosixFilePermissions(
-                    directory, PosixFilePermissions.fromString("rwxr-xr-x")); // As older versions created it.
+                    directory,
+                    PosixFilePermissions.fromString("rwxr-xr-x")); // As older versions created it.
         }
     }
 }

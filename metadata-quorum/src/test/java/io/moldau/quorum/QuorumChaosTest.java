@@ -73,7 +73,9 @@ class QuorumChaosTest {
         /// backwards.
         private void assertOrder(MetadataQuorum quorum, long committed) {
             if (quorum.offsets().get("g", "t", node.id).offset() < committed) {
-                violation = "node %s reads an offset below its own commit %s".formatted(node.id, committed);
+                violation =
+                        "node %s reads an offset below its own commit %s"
+                                .formatted(node.id, committed);
             }
         }
 

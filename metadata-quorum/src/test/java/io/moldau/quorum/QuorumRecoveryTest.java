@@ -51,7 +51,8 @@ class QuorumRecoveryTest {
         }
     }
 
-    private static void submitAndWait(MetadataQuorum quorum, MetadataCommand command) throws Exception {
+    private static void submitAndWait(MetadataQuorum quorum, MetadataCommand command)
+            throws Exception {
         quorum.submit(command).get(30, TimeUnit.SECONDS);
     }
 

@@ -57,7 +57,8 @@ class QuorumStatusServiceTest {
         assertThat(caller.finalStatus.getCode()).isEqualTo(Status.Code.OK);
         assertThat(caller.responses)
                 .singleElement()
-                .satisfies(response -> assertThat(QuorumStatusService.read(response)).isEqualTo(STATUS));
+                .satisfies(response ->
+                        assertThat(QuorumStatusService.read(response)).isEqualTo(STATUS));
     }
 
     @Test

@@ -39,7 +39,8 @@ class SnapshotRecoveryTest {
     }
 
     private static boolean hasNoTemporaryFiles(Path directory) throws IOException {
-        return CrashFiles.files(directory).stream().noneMatch(file -> file.toString().endsWith(".tmp"));
+        return CrashFiles.files(directory).stream()
+                .noneMatch(file -> file.toString().endsWith(".tmp"));
     }
 
     private static List<Path> snapshots(Path directory) throws IOException {

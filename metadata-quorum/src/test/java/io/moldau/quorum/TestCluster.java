@@ -68,7 +68,9 @@ final class TestCluster implements AutoCloseable {
         QuorumMember member() {
             try {
                 return new QuorumMember(
-                        id, QuorumIdentity.readOrCreate(dir).directoryId(), new PeerAddress("127.0.0.1", port));
+                        id,
+                        QuorumIdentity.readOrCreate(dir).directoryId(),
+                        new PeerAddress("127.0.0.1", port));
             } catch (IOException failed) {
                 throw new UncheckedIOException("no identity", failed);
             }

@@ -34,7 +34,8 @@ class ThreeNodeControllerTest {
     private static final ControllerSettings SETTINGS = ControllerSettings.DEFAULTS;
 
     /// Well below the session timeout, so the controller must have detected the closed connection.
-    private static final Duration FAST_FAILOVER = Duration.ofMillis(SETTINGS.sessionTimeoutMs() - 500);
+    private static final Duration FAST_FAILOVER =
+            Duration.ofMillis(SETTINGS.sessionTimeoutMs() - 500);
 
     @TempDir Path temp;
 
@@ -71,7 +72,8 @@ class ThreeNodeControllerTest {
     }
 
     private void join(TestCluster.Node node, boolean clean) {
-        var controller = QuorumController.open(node.quorum(), node.id, node::channels, () -> SETTINGS);
+        var controller =
+                QuorumController.open(node.quorum(), node.id, node::channels, () -> SETTINGS);
         var service = new SessionService(controller, () -> node.quorum().image().clusterId());
         node.server().serve(service.bindService());
         var address = Objects.requireNonNull(node.member().address());

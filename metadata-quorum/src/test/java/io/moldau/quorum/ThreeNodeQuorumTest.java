@@ -155,11 +155,13 @@ class ThreeNodeQuorumTest {
 
             var delays =
                     cluster.running().stream()
-                            .map(each -> each.quorum().electionDelayMs(failed.id).join().orElseThrow())
+                            .map(each ->
+                                    each.quorum().electionDelayMs(failed.id).join().orElseThrow())
                             .toList();
 
             assertThat(delays)
-                    .containsExactly(0L, ElectionOrder.DELAY_PER_RANK_MS + ElectionOrder.TIE_BREAK_MS);
+                    .containsExactly(
+                            0L, ElectionOrder.DELAY_PER_RANK_MS + ElectionOrder.TIE_BREAK_MS);
         }
     }
 
@@ -201,7 +203,8 @@ class ThreeNodeQuorumTest {
             var leader = cluster.leader();
             var leaders = new LinkedBlockingQueue<Integer>();
             follower.quorum()
-                    .onLeaderChanged((_, nodeId, isLocalLeader) -> leaders.add(isLocalLeader ? -nodeId : nodeId));
+                    .onLeaderChanged((_, nodeId, isLocalLeader) ->
+                            leaders.add(isLocalLeader ? -nodeId : nodeId));
             await().atMost(TIMEOUT).until(() -> leaders.contains(leader.id));
 
             leader.kill();

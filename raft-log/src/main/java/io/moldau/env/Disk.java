@@ -18,7 +18,7 @@ public interface Disk {
     /// Opens a file for reading and writing. The caller closes it.
     ///
     /// @throws UncheckedIOException with a `NoSuchFileException` as its cause if the file is
-    ///     missing
+    ///   missing
     FileChannel open(Path file);
 
     /// Returns the names in a directory in no particular order, or an empty list if the directory

@@ -57,7 +57,8 @@ public final class Invariant {
     /// @param message describes the violation, with a `%s` for each argument
     /// @throws InvariantError if `condition` is false
     @FormatMethod
-    public static void check(boolean condition, String message, long first, long second, long third) {
+    public static void check(
+            boolean condition, String message, long first, long second, long third) {
         if (!condition) {
             throw violation(message, first, second, third);
         }

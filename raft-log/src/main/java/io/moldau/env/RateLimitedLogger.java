@@ -46,7 +46,9 @@ public final class RateLimitedLogger {
     public LoggingEventBuilder event(String kind) {
         long now = System.nanoTime();
         if (lastNanosByKind.size() >= KINDS_MAX) {
-            lastNanosByKind.values().removeIf(loggedNanos -> now - loggedNanos >= KIND_INTERVAL_NANOS);
+            lastNanosByKind
+                    .values()
+                    .removeIf(loggedNanos -> now - loggedNanos >= KIND_INTERVAL_NANOS);
         }
         if (lastNanosByKind.size() >= KINDS_MAX && !lastNanosByKind.containsKey(kind)) {
             return event();
@@ -55,7 +57,10 @@ public final class RateLimitedLogger {
                 lastNanosByKind.merge(
                                 kind,
                                 now,
-                                (loggedNanos, newNanos) -> newNanos - loggedNanos >= KIND_INTERVAL_NANOS ? newNanos : loggedNanos)
+                                (loggedNanos, newNanos) ->
+                                        newNanos - loggedNanos >= KIND_INTERVAL_NANOS
+                                                ? newNanos
+                                                : loggedNanos)
                         == now;
         return isDue ? emit() : suppress();
     }

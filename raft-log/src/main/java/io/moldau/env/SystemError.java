@@ -67,7 +67,8 @@ public enum SystemError {
                             ? file.getReason()
                             : cause.getMessage();
             if (text != null && cause instanceof IOException) {
-                var found = Arrays.stream(values()).filter(error -> error.matches(text)).findFirst();
+                var found =
+                        Arrays.stream(values()).filter(error -> error.matches(text)).findFirst();
                 if (found.isPresent()) {
                     return found;
                 }

@@ -35,7 +35,7 @@ public final class TextFile {
     /// Reads a properties file.
     ///
     /// @throws UnreadableTextException if a line cannot be decoded; the message names the line and
-    ///     the remedy
+    ///   the remedy
     /// @throws java.nio.file.NoSuchFileException if the file is missing
     public static Map<String, String> properties(Path file) throws IOException {
         var text = textOfProperties(file);

@@ -8,7 +8,7 @@ public sealed interface AppendResult {
     /// The records were written. They are readable but not yet durable.
     ///
     /// @param logAppendTimeMs the timestamp assigned to the records, or -1 if they keep the
-    ///     producer's timestamps
+    ///   producer's timestamps
     /// @param sizeBytes the number of bytes written, after any recompression
     record Appended(long baseOffset, long lastOffset, long logAppendTimeMs, int sizeBytes)
             implements AppendResult {}

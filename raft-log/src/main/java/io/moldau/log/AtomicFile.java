@@ -16,7 +16,7 @@ final class AtomicFile {
     /// Replaces the content of the file with `content`.
     ///
     /// @param durable whether to fsync. If false, a machine crash may leave the old content, the
-    ///     new content or an empty file, and the reader must handle all three.
+    ///   new content or an empty file, and the reader must handle all three.
     static void replace(Disk disk, Path file, ByteBuffer content, boolean durable) {
         var temporary = file.resolveSibling(file.getFileName() + ".tmp");
         disk.delete(temporary);

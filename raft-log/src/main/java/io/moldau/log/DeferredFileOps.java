@@ -36,8 +36,8 @@ final class DeferredFileOps {
     /// earlier.
     void schedule() {
         if (!tasks.isEmpty()) {
-            backgroundExecutor.execute(
-                    () -> Tasks.runSafely(this::runPending, LOGGER, "deferred file operation failed"));
+            backgroundExecutor.execute(() ->
+                    Tasks.runSafely(this::runPending, LOGGER, "deferred file operation failed"));
         }
     }
 

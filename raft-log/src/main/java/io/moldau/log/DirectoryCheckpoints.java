@@ -42,7 +42,11 @@ final class DirectoryCheckpoints {
                         disk,
                         root.resolve(OffsetCheckpoint.CLEANED),
                         log -> log.cleaning().cleanedUpTo());
-        dataLosses = new Checkpoint(disk, root.resolve(OffsetCheckpoint.DATA_LOSSES), PartitionLog::dataLossEndOffset);
+        dataLosses =
+                new Checkpoint(
+                        disk,
+                        root.resolve(OffsetCheckpoint.DATA_LOSSES),
+                        PartitionLog::dataLossEndOffset);
     }
 
     /// One checkpoint file, with the offsets loaded from it and those last written to it.
@@ -154,7 +158,7 @@ final class DirectoryCheckpoints {
     /// Writes all checkpoint files.
     ///
     /// @param durable whether to fsync the high watermarks as well, which is required after logs
-    ///     were deleted
+    ///   were deleted
     void write(Collection<PartitionLog> open, boolean durable) {
         writeIfAny(dataLosses, open); // First: lowered recovery points hide the loss.
         recoveryPoints.write(recoveryPoints.currentOffsets(open), true);

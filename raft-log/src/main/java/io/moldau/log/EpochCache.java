@@ -144,8 +144,8 @@ final class EpochCache {
     /// Like [#endOffsetFor], for clients, which cannot see records below the log start offset. An
     /// epoch that ended below it is reported as ending at it.
     ///
-    /// @param currentEpoch the current leader epoch, which starts at the log end offset until a record
-    ///     is written in it
+    /// @param currentEpoch the current leader epoch, which starts at the log end offset until a
+    ///   record is written in it
     EpochEnd visibleEndFor(int epoch, int currentEpoch, LogBounds bounds) {
         if (epoch == currentEpoch) {
             return new EpochEnd(epoch, bounds.endOffset());
@@ -206,7 +206,7 @@ final class EpochCache {
     /// Removes epochs later than `newest`, which can only result from corruption.
     ///
     /// @return the first offset whose epoch is suspect, either for that reason or because of
-    ///     inconsistencies found during a rebuild; -1 if there is none
+    ///   inconsistencies found during a rebuild; -1 if there is none
     long repair(int newest) {
         long from = startAfter(newest);
         if (from >= 0) {

@@ -117,7 +117,7 @@ final class FlushState {
     }
 
     /// @param epochsFile the leader epoch checkpoint to fsync with the records; null if it is
-    ///     already durable
+    ///   already durable
     Ticket begin(LogSegments segments, long endOffset, @Nullable Path epochsFile) {
         var files = new ArrayList<PooledFile>(1);
         for (int i = segments.count() - 1; i >= 0; i--) {
@@ -142,7 +142,8 @@ final class FlushState {
         inProgress = true;
         inFlightBytes = unflushedBytes;
         unflushedBytes = 0;
-        var ticket = new Ticket(this, files, endOffset, truncations, needsDirectorySync, epochsFile);
+        var ticket =
+                new Ticket(this, files, endOffset, truncations, needsDirectorySync, epochsFile);
         needsDirectorySync = false;
         return ticket;
     }

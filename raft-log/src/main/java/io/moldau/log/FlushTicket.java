@@ -10,6 +10,6 @@ public interface FlushTicket {
     /// Fsyncs the files. Blocks, so it should not run on the partition's shard thread.
     ///
     /// @throws java.io.UncheckedIOException if an fsync fails; none of the records may be
-    ///     considered durable
+    ///   considered durable
     void sync();
 }

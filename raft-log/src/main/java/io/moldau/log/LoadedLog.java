@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param clean whether all files and directory entries were already durable
 /// @param corruption the loss of flushed or committed records; null if there is none
 /// @param unreadable flushed records that are unreadable but still in the log; null if recovery
-///     found none
+///   found none
 record LoadedLog(
         TopicPartition partition,
         Uuid topicId,

@@ -128,7 +128,8 @@ final class LogAppender {
         BatchLayout.putOffsetAndEpoch(batch, batch.position(), baseOffset, leaderEpoch);
         long lastOffset = write(batch, leaderEpoch, maxTimestamp, nowMs);
         updateProducerState(states, batch, batch.position(), nowMs);
-        return new Appended(baseOffset, lastOffset, useLogAppendTime ? nowMs : -1, batch.remaining());
+        return new Appended(
+                baseOffset, lastOffset, useLogAppendTime ? nowMs : -1, batch.remaining());
     }
 
     /// See [PartitionLog#appendMarker].
@@ -189,7 +190,8 @@ final class LogAppender {
         int last = ProducerEntry.increment(first, BatchLayout.lastOffsetDelta(batch, at));
         short epoch = BatchLayout.producerEpoch(batch, at);
         var result =
-                states.check(producerId, epoch, first, last, BatchLayout.isTransactional(batch, at));
+                states.check(
+                        producerId, epoch, first, last, BatchLayout.isTransactional(batch, at));
         if (!(result instanceof Duplicate duplicate)) {
             return result;
         }
@@ -230,7 +232,8 @@ final class LogAppender {
             while (records.position() < limit) {
                 int at = records.position();
                 var reason =
-                        ReplicaBatchValidator.validate(records, at, limit, bounds.endOffset(), leaderEpoch);
+                        ReplicaBatchValidator.validate(
+                                records, at, limit, bounds.endOffset(), leaderEpoch);
                 if (reason != null) {
                     return Rejected.of(Errors.CORRUPT_MESSAGE, reason);
                 }
@@ -262,7 +265,8 @@ final class LogAppender {
                             0,
                             from,
                             -1,
-                            "records have a leader epoch later than the leader's next batch (%s)".formatted(next)));
+                            "records have a leader epoch later than the leader's next batch (%s)"
+                                    .formatted(next)));
         }
     }
 

@@ -49,7 +49,8 @@ public final class LogDirectory implements AutoCloseable {
     private final Object[] partitionLocks = new Object[LOCK_STRIPES];
     private final AtomicLong bytesRecovered = new AtomicLong();
     private final Set<TopicPartition> abandoned = ConcurrentHashMap.newKeySet();
-    private final Map<TopicPartition, UncheckedIOException> syncFailures = new ConcurrentHashMap<>();
+    private final Map<TopicPartition, UncheckedIOException> syncFailures =
+            new ConcurrentHashMap<>();
     private final AtomicLong flushedBytes = new AtomicLong(); // Since the last checkpoint.
     private final Map<TopicPartition, DeferredFileOps> releasedLogOps = new ConcurrentHashMap<>();
     private volatile Executor backgroundExecutor = Runnable::run;
@@ -67,7 +68,8 @@ public final class LogDirectory implements AutoCloseable {
         this.cleanShutdown = disk.exists(root.resolve(CLEAN_SHUTDOWN));
         this.checkpoints = new DirectoryCheckpoints(disk, root);
         this.scrubPosition = ScrubPosition.read(disk, root);
-        this.partitionDirectories = new PartitionDirectories(root, disk, checkpoints, this::checkpoint);
+        this.partitionDirectories =
+                new PartitionDirectories(root, disk, checkpoints, this::checkpoint);
         this.context =
                 new LogContext(
                         disk,
@@ -86,7 +88,7 @@ public final class LogDirectory implements AutoCloseable {
     /// @param maxOpenFiles the maximum number of open segment files, excluding those being read
     /// @throws DirectoryInUseException if another process holds the lock
     /// @throws UncheckedIOException if the directory is unusable; the message gives the reason in
-    ///     one sentence
+    ///   one sentence
     public static LogDirectory open(Path root, Clock clock, int maxOpenFiles) {
         return open(root, Disk.system(), clock, maxOpenFiles);
     }
@@ -158,7 +160,7 @@ public final class LogDirectory implements AutoCloseable {
     /// A directory that belongs to another topic id with the same name is marked as stray.
     ///
     /// @throws UncheckedIOException if an I/O operation fails, or an earlier fsync of this log
-    ///     failed
+    ///   failed
     public PartitionLog openLog(TopicPartition partition, Uuid topicId, LogConfig config) {
         checkNoSyncFailure(partition);
         var log = logs.get(partition);
@@ -203,7 +205,11 @@ public final class LogDirectory implements AutoCloseable {
     ///
     /// @throws UncheckedIOException if an I/O operation fails
     public void preloadLog(TopicPartition partition, Uuid topicId, LogConfig config) {
-        preloadLog(partition, topicId, config, () -> partitionDirectories.hasTopicId(partition, topicId));
+        preloadLog(
+                partition,
+                topicId,
+                config,
+                () -> partitionDirectories.hasTopicId(partition, topicId));
     }
 
     /// Loads a log in advance, and creates it if it is missing.
@@ -222,7 +228,9 @@ public final class LogDirectory implements AutoCloseable {
     /// Estimates the bytes that [#openLog] must recover; 0 if the log is open or the last shutdown
     /// was clean.
     public long bytesToRecover(TopicPartition partition) {
-        return cleanShutdown || logs.containsKey(partition) ? 0 : partitionDirectories.unflushedBytes(partition);
+        return cleanShutdown || logs.containsKey(partition)
+                ? 0
+                : partitionDirectories.unflushedBytes(partition);
     }
 
     /// Returns the bytes recovered since startup, counted as in [#bytesToRecover].
@@ -257,7 +265,8 @@ public final class LogDirectory implements AutoCloseable {
     private void checkNoSyncFailure(TopicPartition partition) {
         var failure = syncFailures.get(partition);
         if (failure != null) {
-            SyncFailure.mark(disk, partitionDirectories.of(partition)); // The first attempt may have failed.
+            SyncFailure.mark(
+                    disk, partitionDirectories.of(partition)); // The first attempt may have failed.
             throw new UncheckedIOException(
                     "the log of %s failed to fsync and stays closed until the node restarts"
                             .formatted(partition),
@@ -279,7 +288,9 @@ public final class LogDirectory implements AutoCloseable {
     /// Like [#deleteLog], for a log that is not open.
     public void deleteClosedLog(TopicPartition partition) {
         checkClosed(partition);
-        fileDeleter.add(renameForDeletion(partition), clock.wallMs() + LogConfig.defaults().fileDeleteDelayMs());
+        fileDeleter.add(
+                renameForDeletion(partition),
+                clock.wallMs() + LogConfig.defaults().fileDeleteDelayMs());
     }
 
     /// Turns a log that is not open into a [StrayLog].
@@ -362,7 +373,8 @@ public final class LogDirectory implements AutoCloseable {
     /// was flushed since the last one that recovery would be slow, or the last one lists deleted
     /// logs, so that creating a log of the same name would have to wait for a new one.
     public boolean checkpointDue() {
-        return flushedBytes.get() >= FlushState.UNFLUSHED_BYTES_MAX || partitionDirectories.hasRemovedPartitions();
+        return flushedBytes.get() >= FlushState.UNFLUSHED_BYTES_MAX
+                || partitionDirectories.hasRemovedPartitions();
     }
 
     /// Writes only the high watermarks, without fsync. They may be stale or lost, because a replica
@@ -453,7 +465,9 @@ public final class LogDirectory implements AutoCloseable {
                 abandoned.isEmpty() && (cleanShutdown || logs.size() == partitions().size());
         try {
             clean &= closeLogs(closers);
-            syncFailures.keySet().forEach(name -> SyncFailure.mark(disk, partitionDirectories.of(name)));
+            syncFailures
+                    .keySet()
+                    .forEach(name -> SyncFailure.mark(disk, partitionDirectories.of(name)));
             checkpoint();
             if (clean) {
                 var marker = StandardCharsets.UTF_8.encode(CLEAN_SHUTDOWN_CONTENT);

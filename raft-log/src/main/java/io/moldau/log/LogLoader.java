@@ -39,13 +39,15 @@ final class LogLoader {
     private LogCorruption unreadable;
     private boolean syncFailed;
     private boolean recoveryPointIsLost;
-    private int firstTxnIndexToRebuild; // The first segment whose transaction index must be rebuilt.
+    private int
+            firstTxnIndexToRebuild; // The first segment whose transaction index must be rebuilt.
     private EpochValidator epochValidator;
     private boolean fullScan;
-    private long remainingSegmentBytes; // Bytes of the current segment not yet reported as recovered.
+    private long
+            remainingSegmentBytes; // Bytes of the current segment not yet reported as recovered.
 
     /// @param compacted whether the log was ever compacted, regardless of its current cleanup
-    ///     policy
+    ///   policy
     LogLoader(
             LogContext context,
             LogConfig config,
@@ -88,7 +90,8 @@ final class LogLoader {
             corruption = dataLossAt(end, flushed);
         }
         if (syncFailed) {
-            SyncFailure.rewriteUnflushed(context.disk(), directory, topicId, segments, flushed, epochs);
+            SyncFailure.rewriteUnflushed(
+                    context.disk(), directory, topicId, segments, flushed, epochs);
         }
         if (segments.isEmpty() && !clean) { // Drop epochs whose records were never written.
             epochs.truncateFromEnd(end);
@@ -99,8 +102,18 @@ final class LogLoader {
         }
         deferredOps.runPending();
         return new LoadedLog(
-                partition, topicId, directory, segments, epochs, producers, start, end, flushed,
-                corruption, unreadable, clean);
+                partition,
+                topicId,
+                directory,
+                segments,
+                epochs,
+                producers,
+                start,
+                end,
+                flushed,
+                corruption,
+                unreadable,
+                clean);
     }
 
     private void listFiles() {
@@ -120,7 +133,8 @@ final class LogLoader {
             syncFailed |= name.equals(SyncFailure.FILE);
             long base = SegmentNames.parse(name, SegmentNames.LOG);
             if (base >= 0) {
-                existingSegments.add(Segment.open(context.disk(), context.files(), directory, base, nowMs));
+                existingSegments.add(
+                        Segment.open(context.disk(), context.files(), directory, base, nowMs));
             }
             long snapshot = SegmentNames.parse(name, SegmentNames.SNAPSHOT);
             if (snapshot >= 0) {
@@ -161,9 +175,15 @@ final class LogLoader {
             long trusted = Math.min(flushed, end);
             unreadable =
                     TransactionIndexes.rebuild(
-                            segments, firstTxnIndexToRebuild, trusted, producers, context.clock().wallMs());
+                            segments,
+                            firstTxnIndexToRebuild,
+                            trusted,
+                            producers,
+                            context.clock().wallMs());
         }
-        if (snapshotsDeleted || firstTxnIndexToRebuild < segments.count()) { // A flush would not sync the directory.
+        if (snapshotsDeleted
+                || firstTxnIndexToRebuild
+                        < segments.count()) { // A flush would not sync the directory.
             context.disk().syncDirectory(directory);
         }
         return end;
@@ -215,12 +235,17 @@ final class LogLoader {
         return epochValidator.validate(batch);
     }
 
-    private static void logTruncated(Segment segment, SegmentRecovery.Result result, int segmentsDropped) {
+    private static void logTruncated(
+            Segment segment, SegmentRecovery.Result result, int segmentsDropped) {
         LOGGER.atWarn()
                 .addKeyValue("file", segment.file().path())
                 .addKeyValue("position", result.validBytes())
                 .addKeyValue("cutBytes", result.truncatedBytes())
-                .addKeyValue("reason", result.error() == null ? "the end of the segment is missing" : result.error())
+                .addKeyValue(
+                        "reason",
+                        result.error() == null
+                                ? "the end of the segment is missing"
+                                : result.error())
                 .addKeyValue("nextOffset", result.nextOffset())
                 .addKeyValue("segmentsDropped", segmentsDropped)
                 .log("truncated torn tail of segment");
@@ -239,7 +264,11 @@ final class LogLoader {
         var file = segments.isEmpty() ? directory : segments.last().file().path();
         int position = segments.isEmpty() ? 0 : segments.last().sizeBytes();
         return new LogCorruption(
-                file, position, end, -1, "flushed records below offset %s are missing".formatted(flushed));
+                file,
+                position,
+                end,
+                -1,
+                "flushed records below offset %s are missing".formatted(flushed));
     }
 
     /// Restarts the log, empty, at the log start offset, because no records at or after it
@@ -248,7 +277,9 @@ final class LogLoader {
         LOGGER.atWarn()
                 .addKeyValue("partition", partition)
                 .addKeyValue("logStartOffset", start)
-                .log("no records found after the log start offset; restarting the log at that offset");
+                .log(
+                        "no records found after the log start offset; restarting the log at that"
+                                + " offset");
         // Delete the snapshots first. If a crash preserved the deletion of the segments but not
         // theirs, the empty log would have stale producer state.
         producers.clear();

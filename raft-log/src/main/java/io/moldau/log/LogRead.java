@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /// The result of a read. The caller must release the slice.
 ///
 /// @param slice the batches starting with the one that contains `startOffset`, of which the last
-///     may be partial; null if there is nothing to read
+///   may be partial; null if there is nothing to read
 public record LogRead(
         @Nullable FileSlice slice, long startOffset, long logStartOffset, long logEndOffset) {
     LogRead with(FileSlice found) {

@@ -21,7 +21,11 @@ final class LogReader {
     ///
     /// @param scrubber validates the batches before they are returned, and handles missing records
     LogRead read(
-            LogRead emptyRead, long limit, int maxBytes, boolean atLeastOneBatch, LogScrubber scrubber) {
+            LogRead emptyRead,
+            long limit,
+            int maxBytes,
+            boolean atLeastOneBatch,
+            LogScrubber scrubber) {
         long offset = emptyRead.startOffset();
         long end = emptyRead.logEndOffset();
         for (int i = segments.floor(offset); offset < limit && i < segments.count(); i++) {
@@ -189,7 +193,8 @@ final class LogReader {
         }
         int first = Math.max(0, segments.floor(fromOffset));
         var found = segments.get(first).search().maxTimestampRecord(fromOffset);
-        long largestTimestamp = found.map(TimestampAndOffset::timestampMs).orElse(BatchLayout.NO_TIMESTAMP);
+        long largestTimestamp =
+                found.map(TimestampAndOffset::timestampMs).orElse(BatchLayout.NO_TIMESTAMP);
         Segment later = null;
         for (int i = first + 1; i < segments.count(); i++) {
             if (segments.get(i).maxTimestamp() > largestTimestamp) {

@@ -49,9 +49,11 @@ final class LogScrubber {
     private ScrubTicket begin(Segment segment, long end) {
         var snapshot = producers.snapshotAt(segment.baseOffset());
         var txnIndexCheck =
-                new TransactionIndexCheck(context.disk(), segment, end, snapshot, cleaning.mayHaveGaps());
+                new TransactionIndexCheck(
+                        context.disk(), segment, end, snapshot, cleaning.mayHaveGaps());
         var check = segment.check(end, epochs.rebuildIfCorrupt(segments).snapshot(), txnIndexCheck);
-        return new ScrubTicket(segment, withGapPolicy(check), txnIndexCheck, flushes.truncations(), end);
+        return new ScrubTicket(
+                segment, withGapPolicy(check), txnIndexCheck, flushes.truncations(), end);
     }
 
     /// See [PartitionLog#beginTailScrub].
@@ -123,9 +125,9 @@ final class LogScrubber {
     /// @param index the index of the segment
     /// @param offset the fetch offset
     /// @param isSearched whether the position was found by scanning headers. If so, the first batch
-    ///     is always validated, because a corrupt header can end the search for any later offset.
+    ///   is always validated, because a corrupt header can end the search for any later offset.
     /// @return how many of the `length` bytes may be returned, at least one batch; the next read
-    ///     reports any corruption after them
+    ///   reports any corruption after them
     /// @throws DamagedLogException if the first batch is corrupt
     int validBytes(int index, int position, int length, long offset, boolean isSearched) {
         boolean isFlushed = offset < flushes.recoveryPoint();
@@ -138,7 +140,10 @@ final class LogScrubber {
         var leaderEpochs = epochs.rebuildIfCorrupt(segments);
         var continuity =
                 new BatchContinuityCheck(
-                        offset, end, !cleaning.mayHaveGaps(), at -> leaderEpochs.epochOf(at).orElse(-1));
+                        offset,
+                        end,
+                        !cleaning.mayHaveGaps(),
+                        at -> leaderEpochs.epochOf(at).orElse(-1));
         var batches = segment.batchesFrom(position);
         long validEnd = position;
         String error = null;

@@ -15,7 +15,11 @@ final class LogSegments {
     private final DeferredFileOps deferredOps;
 
     /// @param existing sorted by base offset
-    LogSegments(LogContext context, Path directory, List<Segment> existing, DeferredFileOps deferredOps) {
+    LogSegments(
+            LogContext context,
+            Path directory,
+            List<Segment> existing,
+            DeferredFileOps deferredOps) {
         this.context = context;
         this.directory = directory;
         this.segments = new ArrayList<>(existing);
@@ -131,16 +135,20 @@ final class LogSegments {
     /// Renames the files of the segments and schedules their deletion for `dueMs`.
     void scheduleDeletion(List<Segment> toDelete, long dueMs) {
         for (var segment : toDelete) {
-            segment.files().renameForDeletion().forEach(file -> context.fileDeleter().add(file, dueMs));
+            segment.files()
+                    .renameForDeletion()
+                    .forEach(file -> context.fileDeleter().add(file, dueMs));
         }
-        var aborted = toDelete.stream().filter(segment -> segment.files().mayHaveAborted()).toList();
+        var aborted =
+                toDelete.stream().filter(segment -> segment.files().mayHaveAborted()).toList();
         if (!aborted.isEmpty()) {
             // Rename the transaction indexes last, between directory syncs. A crash must neither
             // restore the records without their index, which would expose aborted records, nor
             // leave the index to a new segment with the same name.
             context.disk().syncDirectory(directory);
             aborted.forEach(segment ->
-                    context.fileDeleter().add(segment.files().renameTransactionsForDeletion(), dueMs));
+                    context.fileDeleter()
+                            .add(segment.files().renameTransactionsForDeletion(), dueMs));
             context.disk().syncDirectory(directory);
         }
     }

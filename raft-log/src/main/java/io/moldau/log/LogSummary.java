@@ -12,7 +12,7 @@ import java.util.List;
 /// @param cleaning the current compaction plan
 /// @param cleanedUpTo the offset below which the log is compacted
 /// @param cleanableEnd the offset below which records are stable and flushed, and so may be
-///     compacted
+///   compacted
 public record LogSummary(
         List<Segment> segments,
         long segmentMs,
@@ -25,7 +25,7 @@ public record LogSummary(
     /// @param endOffset the base offset of the next segment, or the log end offset
     /// @param startedMs the timestamp of its first batch, or its creation time
     /// @param largestTimestampMs the largest record timestamp, or the last modification time if the
-    ///     records have none; -1 if the segment is empty
+    ///   records have none; -1 if the segment is empty
     public record Segment(
             long baseOffset,
             long endOffset,

@@ -32,7 +32,8 @@ public final class LogTransactions {
         long offset = read.startOffset();
         return read.slice() == null
                 ? List.of()
-                : TransactionIndexes.find(segments, offset, reader.upperBoundOffset(read, stableOffset));
+                : TransactionIndexes.find(
+                        segments, offset, reader.upperBoundOffset(read, stableOffset));
     }
 
     /// Returns the producer epoch of the producer's open transaction in this partition, or -1 if it

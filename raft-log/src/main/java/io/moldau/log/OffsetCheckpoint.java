@@ -37,9 +37,7 @@ final class OffsetCheckpoint {
         var offsets = new HashMap<TopicPartition, Long>();
         var lines = CheckpointFile.read(disk, file);
         if (lines.isEmpty() && disk.exists(file)) {
-            LOGGER.atWarn()
-                    .addKeyValue("file", file)
-                    .log("ignoring corrupt checkpoint file");
+            LOGGER.atWarn().addKeyValue("file", file).log("ignoring corrupt checkpoint file");
         }
         for (var line : lines.orElse(List.of())) {
             parse(line).ifPresent(entry -> offsets.put(entry.getKey(), entry.getValue()));

@@ -42,7 +42,8 @@ final class PartitionDirectories {
     private long syncedCount;
 
     /// @param checkpoint writes the checkpoints
-    PartitionDirectories(Path root, Disk disk, DirectoryCheckpoints checkpoints, Runnable checkpoint) {
+    PartitionDirectories(
+            Path root, Disk disk, DirectoryCheckpoints checkpoints, Runnable checkpoint) {
         this.root = root;
         this.disk = disk;
         this.checkpoints = checkpoints;
@@ -197,11 +198,14 @@ final class PartitionDirectories {
 
     /// Renames the partition's directory and returns the new path.
     ///
-    /// @param suffix a [PartitionDirectoryName] suffix, which marks the directory as deleted or stray
+    /// @param suffix a [PartitionDirectoryName] suffix, which marks the directory as deleted or
+    ///   stray
     Path rename(TopicPartition partition, String suffix) {
         checkpoints.remove(partition);
         removedSinceCheckpoint.add(partition);
-        var renamed = root.resolve(PartitionDirectoryName.withSuffix(partition, Uuid.randomUuid(), suffix));
+        var renamed =
+                root.resolve(
+                        PartitionDirectoryName.withSuffix(partition, Uuid.randomUuid(), suffix));
         disk.rename(of(partition), renamed);
         return renamed;
     }

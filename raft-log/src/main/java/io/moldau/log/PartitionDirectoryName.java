@@ -14,7 +14,8 @@ final class PartitionDirectoryName {
     private static final int NAME_MAX = 255;
     private static final Pattern LIVE = Pattern.compile("([a-zA-Z0-9._-]+)-([0-9]{1,9})");
 
-    /// Matches only names created by [#withSuffix]. Kafka's have 32 hexadecimal digits in the middle.
+    /// Matches only names created by [#withSuffix]. Kafka's have 32 hexadecimal digits in the
+    /// middle.
     private static final Pattern OWN_DELETED = Pattern.compile(".+\\.[A-Za-z0-9_]{22}" + DELETED);
 
     private static final Pattern ANY_SUFFIXED =

@@ -97,7 +97,7 @@ public final class PartitionLog {
     ///
     /// @param records a direct or heap buffer
     /// @param leaderEpoch the epoch of the current leader; never lower than that of the previous
-    ///     append
+    ///   append
     /// @throws UncheckedIOException if the write fails; nothing was appended
     public AppendResult append(ByteBuffer records, AppendMode mode, int leaderEpoch, long nowMs) {
         checkWritable();
@@ -126,7 +126,8 @@ public final class PartitionLog {
         long end = bounds.endOffset();
         checkInRange(offset);
         var emptyRead = new LogRead(null, offset, bounds.startOffset(), end);
-        return reader.read(emptyRead, Math.min(maxOffset, end), maxBytes, atLeastOneBatch, scrubber);
+        return reader.read(
+                emptyRead, Math.min(maxOffset, end), maxBytes, atLeastOneBatch, scrubber);
     }
 
     /// Reads at most `maxBytes` of whole batches from one segment, starting with the batch that
@@ -273,7 +274,7 @@ public final class PartitionLog {
     /// a violation of either rule is corruption in a field that the CRC does not cover.
     ///
     /// @return the corruption, starting at the first offset whose epoch is suspect; null if there
-    ///     is none
+    ///   is none
     public @Nullable LogCorruption repairEpochCache(int newest) {
         long from = epochs.rebuildIfCorrupt(segments).repair(newest);
         return from < 0 ? null : new LogCorruption(directory, 0, from, -1, "invalid leader epochs");
@@ -339,8 +340,8 @@ public final class PartitionLog {
         return maintenance.summary(nowMs, stableEnd, cleaning, recoveryPoint());
     }
 
-    /// Returns the offset to truncate to in order to remove `corruption`. Reads the batch headers of
-    /// the affected segment.
+    /// Returns the offset to truncate to in order to remove `corruption`. Reads the batch headers
+    /// of the affected segment.
     public long validEndBefore(LogCorruption corruption) {
         return scrubber.validEndBefore(corruption);
     }
@@ -488,7 +489,8 @@ public final class PartitionLog {
         }
         epochs.store();
         if (flushes.isInProgress()) {
-            epochs.rebuildIfCorrupt(segments).rewrite(); // Do not replace a corrupt file with an empty one.
+            epochs.rebuildIfCorrupt(segments)
+                    .rewrite(); // Do not replace a corrupt file with an empty one.
         }
         deferredOps().runPending();
         if (flushes.onClose(segments) || unflushedRecords() > 0 || epochs.isUnsynced()) {

@@ -32,7 +32,9 @@ final class PartitionMetadata {
     /// Returns the topic id, or [Uuid#ZERO_UUID] if the file is missing or corrupt.
     static Uuid read(Disk disk, Path directory) {
         var id = readTopicId(disk, directory.resolve(FILE));
-        return id.equals(Uuid.ZERO_UUID) ? readTopicId(disk, directory.resolve(SyncFailure.FILE)) : id;
+        return id.equals(Uuid.ZERO_UUID)
+                ? readTopicId(disk, directory.resolve(SyncFailure.FILE))
+                : id;
     }
 
     private static Uuid readTopicId(Disk disk, Path file) {

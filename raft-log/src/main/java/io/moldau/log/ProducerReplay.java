@@ -36,7 +36,8 @@ final class ProducerReplay {
     ///
     /// @param to the base offset of a segment, or the log end offset
     /// @throws DamagedLogException if the batches are corrupt
-    static void replay(LogSegments segments, long from, long to, ProducerStates states, long nowMs) {
+    static void replay(
+            LogSegments segments, long from, long to, ProducerStates states, long nowMs) {
         for (int i = Math.max(0, segments.floor(from)); i < segments.count(); i++) {
             var segment = segments.get(i);
             if (segment.baseOffset() >= to) {
@@ -64,11 +65,13 @@ final class ProducerReplay {
     private void checkOffsets(BatchScanner batch) {
         var error =
                 batch.baseOffset() < from
-                        ? "batch has base offset %s, expected at least %s".formatted(batch.baseOffset(), from)
+                        ? "batch has base offset %s, expected at least %s"
+                                .formatted(batch.baseOffset(), from)
                         : continuity.validateNext(batch.header(), batch.headerAt());
         if (error != null) {
             throw new CorruptLogException(
-                    new LogCorruption(segment.file().path(), batch.position(), confirmedEnd, -1, error));
+                    new LogCorruption(
+                            segment.file().path(), batch.position(), confirmedEnd, -1, error));
         }
         if (continuity.isConfirmed()) {
             confirmedEnd = continuity.nextOffset();

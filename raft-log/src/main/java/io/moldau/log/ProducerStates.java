@@ -58,7 +58,8 @@ final class ProducerStates {
         if (entry.currentTxnFirstOffset >= 0 && !transactional) {
             return Rejected.of(
                     Errors.INVALID_TXN_STATE,
-                    "producer %s sent a non-transactional batch while its transaction is open".formatted(producerId));
+                    "producer %s sent a non-transactional batch while its transaction is open"
+                            .formatted(producerId));
         }
         if (entry.acceptsAnySequence) {
             return null;
@@ -98,7 +99,8 @@ final class ProducerStates {
 
     /// Returns true if a batch directly continues the producer's previous one. Any other batch
     /// starts a new producer, epoch or transaction.
-    boolean continuesSequence(long producerId, short epoch, int firstSequence, boolean transactional) {
+    boolean continuesSequence(
+            long producerId, short epoch, int firstSequence, boolean transactional) {
         var entry = entries.get(producerId);
         return entry != null
                 && entry.epoch == epoch
@@ -127,7 +129,8 @@ final class ProducerStates {
 
     /// Updates the state for the marker at `offset`. Returns the aborted transaction, or null if
     /// the marker commits or the producer had no open transaction in this partition.
-    @Nullable AbortedTransaction completeTransaction(TxnEndMarker marker, long offset, long timestampMs, long nowMs) {
+    @Nullable AbortedTransaction completeTransaction(
+            TxnEndMarker marker, long offset, long timestampMs, long nowMs) {
         boolean unknown = !entries.containsKey(marker.producerId());
         var entry = entryOf(marker.producerId(), marker.producerEpoch(), nowMs);
         entry.acceptsAnySequence |= unknown;

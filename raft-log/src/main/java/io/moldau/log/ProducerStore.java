@@ -36,7 +36,11 @@ final class ProducerStore {
     private boolean onlyCopy;
 
     /// @param snapshotOffsets the offsets of the existing snapshot files
-    ProducerStore(Disk disk, Path directory, Collection<Long> snapshotOffsets, DeferredFileOps deferredOps) {
+    ProducerStore(
+            Disk disk,
+            Path directory,
+            Collection<Long> snapshotOffsets,
+            DeferredFileOps deferredOps) {
         this.disk = disk;
         this.directory = directory;
         this.snapshots = new TreeSet<>(snapshotOffsets);
@@ -102,7 +106,9 @@ final class ProducerStore {
                 entries.get().forEach(entry -> into.restore(entry, nowMs));
                 return offset;
             }
-            LOGGER.atWarn().addKeyValue("file", file(offset)).log("ignoring corrupt producer snapshot");
+            LOGGER.atWarn()
+                    .addKeyValue("file", file(offset))
+                    .log("ignoring corrupt producer snapshot");
         }
         return 0;
     }
@@ -183,7 +189,8 @@ final class ProducerStore {
     void ensureDurableSnapshot(LogSegments segments, long offset, long nowMs) {
         var snapshotFile = snapshotAt(offset);
         if (snapshotFile == null
-                || !(validSnapshots.contains(offset) || ProducerSnapshot.read(disk, snapshotFile).isPresent())) {
+                || !(validSnapshots.contains(offset)
+                        || ProducerSnapshot.read(disk, snapshotFile).isPresent())) {
             rewrite(segments, offset, nowMs);
         }
         var latest = snapshots.floor(offset);
@@ -201,7 +208,9 @@ final class ProducerStore {
             LOGGER.atWarn()
                     .addKeyValue("folder", directory)
                     .setCause(e)
-                    .log("cannot rebuild producer snapshot from corrupt records; their producer state is lost");
+                    .log(
+                            "cannot rebuild producer snapshot from corrupt records; their producer"
+                                    + " state is lost");
             return;
         }
         write(offset, statesAtOffset.entries());

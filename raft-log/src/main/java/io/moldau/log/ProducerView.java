@@ -3,7 +3,7 @@ package io.moldau.log;
 /// The state of one producer, as returned by DescribeProducers.
 ///
 /// @param coordinatorEpoch the coordinator epoch of the last transaction marker; -1 if there was
-///     none
+///   none
 /// @param currentTxnStartOffset the first offset of the open transaction; -1 if there is none
 public record ProducerView(
         long producerId,

@@ -82,7 +82,8 @@ public final class SalvageReader {
     /// valid.
     private @Nullable WholeBatches readValidBatches(long offset, int maxBytes) {
         int first = -1;
-        var batch = new BatchScanner(segment.file(), scanBuffer, position, segment.sizeBytes(), true);
+        var batch =
+                new BatchScanner(segment.file(), scanBuffer, position, segment.sizeBytes(), true);
         while (batch.next() && hasValidHeader(batch)) {
             int batchEnd = (int) batch.position() + batch.sizeBytes();
             if (first >= 0 && batchEnd - first > maxBytes) {
@@ -101,8 +102,12 @@ public final class SalvageReader {
     private boolean hasValidHeader(BatchScanner batch) {
         long first = batch.baseOffset();
         int expectedEpoch = epochs.epochOf(first).orElse(-1);
-        boolean isOfEpoch = batch.leaderEpoch() == -1 || expectedEpoch < 0 || batch.leaderEpoch() == expectedEpoch;
-        boolean follows = first == next || (mayHaveGaps && first > next && isConfirmedByNext(batch));
+        boolean isOfEpoch =
+                batch.leaderEpoch() == -1
+                        || expectedEpoch < 0
+                        || batch.leaderEpoch() == expectedEpoch;
+        boolean follows =
+                first == next || (mayHaveGaps && first > next && isConfirmedByNext(batch));
         return follows && isOfEpoch && batch.lastOffset() < end;
     }
 
@@ -114,7 +119,8 @@ public final class SalvageReader {
             return mayHaveGaps || batch.lastOffset() + 1 == end;
         }
         var following =
-                new BatchScanner(segment.file(), searchBuffer, batchEnd, segment.sizeBytes(), false);
+                new BatchScanner(
+                        segment.file(), searchBuffer, batchEnd, segment.sizeBytes(), false);
         return following.next()
                 && (mayHaveGaps
                         ? following.baseOffset() > batch.lastOffset()

@@ -70,7 +70,9 @@ public record ScrubPosition(long endedMs, @Nullable TopicPartition partition, lo
             var partition = new TopicPartition(fields[1], Integer.parseInt(fields[2]));
             return new ScrubPosition(endedMs, partition, Long.parseLong(fields[3]));
         } catch (NumberFormatException | ArrayIndexOutOfBoundsException _) {
-            LOGGER.atWarn().addKeyValue("line", line).log("scrub checkpoint is corrupt; starting a new round");
+            LOGGER.atWarn()
+                    .addKeyValue("line", line)
+                    .log("scrub checkpoint is corrupt; starting a new round");
             return NONE;
         }
     }

@@ -75,7 +75,11 @@ final class SegmentSwap {
     }
 
     private static void recover(
-            LogContext context, Path directory, int indexIntervalBytes, long base, List<Long> logs) {
+            LogContext context,
+            Path directory,
+            int indexIntervalBytes,
+            long base,
+            List<Long> logs) {
         long nowMs = context.clock().wallMs();
         var disk = context.disk();
         var files = context.files();

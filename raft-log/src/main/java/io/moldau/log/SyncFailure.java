@@ -31,7 +31,10 @@ final class SyncFailure {
                 disk.rename(directory.resolve(PartitionMetadata.FILE), directory.resolve(FILE));
             }
         } catch (UncheckedIOException e) { // The next start will trust the page cache.
-            LOGGER.atWarn().addKeyValue("folder", directory).setCause(e).log("failed to mark partition directory after an fsync failure");
+            LOGGER.atWarn()
+                    .addKeyValue("folder", directory)
+                    .setCause(e)
+                    .log("failed to mark partition directory after an fsync failure");
         }
     }
 

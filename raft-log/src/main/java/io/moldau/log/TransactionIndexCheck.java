@@ -38,7 +38,7 @@ final class TransactionIndexCheck implements BatchVisitor {
     /// @param endOffset the exclusive end offset of the segment
     /// @param snapshot the producer snapshot at the segment's base offset; null if there is none
     /// @param mayHaveGaps whether compaction may have removed records; if so, only the format and
-    ///     order of the index can be verified
+    ///   order of the index can be verified
     TransactionIndexCheck(
             Disk disk,
             Segment segment,
@@ -97,7 +97,10 @@ final class TransactionIndexCheck implements BatchVisitor {
         try {
             return TransactionIndex.decode(AtomicFile.read(disk, file));
         } catch (UncheckedIOException e) { // Treat an unreadable sector as lost.
-            LOGGER.atWarn().addKeyValue("file", file).setCause(e).log("failed to read transaction index");
+            LOGGER.atWarn()
+                    .addKeyValue("file", file)
+                    .setCause(e)
+                    .log("failed to read transaction index");
             return Optional.empty();
         }
     }
@@ -123,8 +126,7 @@ final class TransactionIndexCheck implements BatchVisitor {
             return null;
         }
         if (mayHaveGaps) {
-            return new LogCorruption(
-                    file, 0, baseOffset, endOffset, "corrupt transaction index");
+            return new LogCorruption(file, 0, baseOffset, endOffset, "corrupt transaction index");
         }
         LOGGER.atError()
                 .addKeyValue("file", file)

@@ -29,7 +29,7 @@ final class TransactionIndexes {
     /// Entries for earlier markers were flushed and are not changed.
     ///
     /// @return the first unreadable records, whose transactions are therefore unknown; null if
-    ///     there are none
+    ///   there are none
     static @Nullable LogCorruption rebuild(
             LogSegments segments, int first, long trusted, ProducerStore producers, long nowMs) {
         for (int i = first; i < segments.count(); i++) {

@@ -19,7 +19,8 @@ class InvariantTest {
 
     @BeforeEach
     void installHandler() {
-        previousHandler = Invariant.setViolationHandler(violation -> reported.add(violation.getMessage()));
+        previousHandler =
+                Invariant.setViolationHandler(violation -> reported.add(violation.getMessage()));
     }
 
     @AfterEach

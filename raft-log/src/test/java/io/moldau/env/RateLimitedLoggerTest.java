@@ -11,7 +11,8 @@ import org.slf4j.helpers.SubstituteLogger;
 
 class RateLimitedLoggerTest {
     private final Queue<SubstituteLoggingEvent> events = new ArrayDeque<>();
-    private final RateLimitedLogger log = new RateLimitedLogger(new SubstituteLogger("log", events, false), Level.WARN);
+    private final RateLimitedLogger log =
+            new RateLimitedLogger(new SubstituteLogger("log", events, false), Level.WARN);
 
     @Test
     void logsEachKindOnce() {

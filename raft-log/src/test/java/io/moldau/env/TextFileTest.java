@@ -65,7 +65,8 @@ class TextFileTest {
         assertThatThrownBy(() -> TextFile.properties(file))
                 .hasMessage(
                         file
-                                + ", line 2: the encoding of broker.rack=Z\\xfcrich is not known; save the file as UTF-8, or write such characters as \\uXXXX");
+                                + ", line 2: the encoding of broker.rack=Z\\xfcrich is not known;"
+                                + " save the file as UTF-8, or write such characters as \\uXXXX");
     }
 
     @Test

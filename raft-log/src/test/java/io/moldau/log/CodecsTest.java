@@ -68,7 +68,8 @@ class CodecsTest {
             var root = Files.createDirectories(Path.of(args[0]));
             var compressing = LogConfig.defaults().with("compression.type", "snappy");
             try (var plain = LogFixture.on(root.resolve("plain"))) {
-                appendAndPrint("snappy from a client", plain, batchWithCodec(CompressionType.SNAPPY));
+                appendAndPrint(
+                        "snappy from a client", plain, batchWithCodec(CompressionType.SNAPPY));
             }
             try (var fixture = new LogFixture(root, Disk.system(), compressing)) {
                 appendAndPrint("snappy for a topic", fixture, batchOf(3));
@@ -88,7 +89,9 @@ class CodecsTest {
                     fixture.log.append(
                             batch, AppendMode.CLIENT, LogFixture.EPOCH, fixture.clock.wallMs());
             System.out.println(
-                    label + ": " + (result instanceof Rejected rejected ? rejected.error() : result));
+                    label
+                            + ": "
+                            + (result instanceof Rejected rejected ? rejected.error() : result));
         }
     }
 }

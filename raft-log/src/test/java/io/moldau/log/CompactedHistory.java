@@ -218,9 +218,13 @@ final class CompactedHistory {
         long end = log.logEndOffset();
         addTrace("reopened with log end offset " + end);
         long before = boundaries.getLast();
-        expect(end <= before && end >= durableEnd, "log end offset is " + end + ", flushed up to " + durableEnd);
+        expect(
+                end <= before && end >= durableEnd,
+                "log end offset is " + end + ", flushed up to " + durableEnd);
         expect(boundaries.contains(end), "log ends inside a batch, at offset " + end);
-        expect(!lossless || end == before, "log end offset is %s, expected %s".formatted(end, before));
+        expect(
+                !lossless || end == before,
+                "log end offset is %s, expected %s".formatted(end, before));
         truncateModelTo(end);
         truncationInProgress = false;
     }
@@ -256,7 +260,8 @@ final class CompactedHistory {
             boolean deleted = written.get(last.getValue()).value() == null;
             expect(
                     deleted || found.containsKey(last.getValue()),
-                    "last record of key %s is missing at offset %s".formatted(last.getKey(), last.getValue()));
+                    "last record of key %s is missing at offset %s"
+                            .formatted(last.getKey(), last.getValue()));
         }
         for (long offset = cleanEnd; offset < boundaries.getLast(); offset++) {
             expect(found.containsKey(offset), "offset %s is missing".formatted(offset));

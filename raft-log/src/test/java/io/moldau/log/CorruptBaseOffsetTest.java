@@ -100,7 +100,8 @@ class CorruptBaseOffsetTest {
 
         // then
         assertThat(first.limit()).isEqualTo(CORRUPT_BATCH * BATCH_BYTES);
-        assertThatThrownBy(() -> read(3 * CORRUPT_BATCH, 1 << 20)).isInstanceOf(CorruptLogException.class);
+        assertThatThrownBy(() -> read(3 * CORRUPT_BATCH, 1 << 20))
+                .isInstanceOf(CorruptLogException.class);
     }
 
     /// Simulation seed 84043892: a node never validated batches that it had written itself.
@@ -153,7 +154,8 @@ class CorruptBaseOffsetTest {
     @Test
     void truncationRemovesOnlyLaterBatches() {
         for (int bit = 0; bit < Long.SIZE; bit++) {
-            for (int truncateAtBatch : List.of(CORRUPT_BATCH, CORRUPT_BATCH + 1, CORRUPT_BATCH + 40)) {
+            for (int truncateAtBatch :
+                    List.of(CORRUPT_BATCH, CORRUPT_BATCH + 1, CORRUPT_BATCH + 40)) {
                 // given
                 fixture.close();
                 fixture =
@@ -171,7 +173,8 @@ class CorruptBaseOffsetTest {
                     fixture.log.truncateTo(3L * truncateAtBatch);
                 } catch (CorruptLogException found) {
                     assertThat(fixture.log.logEndOffset()).isEqualTo(3 * BATCHES);
-                    assertThat(found.corruption().fromOffset()).isLessThanOrEqualTo(3 * CORRUPT_BATCH);
+                    assertThat(found.corruption().fromOffset())
+                            .isLessThanOrEqualTo(3 * CORRUPT_BATCH);
                     fixture.log.truncateTo(found.corruption().fromOffset());
                     remainingBatches = found.corruption().fromOffset() / 3;
                 }
@@ -190,7 +193,8 @@ class CorruptBaseOffsetTest {
     void acceptsAppendsIfLastBatchIsCorrupt() {
         // given
         fixture.reopenCleanly();
-        var segment = fixture.partitionDirectory().resolve(String.format(Locale.ROOT, "%020d.log", 0));
+        var segment =
+                fixture.partitionDirectory().resolve(String.format(Locale.ROOT, "%020d.log", 0));
         disk.flip(segment, (BATCHES - 1) * BATCH_BYTES + 5, 1);
 
         // when
@@ -216,7 +220,9 @@ class CorruptBaseOffsetTest {
             assertThatThrownBy(() -> read(fetchOffset, 1))
                     .isInstanceOfSatisfying(
                             CorruptLogException.class,
-                            e -> assertThat(e.corruption().fromOffset()).isEqualTo(3 * CORRUPT_BATCH));
+                            e ->
+                                    assertThat(e.corruption().fromOffset())
+                                            .isEqualTo(3 * CORRUPT_BATCH));
         }
     }
 
@@ -233,9 +239,15 @@ class CorruptBaseOffsetTest {
             compacted.append(6, 3);
             compacted.log.flush();
             compacted.directory().abandon();
-            var segment = compacted.partitionDirectory().resolve(String.format(Locale.ROOT, "%020d.log", 0));
+            var segment =
+                    compacted
+                            .partitionDirectory()
+                            .resolve(String.format(Locale.ROOT, "%020d.log", 0));
             disk.flip(segment, 3 * BATCH_BYTES + 7 - bit / 8, 1 << bit % 8);
-            disk.delete(compacted.partitionDirectory().resolve(String.format(Locale.ROOT, "%020d.index", 0)));
+            disk.delete(
+                    compacted
+                            .partitionDirectory()
+                            .resolve(String.format(Locale.ROOT, "%020d.index", 0)));
 
             compacted.open();
 
@@ -252,7 +264,9 @@ class CorruptBaseOffsetTest {
         flipOffsetBit(6);
 
         // when
-        long end = fixture.log.validEndBefore(corruptionAt(CORRUPT_BATCH + 1, 3 * (CORRUPT_BATCH + 1) + 64));
+        long end =
+                fixture.log.validEndBefore(
+                        corruptionAt(CORRUPT_BATCH + 1, 3 * (CORRUPT_BATCH + 1) + 64));
 
         // then
         assertThat(end).isEqualTo(3 * CORRUPT_BATCH);

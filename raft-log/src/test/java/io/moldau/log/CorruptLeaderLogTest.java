@@ -117,7 +117,8 @@ class CorruptLeaderLogTest {
     void followerPersistsThatLogHasGaps() {
         // given
         var batchAfterGap = TestBatches.batchOf(3);
-        BatchLayout.putOffsetAndEpoch(batchAfterGap, batchAfterGap.position(), 40, LogFixture.EPOCH);
+        BatchLayout.putOffsetAndEpoch(
+                batchAfterGap, batchAfterGap.position(), 40, LogFixture.EPOCH);
         copy(0, 1 << 20);
 
         // when

@@ -76,7 +76,8 @@ class CorruptProducerHeaderTest {
             var expected = fixture.append(sent.duplicate());
             fixture.directory().abandon();
             assertThat(expected).isNotInstanceOf(Appended.class);
-            afterEachFlip(i, () -> assertThat(fixture.append(sent.duplicate())).isEqualTo(expected));
+            afterEachFlip(
+                    i, () -> assertThat(fixture.append(sent.duplicate())).isEqualTo(expected));
         }
     }
 
@@ -103,7 +104,8 @@ class CorruptProducerHeaderTest {
         for (int bit = 0; bit < HEADER_BITS; bit++) {
             int at = index * SENT.get(index).remaining() + bit / 8;
             disk.flip(
-                    fixture.partitionDirectory().resolve(String.format(Locale.ROOT, "%020d.log", 0)),
+                    fixture.partitionDirectory()
+                            .resolve(String.format(Locale.ROOT, "%020d.log", 0)),
                     at,
                     1 << bit % 8);
             fixture.open();
@@ -128,7 +130,8 @@ class CorruptProducerHeaderTest {
                 killAfterAFlush();
             } else {
                 disk.flip(
-                        fixture.partitionDirectory().resolve(String.format(Locale.ROOT, "%020d.log", 0)),
+                        fixture.partitionDirectory()
+                                .resolve(String.format(Locale.ROOT, "%020d.log", 0)),
                         at,
                         1 << bit % 8);
             }
@@ -139,7 +142,8 @@ class CorruptProducerHeaderTest {
     void validLogRestoresProducerState() {
         // when
         fixture.open();
-        var retries = SENT.stream().skip(2).map(batch -> fixture.append(batch.duplicate())).toList();
+        var retries =
+                SENT.stream().skip(2).map(batch -> fixture.append(batch.duplicate())).toList();
         var next = fixture.append(batch(8, 1, 4, 8));
 
         // then

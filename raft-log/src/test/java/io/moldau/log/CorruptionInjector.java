@@ -118,7 +118,8 @@ final class CorruptionInjector {
         checker.expect(
                 found.stream()
                         .anyMatch(corruption ->
-                                corruption.file().equals(file) && corruption.position() <= position),
+                                corruption.file().equals(file)
+                                        && corruption.position() <= position),
                 "scrub missed the flipped bit: %s",
                 found);
     }
@@ -137,7 +138,8 @@ final class CorruptionInjector {
         checker.outcomeUnknown = true;
         long before = model.end;
         checker.afterStop(DiskHistoryChecker.Stop.KILL);
-        checker.expect(model.end < before, "recovery missed the corruption at position %s", position);
+        checker.expect(
+                model.end < before, "recovery missed the corruption at position %s", position);
     }
 
     private void loseWriteAndScrub() {
@@ -154,7 +156,9 @@ final class CorruptionInjector {
         append(16);
         history.log.flush();
         history.disk.evict();
-        checker.expect(matchesModel() || !scrub().isEmpty(), "the lost or misdirected write was not detected");
+        checker.expect(
+                matchesModel() || !scrub().isEmpty(),
+                "the lost or misdirected write was not detected");
     }
 
     /// Returns true if the log still matches the model. A lost write may have had no effect.

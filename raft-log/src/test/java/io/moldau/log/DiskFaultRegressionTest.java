@@ -51,7 +51,8 @@ class DiskFaultRegressionTest {
             // given
             var disk = disk(seed);
             var fixture = fixture(disk);
-            fixture.directory().setBackgroundExecutor(new ArrayDeque<Runnable>()::add); // Tasks never run.
+            fixture.directory()
+                    .setBackgroundExecutor(new ArrayDeque<Runnable>()::add); // Tasks never run.
             fixture.append(2, 3);
             fixture.log.flush();
             fixture.append(6, 3);
@@ -238,7 +239,9 @@ class DiskFaultRegressionTest {
             fixture.open();
 
             // then
-            assertThat(fixture.append(producerBatch(1))).as("seed %s", seed).isInstanceOf(Appended.class);
+            assertThat(fixture.append(producerBatch(1)))
+                    .as("seed %s", seed)
+                    .isInstanceOf(Appended.class);
         }
     }
 

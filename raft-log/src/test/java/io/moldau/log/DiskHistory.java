@@ -21,7 +21,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/// One seeded random history of a log on a faulty disk, verified by [DiskHistoryChecker] after every step.
+/// One seeded random history of a log on a faulty disk, verified by [DiskHistoryChecker] after
+/// every step.
 final class DiskHistory {
     static final Path ROOT = Path.of("/sim/log");
     static final TopicPartition PARTITION = new TopicPartition("orders", 0);
@@ -262,7 +263,10 @@ final class DiskHistory {
             addTrace("flush failed: " + e.getMessage());
             syncFailed = true;
             if (!disk.hasPowerFailed()) {
-                stop(random.nextBoolean() ? DiskHistoryChecker.Stop.KILL : DiskHistoryChecker.Stop.CRASH);
+                stop(
+                        random.nextBoolean()
+                                ? DiskHistoryChecker.Stop.KILL
+                                : DiskHistoryChecker.Stop.CRASH);
             }
         }
     }
@@ -365,7 +369,10 @@ final class DiskHistory {
     private void stop(DiskHistoryChecker.Stop stopKind) {
         var done = stopKind;
         if (stopKind == DiskHistoryChecker.Stop.CLEAN) {
-            done = tryCleanShutdown() ? DiskHistoryChecker.Stop.CLEAN : DiskHistoryChecker.Stop.KILL;
+            done =
+                    tryCleanShutdown()
+                            ? DiskHistoryChecker.Stop.CLEAN
+                            : DiskHistoryChecker.Stop.KILL;
         }
         if (!disk.hasPowerFailed()) {
             reopenAfter(done);
@@ -442,7 +449,9 @@ final class DiskHistory {
     private void tearRandomSmallFile() {
         var files = new ArrayList<Path>();
         disk.list(ROOT).stream().map(ROOT::resolve).forEach(files::add);
-        disk.list(PARTITION_DIRECTORY).stream().map(PARTITION_DIRECTORY::resolve).forEach(files::add);
+        disk.list(PARTITION_DIRECTORY).stream()
+                .map(PARTITION_DIRECTORY::resolve)
+                .forEach(files::add);
         // Also exclude segments that await deletion, because a machine crash may restore them.
         files.removeIf(file -> file.toString().contains(".log") || disk.isDirectory(file));
         // Without the topic id, the records would belong to no topic.

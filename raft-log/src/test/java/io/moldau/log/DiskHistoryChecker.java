@@ -47,9 +47,20 @@ final class DiskHistoryChecker {
         if (start == pendingRestartOffset && end == pendingRestartOffset) {
             model.emptyAt(pendingRestartOffset);
         } else if (stop == Stop.CRASH || outcomeUnknown) {
-            expect(end <= model.end, "log end offset is %s, but records were written only up to %s", end, model.end);
-            expect(end >= model.durableEnd, "log end offset is %s, but records were flushed up to %s", end, model.durableEnd);
-            expect(model.isBoundary(end) || start == end, "log ends inside a batch, at offset %s", end);
+            expect(
+                    end <= model.end,
+                    "log end offset is %s, but records were written only up to %s",
+                    end,
+                    model.end);
+            expect(
+                    end >= model.durableEnd,
+                    "log end offset is %s, but records were flushed up to %s",
+                    end,
+                    model.durableEnd);
+            expect(
+                    model.isBoundary(end) || start == end,
+                    "log ends inside a batch, at offset %s",
+                    end);
             model.truncateTo(end);
             adoptTornEpochs();
         } else {
@@ -115,7 +126,11 @@ final class DiskHistoryChecker {
                 "log start offset is %s, expected %s",
                 log.logStartOffset(),
                 model.start);
-        expect(log.logEndOffset() == model.end, "log end offset is %s, expected %s", log.logEndOffset(), model.end);
+        expect(
+                log.logEndOffset() == model.end,
+                "log end offset is %s, expected %s",
+                log.logEndOffset(),
+                model.end);
         checkRecords(model.start, 1 << 20);
         if (history.random.nextInt(4) == 0) {
             checkRecords(model.boundary(history.random.nextInt(101)), 150);
@@ -189,7 +204,10 @@ final class DiskHistoryChecker {
         var views = history.log.activeProducers();
         for (var view : views) {
             Integer last = all.get(view.producerId());
-            expect(last != null || model.start > 0, "producer %s never wrote to the log", view.producerId());
+            expect(
+                    last != null || model.start > 0,
+                    "producer %s never wrote to the log",
+                    view.producerId());
             expect(
                     last == null || last == view.lastSequence(),
                     "producer %s has last sequence %s, expected %s",

@@ -74,7 +74,8 @@ class KafkaPartitionDirectoryTest {
 
     private static Path kafkaDirectory() {
         try {
-            return Path.of(KafkaPartitionDirectoryTest.class.getResource("kafka-4.3.1/orders-0").toURI());
+            return Path.of(
+                    KafkaPartitionDirectoryTest.class.getResource("kafka-4.3.1/orders-0").toURI());
         } catch (URISyntaxException e) {
             throw new IllegalStateException(e);
         }

@@ -38,7 +38,8 @@ class LogCleaningPropertyTest {
     record RecordSpec(int key, boolean tombstone) {}
 
     sealed interface Step {
-        record Append(List<RecordSpec> records, CompressionType codec, int producer) implements Step {}
+        record Append(List<RecordSpec> records, CompressionType codec, int producer)
+                implements Step {}
 
         record Clean() implements Step {}
 
@@ -109,7 +110,8 @@ class LogCleaningPropertyTest {
                         .entrySet()
                         .removeIf(record ->
                                 last.get(record.getValue()) > record.getKey()
-                                        || (horizonPassed && batch.values.get(record.getKey()) == null));
+                                        || (horizonPassed
+                                                && batch.values.get(record.getKey()) == null));
                 boolean tombstone =
                         batch.keys.headMap(limit).keySet().stream()
                                 .anyMatch(offset -> batch.values.get(offset) == null);
@@ -132,8 +134,7 @@ class LogCleaningPropertyTest {
     /// The log matches the reference model for any codecs, producers, segment boundaries, restarts
     /// and crashes, and the last batch of each producer is still detected as a duplicate.
     @Property(tries = 100)
-    void matchesReferenceModel(
-            @ForAll("steps") List<Step> steps, @ForAll long diskSeed) {
+    void matchesReferenceModel(@ForAll("steps") List<Step> steps, @ForAll long diskSeed) {
         var disk = new SimDisk(diskSeed);
         var fixture = new LogFixture(Path.of("/sim/log"), disk, CONFIG);
         var model = new Model();

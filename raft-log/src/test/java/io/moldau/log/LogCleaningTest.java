@@ -67,7 +67,8 @@ class LogCleaningTest {
 
         var first = CompactionTestUtils.records(fixture.log, 0).getFirst();
         for (long offset = 0; offset <= first.offset(); offset++) {
-            assertThat(CompactionTestUtils.records(fixture.log, offset).getFirst()).isEqualTo(first);
+            assertThat(CompactionTestUtils.records(fixture.log, offset).getFirst())
+                    .isEqualTo(first);
         }
         assertThat(first.offset()).isGreaterThan(20);
     }
@@ -87,11 +88,12 @@ class LogCleaningTest {
                             assertThat(found.offset()).isLessThanOrEqualTo(record.offset()));
         }
         assertThat(fixture.log.offsetForTimestamp(0))
-                .hasValueSatisfying(
-                        found -> assertThat(found.offset()).isEqualTo(remaining.getFirst().offset()));
+                .hasValueSatisfying(found ->
+                        assertThat(found.offset()).isEqualTo(remaining.getFirst().offset()));
         assertThat(fixture.log.maxTimestamp())
                 .hasValueSatisfying(found ->
-                        assertThat(found.timestampMs()).isEqualTo(remaining.getLast().timestampMs()));
+                        assertThat(found.timestampMs())
+                                .isEqualTo(remaining.getLast().timestampMs()));
     }
 
     /// Replicates whole batches, starting at various follower offsets.
@@ -187,14 +189,16 @@ class LogCleaningTest {
             put("a" + i, "b");
         }
         fixture.log.flush();
-        try (var file = disk.open(fixture.partitionDirectory().resolve("00000000000000000000.log"))) {
+        try (var file =
+                disk.open(fixture.partitionDirectory().resolve("00000000000000000000.log"))) {
             file.write(ByteBuffer.wrap(new byte[] {99}), 70);
         }
 
         assertThatThrownBy(() -> CompactionTestUtils.clean(fixture))
                 .isInstanceOf(CorruptLogException.class)
                 .hasMessageContaining("is damaged at position 0, offset 0: wrong CRC");
-        assertThat(disk.list(fixture.partitionDirectory())).noneMatch(name -> name.endsWith(".cleaned"));
+        assertThat(disk.list(fixture.partitionDirectory()))
+                .noneMatch(name -> name.endsWith(".cleaned"));
     }
 
     /// The CRC does not cover the base offset. With a corrupt one, compaction could mistake newer
@@ -215,7 +219,8 @@ class LogCleaningTest {
                     .isInstanceOf(CorruptLogException.class);
             disk.flip(segment, second + 7 - bit / 8, 1 << bit % 8);
         }
-        assertThat(disk.list(fixture.partitionDirectory())).noneMatch(name -> name.endsWith(".cleaned"));
+        assertThat(disk.list(fixture.partitionDirectory()))
+                .noneMatch(name -> name.endsWith(".cleaned"));
     }
 
     private ByteBuffer transactional(long producer, String key, String value) {
@@ -272,11 +277,13 @@ class LogCleaningTest {
         rollOnEveryAppend();
         put("w");
         CompactionTestUtils.clean(fixture); // Removes the first record, but keeps its marker.
-        assertThat(CompactionTestUtils.records(fixture.log)).anyMatch(record -> record.offset() == 1);
+        assertThat(CompactionTestUtils.records(fixture.log))
+                .anyMatch(record -> record.offset() == 1);
 
         put("w");
         CompactionTestUtils.clean(fixture); // The marker has no records now.
-        assertThat(CompactionTestUtils.records(fixture.log)).anyMatch(record -> record.offset() == 1);
+        assertThat(CompactionTestUtils.records(fixture.log))
+                .anyMatch(record -> record.offset() == 1);
 
         fixture.clock.advance(1_001);
         put("w");

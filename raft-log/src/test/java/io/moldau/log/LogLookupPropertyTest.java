@@ -46,7 +46,8 @@ class LogLookupPropertyTest {
                 .with("index.interval.bytes", Integer.toString(random.nextInt(1_000)));
     }
 
-    private static Optional<TimedRecord> firstNotBefore(List<TimedRecord> records, long timestampMs) {
+    private static Optional<TimedRecord> firstNotBefore(
+            List<TimedRecord> records, long timestampMs) {
         return records.stream().filter(record -> record.timestampMs() >= timestampMs).findFirst();
     }
 
@@ -56,7 +57,8 @@ class LogLookupPropertyTest {
             assertThat(
                             fixture.log
                                     .offsetForTimestamp(timestamp)
-                                    .map(found -> new TimedRecord(found.timestampMs(), found.offset())))
+                                    .map(found ->
+                                            new TimedRecord(found.timestampMs(), found.offset())))
                     .as("timestamp %s", timestamp)
                     .isEqualTo(firstNotBefore(retained, timestamp));
         }
@@ -98,12 +100,14 @@ class LogLookupPropertyTest {
         assertFindsMaxTimestamp(fixture, records, start);
     }
 
-    private static void assertFindsMaxTimestamp(LogFixture fixture, List<TimedRecord> records, long start) {
+    private static void assertFindsMaxTimestamp(
+            LogFixture fixture, List<TimedRecord> records, long start) {
         var latest =
                 records.subList((int) start, records.size()).stream()
                         .max(
                                 Comparator.comparingLong(TimedRecord::timestampMs)
-                                        .thenComparing(TimedRecord::offset, Comparator.reverseOrder()))
+                                        .thenComparing(
+                                                TimedRecord::offset, Comparator.reverseOrder()))
                         .orElseThrow();
         assertThat(fixture.log.maxTimestamp())
                 .as("from %s", start)

@@ -27,7 +27,8 @@ class LogRecoveryTest {
     }
 
     private Path segment(long baseOffset) {
-        return fixture.partitionDirectory().resolve(String.format(Locale.ROOT, "%020d.log", baseOffset));
+        return fixture.partitionDirectory()
+                .resolve(String.format(Locale.ROOT, "%020d.log", baseOffset));
     }
 
     private static void truncate(Path file, long size) throws IOException {
@@ -237,7 +238,8 @@ class LogRecoveryTest {
         // then
         assertThat(fixture.values(300)).hasSize(300);
         assertThat(fixture.log.maxTimestamp()).isPresent();
-        assertThat(fixture.partitionDirectory().resolve("00000000000000000000.index")).isNotEmptyFile();
+        assertThat(fixture.partitionDirectory().resolve("00000000000000000000.index"))
+                .isNotEmptyFile();
     }
 
     /// A crash may tear any part of an index, not only its end (disk history 20043431).

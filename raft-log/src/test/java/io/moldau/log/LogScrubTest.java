@@ -34,7 +34,8 @@ class LogScrubTest {
     }
 
     private Path segment(long baseOffset) {
-        return fixture.partitionDirectory().resolve(String.format(Locale.ROOT, "%020d.log", baseOffset));
+        return fixture.partitionDirectory()
+                .resolve(String.format(Locale.ROOT, "%020d.log", baseOffset));
     }
 
     private static void flip(Path file, int position) throws IOException {
@@ -206,7 +207,8 @@ class LogScrubTest {
                         e ->
                                 assertThat(e.corruption())
                                         .isEqualTo(
-                                                new LogCorruption(segment(0), 0, 0, 3, "wrong CRC")));
+                                                new LogCorruption(
+                                                        segment(0), 0, 0, 3, "wrong CRC")));
     }
 
     @Test

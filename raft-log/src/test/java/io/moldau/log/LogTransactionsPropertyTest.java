@@ -61,7 +61,8 @@ class LogTransactionsPropertyTest {
                 producers.flatMap(
                         p -> flags.flatMap(c -> flags.map(raise -> new Step.End(p, c, raise))));
         Arbitrary<Step> truncate = Arbitraries.integers().between(1, 8).map(Step.Truncate::new);
-        Arbitrary<Step> advanceLogStart = Arbitraries.integers().between(0, 100).map(Step.AdvanceLogStart::new);
+        Arbitrary<Step> advanceLogStart =
+                Arbitraries.integers().between(0, 100).map(Step.AdvanceLogStart::new);
         Arbitrary<Step> step =
                 Arbitraries.frequencyOf(
                         Tuple.of(12, send),
@@ -191,8 +192,7 @@ class LogTransactionsPropertyTest {
     /// A `read_committed` consumer sees the same records as the model, from any start offset and
     /// with any fetch size.
     @Property(tries = 200)
-    void readCommittedMatchesModel(
-            @ForAll("steps") List<Step> steps, @ForAll long diskSeed) {
+    void readCommittedMatchesModel(@ForAll("steps") List<Step> steps, @ForAll long diskSeed) {
         var disk = new SimDisk(diskSeed);
         var fixture = new LogFixture(Path.of("/sim/log"), disk, CONFIG);
         var model = new Model();
@@ -304,7 +304,9 @@ class LogTransactionsPropertyTest {
                             .setLastStableOffset(stable)
                             .setAbortedTransactions(aborted(fixture, read, stable));
             var bytes = LogFixture.bytes(read);
-            next = consumer.consume(response.setRecords(MemoryRecords.readableRecords(bytes)), next);
+            next =
+                    consumer.consume(
+                            response.setRecords(MemoryRecords.readableRecords(bytes)), next);
         }
         return consumer.values();
     }

@@ -173,7 +173,9 @@ class LogTransactionsTest {
         end(ANNA, 0, false);
 
         // then
-        var file = Files.readAllBytes(fixture.partitionDirectory().resolve("00000000000000000000.txnindex"));
+        var file =
+                Files.readAllBytes(
+                        fixture.partitionDirectory().resolve("00000000000000000000.txnindex"));
         var expected = ByteBuffer.allocate(34).putShort((short) 0);
         expected.putLong(ANNA).putLong(0).putLong(2).putLong(3);
         assertThat(file).isEqualTo(expected.array());

@@ -187,9 +187,12 @@ class PartitionLogTest {
         fixture.append(7, 10);
 
         // then
-        assertThat(fixture.partitionDirectory().resolve("00000000000000000000.log")).hasSize(oneBatch * 3L);
-        assertThat(fixture.partitionDirectory().resolve("00000000000000000030.log")).hasSize(oneBatch * 3L);
-        assertThat(fixture.partitionDirectory().resolve("00000000000000000060.log")).hasSize(oneBatch);
+        assertThat(fixture.partitionDirectory().resolve("00000000000000000000.log"))
+                .hasSize(oneBatch * 3L);
+        assertThat(fixture.partitionDirectory().resolve("00000000000000000030.log"))
+                .hasSize(oneBatch * 3L);
+        assertThat(fixture.partitionDirectory().resolve("00000000000000000060.log"))
+                .hasSize(oneBatch);
         assertThat(fixture.partitionDirectory().resolve("00000000000000000060.snapshot")).exists();
         assertThat(fixture.values(0)).hasSize(70);
     }

@@ -48,7 +48,13 @@ class ProducerSnapshotTest {
         // given
         var kafkaSnapshot = ByteBuffer.allocate(10 + 46);
         kafkaSnapshot.putShort((short) 1).putInt(0).putInt(1);
-        kafkaSnapshot.putLong(42).putShort((short) 3).putInt(9).putLong(109).putInt(9).putLong(1_000);
+        kafkaSnapshot
+                .putLong(42)
+                .putShort((short) 3)
+                .putInt(9)
+                .putLong(109)
+                .putInt(9)
+                .putLong(1_000);
         kafkaSnapshot.putInt(-1).putLong(-1).flip();
         var crc = new CRC32C();
         crc.update(kafkaSnapshot.slice(6, 50));

@@ -75,13 +75,16 @@ class SalvageReaderTest {
     @Test
     void copyLacksOnlyCorruptBatch() {
         var written = bytesOf(source.log.readWhole(0, 1 << 20));
-        var segment = source.partitionDirectory().resolve(String.format(Locale.ROOT, "%020d.log", 0));
+        var segment =
+                source.partitionDirectory().resolve(String.format(Locale.ROOT, "%020d.log", 0));
         for (int bit = 0; bit < 5 * BATCH_BYTES * 8; bit += 7) {
             disk.flip(segment, bit / 8, 1 << bit % 8);
 
             copyAll();
 
-            assertThat(countLostBatches(written)).as("bit %s of byte %s", bit % 8, bit / 8).isEqualTo(1);
+            assertThat(countLostBatches(written))
+                    .as("bit %s of byte %s", bit % 8, bit / 8)
+                    .isEqualTo(1);
             disk.flip(segment, bit / 8, 1 << bit % 8);
         }
     }

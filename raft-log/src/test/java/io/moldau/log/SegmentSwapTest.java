@@ -90,8 +90,10 @@ class SegmentSwapTest {
 
         // when
         var thrown =
-                catchThrowable(
-                        () -> CompactionTestUtils.cleaner(fixture.log, job, CompactionTestUtils.AMPLE_MEMORY).clean());
+                catchThrowable(() ->
+                        CompactionTestUtils.cleaner(
+                                        fixture.log, job, CompactionTestUtils.AMPLE_MEMORY)
+                                .clean());
 
         // then
         assertThat(thrown).hasMessage("the log has changed");

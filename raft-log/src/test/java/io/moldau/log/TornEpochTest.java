@@ -189,8 +189,7 @@ class TornEpochTest {
 
     @ParameterizedTest
     @CsvSource({"7, 6", "1, 0"})
-    void reportsCorruptionFromStartOfHigherEpoch(int epoch, long from)
-            throws Exception {
+    void reportsCorruptionFromStartOfHigherEpoch(int epoch, long from) throws Exception {
         // given
         var fixture = withCorruptEpoch(6, 0, epoch);
 
@@ -213,8 +212,7 @@ class TornEpochTest {
     /// The corrupt epoch is unflushed and not lower than its predecessor, so only the leader's next
     /// batch reveals it.
     @Test
-    void followerReportsCorruptionIfLeaderSendsEarlierEpoch()
-            throws Exception {
+    void followerReportsCorruptionIfLeaderSendsEarlierEpoch() throws Exception {
         // given
         var fixture = fixture();
         fixture.append(2, 3);
@@ -291,7 +289,8 @@ class TornEpochTest {
         fixture.append(2, 3);
         var later = TestBatches.batch().records(3).build();
         fixture.log.append(later, AppendMode.CLIENT, 7, fixture.clock.wallMs());
-        fixture.directory().setBackgroundExecutor(_ -> {}); // The process is killed before the tasks run.
+        fixture.directory()
+                .setBackgroundExecutor(_ -> {}); // The process is killed before the tasks run.
 
         // when
         fixture.log.truncateTo(6);

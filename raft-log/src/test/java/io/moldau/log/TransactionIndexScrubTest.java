@@ -66,7 +66,8 @@ class TransactionIndexScrubTest {
     }
 
     private Path file(long segment, String suffix) {
-        return fixture.partitionDirectory().resolve(String.format(Locale.ROOT, "%020d%s", segment, suffix));
+        return fixture.partitionDirectory()
+                .resolve(String.format(Locale.ROOT, "%020d%s", segment, suffix));
     }
 
     private Path index() {
@@ -146,7 +147,9 @@ class TransactionIndexScrubTest {
             scrub();
 
             // then
-            assertThat(Files.readAllBytes(index())).as("truncated to %s bytes", length).isEqualTo(good);
+            assertThat(Files.readAllBytes(index()))
+                    .as("truncated to %s bytes", length)
+                    .isEqualTo(good);
         }
     }
 

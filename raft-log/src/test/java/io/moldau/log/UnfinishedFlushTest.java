@@ -27,8 +27,7 @@ class UnfinishedFlushTest {
 
     /// Otherwise `read_committed` consumers would receive aborted records.
     @Property(tries = 50)
-    void transactionIndexSurvivesCrashAfterCleanShutdown(@ForAll long seed)
-            throws Exception {
+    void transactionIndexSurvivesCrashAfterCleanShutdown(@ForAll long seed) throws Exception {
         // given
         var disk = new SimDisk(seed).with(DiskFault.REORDERED_WRITES).mount(ROOT);
         var directory = directory(disk);

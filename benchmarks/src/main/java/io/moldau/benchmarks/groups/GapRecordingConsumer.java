@@ -44,9 +44,10 @@ final class GapRecordingConsumer {
     private volatile int ownedCount;
 
     /// @param pollMs the poll timeout; Kafka's client occasionally waits this long although records
-    ///     are available
+    ///   are available
     /// @param gapMsMin shorter gaps are not recorded
-    GapRecordingConsumer(String name, String topic, Map<String, Object> settings, long pollMs, long gapMsMin) {
+    GapRecordingConsumer(
+            String name, String topic, Map<String, Object> settings, long pollMs, long gapMsMin) {
         this.pollTimeout = Duration.ofMillis(pollMs);
         this.name = name;
         this.gapNanosMin = TimeUnit.MILLISECONDS.toNanos(gapMsMin);
@@ -54,7 +55,8 @@ final class GapRecordingConsumer {
         var config = new HashMap<>(settings);
         config.put("client.id", name);
         consumer =
-                new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+                new KafkaConsumer<>(
+                        config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
         consumer.subscribe(List.of(topic), new RebalanceListener());
         thread = Thread.ofPlatform().name(name).start(this::run);
     }

@@ -85,7 +85,8 @@ public final class GroupLoad {
                 ids.put(id, topic.name());
             }
         }
-        System.out.printf(Locale.ROOT, "%s topics created in %s ms%n", ids.size(), msSince(startNanos));
+        System.out.printf(
+                Locale.ROOT, "%s topics created in %s ms%n", ids.size(), msSince(startNanos));
         return ids;
     }
 
@@ -94,7 +95,9 @@ public final class GroupLoad {
     private void awaitIdle() throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
         long beforeMs = 0;
-        for (long nowMs = broker.cpuMs(); nowMs - beforeMs > IDLE_CPU_MS_MAX; nowMs = broker.cpuMs()) {
+        for (long nowMs = broker.cpuMs();
+                nowMs - beforeMs > IDLE_CPU_MS_MAX;
+                nowMs = broker.cpuMs()) {
             beforeMs = nowMs;
             Thread.sleep(1_000);
         }
@@ -119,8 +122,7 @@ public final class GroupLoad {
             for (int group = 0; group < count; group++) {
                 join(group);
                 if (++started % START_BATCH_SIZE == 0) {
-                    Thread.sleep(
-                            10); // Avoids overflowing the listen backlog.
+                    Thread.sleep(10); // Avoids overflowing the listen backlog.
                 }
             }
         }
@@ -149,7 +151,8 @@ public final class GroupLoad {
         long startNanos = System.nanoTime();
         while (!groups.stream().allMatch(this::isStable)) {
             if (msSince(startNanos) > STABLE_TIMEOUT_MS) {
-                throw new IllegalStateException("the groups are not stable after " + STABLE_TIMEOUT_MS + " ms");
+                throw new IllegalStateException(
+                        "the groups are not stable after " + STABLE_TIMEOUT_MS + " ms");
             }
             Thread.sleep(5);
         }
@@ -163,7 +166,9 @@ public final class GroupLoad {
         int partitionsPerMember = partitionCount / members.size();
         int owned = 0;
         for (var member : members) {
-            if (member.epoch() != epoch || epoch == 0 || member.ownedCount() < partitionsPerMember) {
+            if (member.epoch() != epoch
+                    || epoch == 0
+                    || member.ownedCount() < partitionsPerMember) {
                 return false;
             }
             owned += member.ownedCount();

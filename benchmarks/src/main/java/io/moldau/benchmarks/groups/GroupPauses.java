@@ -99,7 +99,12 @@ public final class GroupPauses {
             var topics = Map.of(created.topicId(topic).get(), topic);
             admin.listConsumerGroupOffsets(GROUP).all().get();
             return new SharedContext(
-                    options.broker(), topics, 0, new RequestLatencies(), new RequestLatencies(), new LongAdder());
+                    options.broker(),
+                    topics,
+                    0,
+                    new RequestLatencies(),
+                    new RequestLatencies(),
+                    new LongAdder());
         }
     }
 
@@ -112,7 +117,8 @@ public final class GroupPauses {
         if (protocol.equals("classic")) {
             settings.put("heartbeat.interval.ms", "1000"); // As in the consumer protocol.
         }
-        return new GapRecordingConsumer(name, topic, settings, options.number("poll.ms", 100), 2L * rateMs());
+        return new GapRecordingConsumer(
+                name, topic, settings, options.number("poll.ms", 100), 2L * rateMs());
     }
 
     /// Runs one round: a member joins, another joins and is killed, and the first leaves.
@@ -142,7 +148,8 @@ public final class GroupPauses {
         changes.add(new Change(description, System.nanoTime()));
     }
 
-    private void print(List<GapRecordingConsumer> consumers, FixedRateProducer producer, long startNanos) {
+    private void print(
+            List<GapRecordingConsumer> consumers, FixedRateProducer producer, long startNanos) {
         var gaps =
                 consumers.stream()
                         .flatMap(consumer -> consumer.gaps().stream())
@@ -150,7 +157,9 @@ public final class GroupPauses {
                         .sorted(Comparator.comparingLong(Gap::nanos).reversed())
                         .toList();
         var byConsumer =
-                consumers.stream().map(consumer -> longest(gaps, consumer)).collect(Collectors.joining());
+                consumers.stream()
+                        .map(consumer -> longest(gaps, consumer))
+                        .collect(Collectors.joining());
         System.out.printf(
                 Locale.ROOT,
                 "%s changes, protocol %s, a record every %s ms for each of %s partitions%n",
@@ -160,12 +169,11 @@ public final class GroupPauses {
                 partitions());
         System.out.printf(
                 Locale.ROOT,
-                "longest gap per consumer, over all kept partitions and for a single partition:%s%n",
+                "longest gap per consumer, over all kept partitions and for a single"
+                        + " partition:%s%n",
                 byConsumer);
         System.out.printf(
-                Locale.ROOT,
-                "longest producer stall: %.1f ms%n",
-                producer.longestStallMs());
+                Locale.ROOT, "longest producer stall: %.1f ms%n", producer.longestStallMs());
         gaps.stream()
                 .filter(gap -> gap.partition().equals(Gap.ANY))
                 .limit(PRINTED_GAPS)
@@ -177,7 +185,8 @@ public final class GroupPauses {
     }
 
     private static String longest(List<Gap> gaps, GapRecordingConsumer consumer) {
-        var consumerGaps = gaps.stream().filter(gap -> gap.consumerName().equals(consumer.name())).toList();
+        var consumerGaps =
+                gaps.stream().filter(gap -> gap.consumerName().equals(consumer.name())).toList();
         double allPartitionsMs =
                 consumerGaps.stream()
                         .filter(g -> g.partition().equals(Gap.ANY))

@@ -95,10 +95,18 @@ final class HeartbeatOnlyMember {
         boolean ownedChanged = true;
         while (!currentThread().isInterrupted()) {
             if (isLeaving()) {
-                var _ = sendHeartbeat(connection, heartbeatRequest().setMemberEpoch(LEAVE_GROUP_MEMBER_EPOCH));
+                var _ =
+                        sendHeartbeat(
+                                connection,
+                                heartbeatRequest().setMemberEpoch(LEAVE_GROUP_MEMBER_EPOCH));
                 return;
             }
-            var response = sendHeartbeat(connection, epoch == 0 ? joinRequest() : ownedChanged ? ownedPartitionsRequest() : heartbeatRequest());
+            var response =
+                    sendHeartbeat(
+                            connection,
+                            epoch == 0
+                                    ? joinRequest()
+                                    : ownedChanged ? ownedPartitionsRequest() : heartbeatRequest());
             var error = Errors.forCode(response.errorCode());
             if (error != Errors.NONE) {
                 shared.errors.increment();
@@ -137,7 +145,8 @@ final class HeartbeatOnlyMember {
     }
 
     /// Waits until the next heartbeat is due, and commits offsets if a commit is due before that.
-    private void awaitNextHeartbeat(BlockingConnection connection, long intervalMs) throws IOException {
+    private void awaitNextHeartbeat(BlockingConnection connection, long intervalMs)
+            throws IOException {
         long heartbeatAtNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(intervalMs);
         if (shared.commitMs > 0 && commitAtNanos - heartbeatAtNanos < 0) {
             sleepUntil(commitAtNanos);
@@ -178,7 +187,8 @@ final class HeartbeatOnlyMember {
     }
 
     private ConsumerGroupHeartbeatRequestData joinRequest() {
-        return heartbeatRequest().setRebalanceTimeoutMs(REBALANCE_TIMEOUT_MS)
+        return heartbeatRequest()
+                .setRebalanceTimeoutMs(REBALANCE_TIMEOUT_MS)
                 .setSubscribedTopicNames(List.copyOf(shared.topics.values()))
                 .setTopicPartitions(List.of());
     }
@@ -194,7 +204,8 @@ final class HeartbeatOnlyMember {
     }
 
     private ConsumerGroupHeartbeatResponseData sendHeartbeat(
-            BlockingConnection connection, ConsumerGroupHeartbeatRequestData request) throws IOException {
+            BlockingConnection connection, ConsumerGroupHeartbeatRequestData request)
+            throws IOException {
         long startNanos = System.nanoTime();
         var response =
                 connection.send(

@@ -13,7 +13,8 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
-/// Evaluates a [AuthorizationRequest] against a set of ACLs. A DENY ACL takes precedence over all ALLOW ACLs.
+/// Evaluates a [AuthorizationRequest] against a set of ACLs. A DENY ACL takes precedence over all
+/// ALLOW ACLs.
 ///
 /// Only the patterns that can match the resource name are looked up: the literal name, the wildcard
 /// `*`, and each prefix of the name.
@@ -105,7 +106,8 @@ final class AclEvaluator {
     /// Returns true if the operation is allowed on at least one possible resource of the requested
     /// type. Scans all ACLs.
     boolean allowsAnyResource(AuthorizationRequest request) {
-        if (allowIfNoAclFound && acls.entriesFor(wildcardPattern(request.resource().type())).isEmpty()) {
+        if (allowIfNoAclFound
+                && acls.entriesFor(wildcardPattern(request.resource().type())).isEmpty()) {
             return true; // Some resource name always has no ACL.
         }
         Set<String> deniedNames = new HashSet<>();

@@ -56,7 +56,8 @@ public final class AclValidation {
         if (pattern.name().equals(WILDCARD)) {
             return pattern.patternType() == PatternType.PREFIXED
                     ? Optional.of(
-                            "The prefix * is not a wildcard: use the literal name * for all resources of a type.")
+                            "The prefix * is not a wildcard: use the literal name * for all"
+                                    + " resources of a type.")
                     : Optional.empty();
         }
         return pattern.resourceType() == ResourceType.TOPIC

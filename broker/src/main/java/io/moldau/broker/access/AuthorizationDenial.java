@@ -17,6 +17,12 @@ public record AuthorizationDenial(
 
     AuthorizationDenial withAttempt(ApiKeys latestApiKey, String latestClientId, long nowMs) {
         return new AuthorizationDenial(
-                authorizationRequest, result, latestApiKey, latestClientId, count + 1, firstAtMs, nowMs);
+                authorizationRequest,
+                result,
+                latestApiKey,
+                latestClientId,
+                count + 1,
+                firstAtMs,
+                nowMs);
     }
 }

@@ -6,4 +6,5 @@ import org.apache.kafka.common.acl.AclOperation;
 ///
 /// @param principal in ACL format, such as `User:edu`
 /// @param host the client's IP address, not a host name
-public record AuthorizationRequest(String principal, String host, AclOperation operation, Resource resource) {}
+public record AuthorizationRequest(
+        String principal, String host, AclOperation operation, Resource resource) {}

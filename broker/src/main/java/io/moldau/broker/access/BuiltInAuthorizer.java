@@ -25,7 +25,8 @@ public final class BuiltInAuthorizer {
     private volatile ResultCache cache;
 
     /// The cached results for one version of the ACLs.
-    private record ResultCache(Acls acls, ConcurrentMap<AuthorizationRequest, AuthorizationResult> results) {
+    private record ResultCache(
+            Acls acls, ConcurrentMap<AuthorizationRequest, AuthorizationResult> results) {
         ResultCache(Acls acls) {
             this(acls, new ConcurrentHashMap<>());
         }
@@ -72,7 +73,8 @@ public final class BuiltInAuthorizer {
     /// type. The resource name is ignored.
     public boolean allowsAnyResource(AuthorizationRequest request) {
         return superUsers.test(request.principal())
-                || new AclEvaluator(currentCache().acls(), allowIfNoAclFound).allowsAnyResource(request);
+                || new AclEvaluator(currentCache().acls(), allowIfNoAclFound)
+                        .allowsAnyResource(request);
     }
 
     @SuppressWarnings("ReferenceEquality") // Images share the parts that did not change.

@@ -117,7 +117,8 @@ public final class HostPatternSupport implements ImageListener {
                                 .addKeyValue("nodes", olderNodes)
                                 .addKeyValue("host", host)
                                 .log(
-                                        "nodes of an older version ignore ACLs with CIDR ranges or abbreviated addresses: upgrade them"));
+                                        "nodes of an older version ignore ACLs with CIDR ranges or"
+                                                + " abbreviated addresses: upgrade them"));
     }
 
     private static void schedule(long delayMs, Runnable task) {

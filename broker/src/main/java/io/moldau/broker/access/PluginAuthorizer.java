@@ -93,18 +93,21 @@ public final class PluginAuthorizer {
     /// Whether the client may perform the operation on any resource of the type. Never fails.
     public CompletableFuture<AuthorizationResult> authorizeByResourceType(
             AuthorizableRequestContext client, AclOperation operation, ResourceType type) {
-        return executor.call(() -> toResult(plugin.authorizeByResourceType(client, operation, type)))
+        return executor.call(
+                        () -> toResult(plugin.authorizeByResourceType(client, operation, type)))
                 .exceptionally(PluginAuthorizer::failed);
     }
 
-    private static AuthorizationResult toResult(org.apache.kafka.server.authorizer.AuthorizationResult result) {
+    private static AuthorizationResult toResult(
+            org.apache.kafka.server.authorizer.AuthorizationResult result) {
         return result == org.apache.kafka.server.authorizer.AuthorizationResult.ALLOWED
                 ? ALLOWED
                 : DENIED;
     }
 
     private static AuthorizationResult failed(Throwable failure) {
-        return new AuthorizationResult.PluginFailed(PluginExecutor.causeOf(failure).getClass().getSimpleName());
+        return new AuthorizationResult.PluginFailed(
+                PluginExecutor.causeOf(failure).getClass().getSimpleName());
     }
 
     public CompletableFuture<List<AclBinding>> acls(AclBindingFilter filter) {

@@ -9,8 +9,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The most recent authorization denials, with one entry for each distinct [AuthorizationRequest]. A new entry
-/// is logged, subject to a rate limit, because clients can produce any number of distinct denials.
+/// The most recent authorization denials, with one entry for each distinct [AuthorizationRequest].
+/// A new entry is logged, subject to a rate limit, because clients can produce any number of
+/// distinct denials.
 ///
 /// Thread-safe.
 public final class RecentDenials {
@@ -22,7 +23,8 @@ public final class RecentDenials {
     private final Clock clock;
 
     /// In access order: the least recently denied entry comes first.
-    private final Map<AuthorizationRequest, AuthorizationDenial> denials = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<AuthorizationRequest, AuthorizationDenial> denials =
+            new LinkedHashMap<>(16, 0.75f, true);
 
     private long minuteStartMs = Long.MIN_VALUE;
     private int loggedThisMinute;
@@ -31,7 +33,11 @@ public final class RecentDenials {
         this.clock = clock;
     }
 
-    public void add(AuthorizationRequest authorizationRequest, AuthorizationResult result, ApiKeys apiKey, String clientId) {
+    public void add(
+            AuthorizationRequest authorizationRequest,
+            AuthorizationResult result,
+            ApiKeys apiKey,
+            String clientId) {
         if (recordDenial(authorizationRequest, result, apiKey, clientId)) {
             LOGGER.atWarn()
                     .addKeyValue("principal", authorizationRequest.principal())
@@ -48,14 +54,20 @@ public final class RecentDenials {
 
     /// Records the denial and returns true if it should be logged.
     private synchronized boolean recordDenial(
-            AuthorizationRequest authorizationRequest, AuthorizationResult result, ApiKeys apiKey, String clientId) {
+            AuthorizationRequest authorizationRequest,
+            AuthorizationResult result,
+            ApiKeys apiKey,
+            String clientId) {
         long nowMs = clock.wallMs();
         var existing = denials.get(authorizationRequest);
         if (existing != null) {
             denials.put(authorizationRequest, existing.withAttempt(apiKey, clientId, nowMs));
             return false;
         }
-        denials.put(authorizationRequest, new AuthorizationDenial(authorizationRequest, result, apiKey, clientId, 1, nowMs, nowMs));
+        denials.put(
+                authorizationRequest,
+                new AuthorizationDenial(
+                        authorizationRequest, result, apiKey, clientId, 1, nowMs, nowMs));
         if (denials.size() > ENTRIES_MAX) {
             denials.remove(denials.keySet().iterator().next());
         }
@@ -76,8 +88,10 @@ public final class RecentDenials {
             case AuthorizationResult.NoAcls _ -> "the resource has no ACLs";
             case AuthorizationResult.ByPlugin(var allows) ->
                     "the authorizer plug-in %s it".formatted(allows ? "allows" : "denies");
-            case AuthorizationResult.PluginFailed(var failure) -> "the authorizer plug-in failed: " + failure;
-            case AuthorizationResult.Allowed _, AuthorizationResult.SuperUser _ -> "the operation is allowed";
+            case AuthorizationResult.PluginFailed(var failure) ->
+                    "the authorizer plug-in failed: " + failure;
+            case AuthorizationResult.Allowed _, AuthorizationResult.SuperUser _ ->
+                    "the operation is allowed";
         };
     }
 

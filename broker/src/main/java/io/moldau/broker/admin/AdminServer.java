@@ -132,10 +132,16 @@ public final class AdminServer implements AutoCloseable {
                                         node().clients(),
                                         node().clientMetricSummaries())));
         localRoute("/admins", _ -> new Response(200, TEXT, admins()));
-        localRoute("/denials", _ -> tabSeparated(AclDenialsPage.of(node().nodeId(), node().denials())));
+        localRoute(
+                "/denials",
+                _ -> tabSeparated(AclDenialsPage.of(node().nodeId(), node().denials())));
         localRoute("/groups", this::rebalanceHistory);
         localRoute("/past", this::offsetHistory);
-        localRoute("/expiring", _ -> tabSeparated(ExpiringOffsetsPage.of(node().nodeId(), node().expiringOffsets())));
+        localRoute(
+                "/expiring",
+                _ ->
+                        tabSeparated(
+                                ExpiringOffsetsPage.of(node().nodeId(), node().expiringOffsets())));
         route("/segments", exchange -> serially(() -> segments(exchange)));
         route("/", _ -> notFound());
         server.start();
@@ -171,7 +177,8 @@ public final class AdminServer implements AutoCloseable {
         if (!started.isDone()) {
             return path(exchange).equals("/livez")
                     ? new Response(200, TEXT, "ok\n")
-                    : new Response(503, TEXT, "This node is starting or waiting for other nodes.\n");
+                    : new Response(
+                            503, TEXT, "This node is starting or waiting for other nodes.\n");
         }
         return catchFailures(() -> handler.apply(exchange));
     }
@@ -211,7 +218,9 @@ public final class AdminServer implements AutoCloseable {
         return new Response(
                 404,
                 TEXT,
-                "Not found. The routes are /livez, /readyz, /safe-to-stop, /metrics, /clients, /admins, /denials, /expiring, /segments?topic=NAME, /groups?group=NAME and /past?group=NAME.\n");
+                "Not found. The routes are /livez, /readyz, /safe-to-stop, /metrics, /clients,"
+                        + " /admins, /denials, /expiring, /segments?topic=NAME, /groups?group=NAME and"
+                        + " /past?group=NAME.\n");
     }
 
     private Response metrics(HttpExchange exchange) {
@@ -248,7 +257,8 @@ public final class AdminServer implements AutoCloseable {
             return notFound();
         }
         var history = node().rebalanceHistory(query.substring(GROUP.length()));
-        return new Response(200, SegmentPage.CONTENT_TYPE, RebalanceHistoryPage.of(node().nodeId(), history));
+        return new Response(
+                200, SegmentPage.CONTENT_TYPE, RebalanceHistoryPage.of(node().nodeId(), history));
     }
 
     private Response offsetHistory(HttpExchange exchange) {
@@ -260,7 +270,8 @@ public final class AdminServer implements AutoCloseable {
             return new Response(
                     409,
                     TEXT,
-                    "Offset history is not recorded until every node runs this version and 'moldau cluster upgrade finalize' has been run.\n");
+                    "Offset history is not recorded until every node runs this version and 'moldau"
+                            + " cluster upgrade finalize' has been run.\n");
         }
         var history = node().offsetHistory(query.substring(GROUP.length()));
         return tabSeparated(OffsetHistoryPage.of(node().nodeId(), history, node().image()));

@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 /// loopback. `admin.allowed.hosts` adds names and removes that exception.
 public final class AllowedHosts {
     static final String REJECTION =
-            "The Host header does not name this node. Use its IP address, or add the name to admin.allowed.hosts.\n";
+            "The Host header does not name this node. Use its IP address, or add the name to"
+                    + " admin.allowed.hosts.\n";
 
     private static final Pattern HOST_AND_PORT = Pattern.compile("(.*?)\\.?(:\\d*)?");
     private static final Pattern IP_ADDRESS =

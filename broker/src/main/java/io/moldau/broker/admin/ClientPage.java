@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/// Renders this node's client connections as tab-separated values, for `moldau clients`,
-/// `column -t` and spreadsheets. The counters cover the lifetime of the connection.
+/// Renders this node's client connections as tab-separated values, for `moldau clients`, `column
+/// -t` and spreadsheets. The counters cover the lifetime of the connection.
 final class ClientPage {
     private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}");
     private static final String HEADER =
@@ -27,7 +27,8 @@ final class ClientPage {
 
     private ClientPage() {}
 
-    /// @param clientMetrics a summary of the metrics that each client has pushed, by address and port
+    /// @param clientMetrics a summary of the metrics that each client has pushed, by address and
+    ///   port
     static String of(int nodeId, List<ConnectedClient> clients, Map<String, String> clientMetrics) {
         var page = new StringBuilder(HEADER).append('\n');
         for (var client : clients) {

@@ -7,7 +7,8 @@ import java.net.InetAddress;
 /// endpoint has no authentication, and no encryption that would protect credentials.
 final class LocalOnlyCheck {
     static final String REJECTION =
-            "This route names clients, users and groups, so it is only available from the node's machine.\n";
+            "This route names clients, users and groups, so it is only available from the node's"
+                    + " machine.\n";
 
     private LocalOnlyCheck() {}
 

@@ -5,8 +5,8 @@ import io.moldau.broker.group.history.RebalanceReason;
 import java.util.List;
 import java.util.Locale;
 
-/// Renders a group's rebalance history on this node as tab-separated values, for
-/// `moldau groups explain`. There is one line per reason, oldest first.
+/// Renders a group's rebalance history on this node as tab-separated values, for `moldau groups
+/// explain`. There is one line per reason, oldest first.
 final class RebalanceHistoryPage {
     private static final String HEADER =
             String.join(
@@ -32,7 +32,9 @@ final class RebalanceHistoryPage {
         for (var event : history) {
             var reasons =
                     event.reasons().isEmpty()
-                            ? List.of(RebalanceReason.of(RebalanceReason.Kind.OTHER, "no reason was given"))
+                            ? List.of(
+                                    RebalanceReason.of(
+                                            RebalanceReason.Kind.OTHER, "no reason was given"))
                             : event.reasons();
             for (var reason : reasons) {
                 line(

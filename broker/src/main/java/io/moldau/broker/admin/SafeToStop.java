@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// The effect that stopping a node would have on availability.
 ///
 /// @param offline the partitions that no other replica could lead
-/// @param underMinIsr the partitions that would fall below `min.insync.replicas`, or are already below
-///     it and would lose another replica; they reject `acks=all`
+/// @param underMinIsr the partitions that would fall below `min.insync.replicas`, or are already
+///   below it and would lose another replica; they reject `acks=all`
 /// @param quorum the reason why the metadata quorum would lose its majority; empty if it would not
 public record SafeToStop(List<String> offline, List<String> underMinIsr, String quorum) {
     /// The maximum number of partitions in each list of the response. The counts are not limited.
@@ -48,7 +48,9 @@ public record SafeToStop(List<String> offline, List<String> underMinIsr, String 
             }
         }
         return new SafeToStop(
-                List.copyOf(offline), List.copyOf(underMinIsr), quorumProblem(nodeId, image, quorum));
+                List.copyOf(offline),
+                List.copyOf(underMinIsr),
+                quorumProblem(nodeId, image, quorum));
     }
 
     private static int replicas(PartitionImage partition) {
@@ -64,7 +66,8 @@ public record SafeToStop(List<String> offline, List<String> underMinIsr, String 
         if (!voters.contains(nodeId)) {
             return "";
         }
-        long remaining = voters.stream().filter(id -> id != nodeId && isLive(image.node(id))).count();
+        long remaining =
+                voters.stream().filter(id -> id != nodeId && isLive(image.node(id))).count();
         int needed = voters.size() / 2 + 1;
         return remaining >= needed
                 ? ""

@@ -98,7 +98,8 @@ public final class AdminPolicies {
     }
 
     /// @param changed the new values; null for a deleted entry
-    public CompletableFuture<ItemResult> validateConfigs(ConfigResource resource, Map<String, String> changed) {
+    public CompletableFuture<ItemResult> validateConfigs(
+            ConfigResource resource, Map<String, String> changed) {
         if (configPolicy == null) {
             return accepted();
         }

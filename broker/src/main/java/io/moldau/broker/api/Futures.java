@@ -21,7 +21,8 @@ public final class Futures {
             int entries, Supplier<CompletableFuture<T>> work) {
         return entries <= INLINE_ENTRIES_MAX
                 ? work.get()
-                : CompletableFuture.completedFuture(work).thenComposeAsync(Supplier::get, BACKGROUND_EXECUTOR);
+                : CompletableFuture.completedFuture(work)
+                        .thenComposeAsync(Supplier::get, BACKGROUND_EXECUTOR);
     }
 
     /// Completes with all results, in the order of `futures`.

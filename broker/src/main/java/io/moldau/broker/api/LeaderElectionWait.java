@@ -24,7 +24,9 @@ public final class LeaderElectionWait {
     private long remainingMs = WAIT_MS_MAX;
 
     private LeaderElectionWait(
-            MetadataAccess metadata, ClientConnection connection, Supplier<Stream<TopicImage>> requestedTopics) {
+            MetadataAccess metadata,
+            ClientConnection connection,
+            Supplier<Stream<TopicImage>> requestedTopics) {
         this.metadata = metadata;
         this.connection = connection;
         this.requestedTopics = requestedTopics;
@@ -33,7 +35,9 @@ public final class LeaderElectionWait {
     /// Completes when no requested topic has a leader that was just disconnected, which is usually
     /// immediately.
     public static CompletableFuture<Boolean> await(
-            MetadataAccess metadata, ClientConnection connection, Supplier<Stream<TopicImage>> requestedTopics) {
+            MetadataAccess metadata,
+            ClientConnection connection,
+            Supplier<Stream<TopicImage>> requestedTopics) {
         var wait = new LeaderElectionWait(metadata, connection, requestedTopics);
         wait.poll();
         return wait.done;
@@ -52,11 +56,14 @@ public final class LeaderElectionWait {
     private boolean hasDisconnectedLeader(ClusterImage image) {
         var disconnected =
                 image.nodes().values().stream()
-                        .filter(node -> !node.fenced() && metadata.propagation().isRecentlyDisconnected(node))
+                        .filter(node ->
+                                !node.fenced()
+                                        && metadata.propagation().isRecentlyDisconnected(node))
                         .map(NodeImage::id)
                         .toList();
         return !disconnected.isEmpty()
-                && requestedTopics.get()
+                && requestedTopics
+                        .get()
                         .flatMap(topic -> topic.partitions().stream())
                         .anyMatch(partition -> disconnected.contains(partition.leader()));
     }

@@ -29,7 +29,8 @@ public final class MetadataAccess {
     /// is not committed in time yields a retriable error, so that one item of a request does not
     /// fail the others.
     public CompletableFuture<Outcome> submit(MetadataCommand command) {
-        return FeatureLevelGate.submit(store, command).exceptionally(MetadataAccess::unknownOutcome);
+        return FeatureLevelGate.submit(store, command)
+                .exceptionally(MetadataAccess::unknownOutcome);
     }
 
     /// See [MetadataStore#hasLeader()].
@@ -56,7 +57,9 @@ public final class MetadataAccess {
                         outcome instanceof Outcome.Rejected
                                 ? CompletableFuture.completedFuture(outcome)
                                 : propagation()
-                                        .await(image().appliedIndex(), MetadataPropagation.WAIT_MS_MAX)
+                                        .await(
+                                                image().appliedIndex(),
+                                                MetadataPropagation.WAIT_MS_MAX)
                                         .exceptionally(_ -> false)
                                         .thenApply(_ -> outcome));
     }

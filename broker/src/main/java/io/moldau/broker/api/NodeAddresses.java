@@ -33,7 +33,8 @@ public interface NodeAddresses {
             }
             var localAddress = context.connection().localAddress();
             return Optional.of(
-                    new Address(localAddress.getAddress().getHostAddress(), localAddress.getPort()));
+                    new Address(
+                            localAddress.getAddress().getHostAddress(), localAddress.getPort()));
         };
     }
 }

@@ -27,7 +27,8 @@ public interface RecordPayload extends BaseRecords {
 
     @Override
     default RecordsSend<RecordPayload> toSend() {
-        throw new UnsupportedOperationException("record payloads are written by the network layer, not through RecordsSend");
+        throw new UnsupportedOperationException(
+                "record payloads are written by the network layer, not through RecordsSend");
     }
 
     /// Takes ownership of the caller's reference to `slice`.

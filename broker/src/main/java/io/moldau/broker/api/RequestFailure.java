@@ -25,9 +25,13 @@ public record RequestFailure(Errors error, String message, Throwable cause) {
         var cause = causeOf(failure);
         return switch (cause) {
             case QuorumUnavailableException _, NotLeaderException _, TimeoutException _ ->
-                    new RequestFailure(retriableError(apiKey), withCause("The change is not known to be committed", cause), cause);
+                    new RequestFailure(
+                            retriableError(apiKey),
+                            withCause("The change is not known to be committed", cause),
+                            cause);
             case RejectedExecutionException _ ->
-                    new RequestFailure(retriableError(apiKey), "The broker is shutting down.", cause);
+                    new RequestFailure(
+                            retriableError(apiKey), "The broker is shutting down.", cause);
             case UncheckedIOException _, IOException _ ->
                     new RequestFailure(
                             Errors.KAFKA_STORAGE_ERROR,
@@ -49,12 +53,16 @@ public record RequestFailure(Errors error, String message, Throwable cause) {
     /// Uses Kafka's own mapping. The message of an unexpected exception is not exposed to clients.
     private static RequestFailure fromException(Throwable cause) {
         var error = Errors.forException(cause);
-        boolean useDefaultMessage = error == Errors.UNKNOWN_SERVER_ERROR || cause.getMessage() == null;
-        return new RequestFailure(error, useDefaultMessage ? error.message() : cause.getMessage(), cause);
+        boolean useDefaultMessage =
+                error == Errors.UNKNOWN_SERVER_ERROR || cause.getMessage() == null;
+        return new RequestFailure(
+                error, useDefaultMessage ? error.message() : cause.getMessage(), cause);
     }
 
     private static String withCause(String summary, Throwable cause) {
-        return cause.getMessage() == null ? summary + "." : summary + ": " + cause.getMessage() + ".";
+        return cause.getMessage() == null
+                ? summary + "."
+                : summary + ": " + cause.getMessage() + ".";
     }
 
     /// Returns the error code on which clients retry this API, within their configured limits.

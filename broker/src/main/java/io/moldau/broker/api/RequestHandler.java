@@ -32,8 +32,8 @@ public interface RequestHandler<Q extends ApiMessage, S extends ApiMessage> {
     }
 
     /// @return the response, or a `null` value if the protocol has none (Produce with `acks=0`). If
-    ///     the future fails, the client receives [#errorResponse] with the error code of the
-    ///     exception.
+    ///   the future fails, the client receives [#errorResponse] with the error code of the
+    ///   exception.
     CompletableFuture<S> handle(RequestContext context, Q request);
 
     /// Builds the response that rejects the whole request.

@@ -10,8 +10,8 @@ import org.apache.kafka.common.protocol.Errors;
 /// Replaces partition error codes that the version of a request does not define. Clients treat an
 /// unexpected code as fatal, even if the condition is retriable.
 ///
-/// It covers the APIs whose errors come from many places, including [RequestFailure]. The handlers of the
-/// other APIs choose their version-dependent codes themselves.
+/// It covers the APIs whose errors come from many places, including [RequestFailure]. The handlers
+/// of the other APIs choose their version-dependent codes themselves.
 public final class VersionedErrors {
     private static final int NEVER = Integer.MAX_VALUE;
 

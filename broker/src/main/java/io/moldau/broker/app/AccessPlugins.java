@@ -63,7 +63,8 @@ final class AccessPlugins implements AutoCloseable {
                         .map(name -> plugins.create(Authorizers.SETTING, name, Authorizer.class))
                         .orElse(null);
         topicPolicy = create(config, AccessSettingsValidator.TOPIC_POLICY, CreateTopicPolicy.class);
-        configPolicy = create(config, AccessSettingsValidator.CONFIG_POLICY, AlterConfigPolicy.class);
+        configPolicy =
+                create(config, AccessSettingsValidator.CONFIG_POLICY, AlterConfigPolicy.class);
     }
 
     private <T> @Nullable T create(BrokerConfig config, String setting, Class<T> type) {
@@ -93,7 +94,8 @@ final class AccessPlugins implements AutoCloseable {
             String setting, @Nullable P plugin, BrokerConfig config) {
         return plugin == null
                 ? null
-                : new AdminPolicies.Policy<>(plugin, configure(setting, plugin, config, POLICY_THREADS));
+                : new AdminPolicies.Policy<>(
+                        plugin, configure(setting, plugin, config, POLICY_THREADS));
     }
 
     private PluginExecutor configure(
@@ -139,7 +141,8 @@ final class AccessPlugins implements AutoCloseable {
                 LOGGER.atWarn()
                         .addKeyValue("listeners", notReady(server))
                         .log(
-                                "waiting for the authorizer to start; these listeners close every connection until then");
+                                "waiting for the authorizer to start; these listeners close every"
+                                        + " connection until then");
             }
         } catch (Throwable failure) {
             throw startFailure(Authorizers.SETTING, authorizerPlugin, "start()", failure);

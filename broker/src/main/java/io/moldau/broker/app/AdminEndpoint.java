@@ -40,7 +40,9 @@ final class AdminEndpoint implements AutoCloseable {
         } else if (!cluster.join().isEmpty()) {
             adminEndpoint.bindInBackground();
         } else {
-            var _ = adminEndpoint.node.thenRun(adminEndpoint::bindInBackground); // A standalone node never waits.
+            var _ =
+                    adminEndpoint.node.thenRun(
+                            adminEndpoint::bindInBackground); // A standalone node never waits.
         }
         return adminEndpoint;
     }
@@ -104,7 +106,8 @@ final class AdminEndpoint implements AutoCloseable {
                     listener.advertised().ifPresent(localAddresses::add);
                 });
         return new AllowedHosts(
-                localAddresses.stream().map(HostPort::host).toList(), config.getList("admin.allowed.hosts"));
+                localAddresses.stream().map(HostPort::host).toList(),
+                config.getList("admin.allowed.hosts"));
     }
 
     @Override

@@ -122,7 +122,8 @@ record AdminNodeView(
     @Override
     public List<CertificateValidity> certificates() {
         return Stream.concat(
-                        certificateWatch.validities().stream(), peerPort.listenerCertificate().stream())
+                        certificateWatch.validities().stream(),
+                        peerPort.listenerCertificate().stream())
                 .toList();
     }
 

@@ -62,7 +62,12 @@ final class AuthorizationSetup {
                                             ListenerSpec::name, ListenerSpec::securityProtocol));
             var pluginGuard =
                     new PluginRequestAuthorizer(
-                            plugin.get(), protocols, denials, quorum::image, autoCreatesTopics, clock);
+                            plugin.get(),
+                            protocols,
+                            denials,
+                            quorum::image,
+                            autoCreatesTopics,
+                            clock);
             guard = Optional.of(pluginGuard);
             acls = pluginGuard.acls();
             logUnusedAcls(quorum.image());
@@ -89,7 +94,8 @@ final class AuthorizationSetup {
         if (!image.acls().isEmpty()) {
             LOGGER.atWarn()
                     .log(
-                            "the ACLs in the cluster metadata do not apply on this node: it uses an authorizer plug-in");
+                            "the ACLs in the cluster metadata do not apply on this node: it uses an"
+                                    + " authorizer plug-in");
         }
     }
 
@@ -105,7 +111,8 @@ final class AuthorizationSetup {
                                 .log("stored ACL has no effect"));
     }
 
-    private static BuiltInAuthorizer authorizer(ConfigService settings, Supplier<ClusterImage> image) {
+    private static BuiltInAuthorizer authorizer(
+            ConfigService settings, Supplier<ClusterImage> image) {
         var superUsers = BuiltInAuthorizer.superUsers(settings.current().getString("super.users"));
         return new BuiltInAuthorizer(
                 () -> image.get().acls(),

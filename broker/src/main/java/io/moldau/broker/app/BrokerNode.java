@@ -99,21 +99,27 @@ public final class BrokerNode implements AutoCloseable {
     private void open(Runnable beforeServing) {
         // Runs first, so that an invalid certificate is reported before anything else is opened.
         boolean hasStartedBefore = ClusterMembership.hasStartedBefore(config);
-        var security = addComponent(ClientSecurity.open(config, () -> quorum.image(), hasStartedBefore, clock));
+        var security =
+                addComponent(
+                        ClientSecurity.open(config, () -> quorum.image(), hasStartedBefore, clock));
         accessPlugins = addComponent(new AccessPlugins(config));
         var plan = StartPlan.of(config);
         var directories = DataDirectories.open(config, plan.data(), clock);
         components.push(directories);
         isFirstStart = directories.identity().isEmpty();
         boolean clean =
-                UncleanShutdownDetector.isDataIntact(config.metadataDir(), directories.hadCleanShutdown())
+                UncleanShutdownDetector.isDataIntact(
+                                config.metadataDir(), directories.hadCleanShutdown())
                         && directories.areUpToDate();
         var admin = addComponent(AdminEndpoint.open(config));
         membership =
-                addComponent(ClusterMembership.start(config, plan.cluster(), directories.identity(), failure));
+                addComponent(
+                        ClusterMembership.start(
+                                config, plan.cluster(), directories.identity(), failure));
         config = membership.config().withNodeId(membership.nodeId());
         quorum = membership.quorum();
-        directories.writeIdentity(clusterId(), nodeId(), config.metadataDir(), membership.directoryId());
+        directories.writeIdentity(
+                clusterId(), nodeId(), config.metadataDir(), membership.directoryId());
         RoleEnforcement.checkReplicas(nodeId(), config.role(), quorum.image());
         var settings = new ConfigService(config);
         quorum.follow(settings::start, settings);
@@ -126,7 +132,9 @@ public final class BrokerNode implements AutoCloseable {
         watchDisks(directories, replicaManager);
         startCleaner(replicaManager, shards, settings);
 
-        clusterServices = addComponent(new ClusterServices(config, settings, quorum, replicaManager, failure));
+        clusterServices =
+                addComponent(
+                        new ClusterServices(config, settings, quorum, replicaManager, failure));
         membership.link().ifPresent(clusterServices::start);
         var coordinators = addComponent(Shards.start(1, "coordinator", clock));
         var groups = startGroups(settings, coordinators);
@@ -251,7 +259,8 @@ public final class BrokerNode implements AutoCloseable {
                         settings::overridesOf,
                         () -> settings.current().getLong("leader.replication.throttled.rate"),
                         () -> settings.current().getLong("follower.replication.throttled.rate")));
-        replicaManager.setRecoveryThreads(settings.current().getInt("num.recovery.threads.per.data.dir"));
+        replicaManager.setRecoveryThreads(
+                settings.current().getInt("num.recovery.threads.per.data.dir"));
         settings.onTopicConfigChanged(replicaManager::reconfigure);
         settings.onBrokerConfigChanged(_ -> replicaManager.reconfigureAll());
         quorum.follow(replicaManager::start, replicaManager::onPublished);
@@ -293,7 +302,8 @@ public final class BrokerNode implements AutoCloseable {
                         () -> descriptors.check(FileDescriptors.used())));
     }
 
-    private void startCleaner(ReplicaManager replicaManager, Shards shards, ConfigService settings) {
+    private void startCleaner(
+            ReplicaManager replicaManager, Shards shards, ConfigService settings) {
         if (config.getBoolean("log.cleaner.enable")) {
             var cleaner =
                     new LogCleanerManager(
@@ -357,7 +367,9 @@ public final class BrokerNode implements AutoCloseable {
                             .exceptionally(error -> {
                                 LOGGER.atWarn()
                                         .setCause(error)
-                                        .log("failed to report this node's settings to the cluster");
+                                        .log(
+                                                "failed to report this node's settings to the"
+                                                        + " cluster");
                                 return null;
                             });
         }
@@ -406,7 +418,8 @@ public final class BrokerNode implements AutoCloseable {
     @Override
     public void close() {
         if (clusterServices != null) {
-            clusterServices.controlledShutdown(socketServer != null && socketServer.connectionCount() > 0);
+            clusterServices.controlledShutdown(
+                    socketServer != null && socketServer.connectionCount() > 0);
         }
         closeComponents();
     }

@@ -21,15 +21,20 @@ import java.util.function.Supplier;
 /// @param tokens the delegation tokens that clients can authenticate with
 /// @param certificates monitors the certificates that the node presents
 record ClientSecurity(
-        List<DynamicListenerSecurity> listeners, DelegationTokens tokens, CertificateWatcher certificates)
+        List<DynamicListenerSecurity> listeners,
+        DelegationTokens tokens,
+        CertificateWatcher certificates)
         implements AutoCloseable {
 
     /// @param image is not called before the first client connects
-    /// @param mayHaveDynamicConfig whether the cluster may have dynamic settings for this node; if so, a
-    ///     listener whose static settings are invalid is configured later, by [#subscribe]
+    /// @param mayHaveDynamicConfig whether the cluster may have dynamic settings for this node; if
+    ///   so, a listener whose static settings are invalid is configured later, by [#subscribe]
     /// @throws InvalidSettingException if the settings of a listener are invalid
     static ClientSecurity open(
-            BrokerConfig config, Supplier<ClusterImage> image, boolean mayHaveDynamicConfig, Clock clock) {
+            BrokerConfig config,
+            Supplier<ClusterImage> image,
+            boolean mayHaveDynamicConfig,
+            Clock clock) {
         SecurityProviders.install(config);
         var users = ScramUsers.of(image);
         var tokens =
@@ -37,7 +42,8 @@ record ClientSecurity(
                         config.findPassword("delegation.token.secret.key"), image, clock);
         var listeners =
                 config.listeners().stream()
-                        .map(listener -> new DynamicListenerSecurity(listener, users, tokens, clock))
+                        .map(listener ->
+                                new DynamicListenerSecurity(listener, users, tokens, clock))
                         .toList();
         try {
             for (var listener : listeners) {

@@ -133,7 +133,8 @@ final class ClusterMembership implements AutoCloseable {
                     rejected);
         } catch (PeerUnavailableException bindFailure) {
             membership.close();
-            throw new StartupException(ExitReason.ADDRESS_IN_USE, bindFailure.getMessage(), bindFailure);
+            throw new StartupException(
+                    ExitReason.ADDRESS_IN_USE, bindFailure.getMessage(), bindFailure);
         } catch (UncheckedIOException unreadable) {
             membership.close();
             throw new StartupException(ExitReason.FAILURE, unreadable.getMessage(), unreadable);
@@ -215,7 +216,8 @@ final class ClusterMembership implements AutoCloseable {
                 stored.membership()
                         .map(NodeMembership::clusterId)
                         .orElseGet(() -> identityOf(directory).clusterId());
-        MembershipCheck.check(clusterId, directoryId, localAddress.joinAddresses(), link.get().channels());
+        MembershipCheck.check(
+                clusterId, directoryId, localAddress.joinAddresses(), link.get().channels());
     }
 
     /// Discovers an existing cluster, or bootstraps one with the other nodes.
@@ -253,7 +255,8 @@ final class ClusterMembership implements AutoCloseable {
                 new ClusterPeer(
                         nodeId,
                         directoryId,
-                        localAddress.advertised(stored.membership().map(NodeMembership::address), port()));
+                        localAddress.advertised(
+                                stored.membership().map(NodeMembership::address), port()));
         link.ifPresent(peers -> serveMembership(peers.channels(), peers.server()));
         stored.membership()
                 .filter(membership -> membership.initialMembership().voter(directoryId).isEmpty())
@@ -274,13 +277,15 @@ final class ClusterMembership implements AutoCloseable {
 
     private DiscoveryResponse discoveryResponse() {
         var running = quorum;
-        var members = running == null ? List.<ClusterPeer>of() : new QuorumMembers(running, self).all();
+        var members =
+                running == null ? List.<ClusterPeer>of() : new QuorumMembers(running, self).all();
         return new DiscoveryResponse(
                 directoryId,
                 OptionalInt.of(self.nodeId()),
                 Optional.of(initialMembership().clusterId()),
                 Optional.of(self.address()),
-                new DiscoveryResponse.Formed(initialMembership(), members, running != null && running.isLeader()));
+                new DiscoveryResponse.Formed(
+                        initialMembership(), members, running != null && running.isLeader()));
     }
 
     /// Returns the cluster's initial membership. For a node that started standalone, that is the
@@ -311,9 +316,11 @@ final class ClusterMembership implements AutoCloseable {
         var membership = stored.membership();
         var base = QuorumConfig.of(directory, self.nodeId());
         var group =
-                membership.map(this::groupOf)
-                        .orElseGet(
-                                () -> new QuorumConfig.Group.Standalone(requiredIds.clusterId().orElse(null)));
+                membership
+                        .map(this::groupOf)
+                        .orElseGet(() ->
+                                new QuorumConfig.Group.Standalone(
+                                        requiredIds.clusterId().orElse(null)));
         var grouped = base.withGroup(group);
         return link.map(peers ->
                         grouped.withPeers(peers.server(), peers.channels())
@@ -326,7 +333,8 @@ final class ClusterMembership implements AutoCloseable {
         return isInitialVoter
                 ? new QuorumConfig.Group.Bootstrapping(
                         membership.clusterId(), members(membership.initialMembership().voters()))
-                : new QuorumConfig.Group.Joining(membership.clusterId(), members(membership.voters()));
+                : new QuorumConfig.Group.Joining(
+                        membership.clusterId(), members(membership.voters()));
     }
 
     private static List<QuorumMember> members(List<ClusterPeer> peers) {
@@ -339,7 +347,9 @@ final class ClusterMembership implements AutoCloseable {
         if (service != null) {
             service.open(
                     new MembershipService.ClusterContext(
-                            initialMembership(), new QuorumMembers(quorum, self), this::persistMembership));
+                            initialMembership(),
+                            new QuorumMembers(quorum, self),
+                            this::persistMembership));
         }
     }
 
@@ -352,10 +362,7 @@ final class ClusterMembership implements AutoCloseable {
                 stored =
                         stored.with(
                                 new NodeMembership(
-                                        self.nodeId(),
-                                        initial,
-                                        initial.voters(),
-                                        self.address()));
+                                        self.nodeId(), initial, initial.voters(), self.address()));
                 stored.write(directory);
             }
         }
@@ -387,7 +394,9 @@ final class ClusterMembership implements AutoCloseable {
         var voters = quorum.membership().voters();
         var members = Stream.concat(voters.stream(), quorum.membership().observers().stream());
         return new ClusterSummary(
-                Stream.concat(members.map(QuorumMember::nodeId), quorum.image().nodes().keySet().stream())
+                Stream.concat(
+                                members.map(QuorumMember::nodeId),
+                                quorum.image().nodes().keySet().stream())
                         .distinct()
                         .sorted()
                         .toList(),

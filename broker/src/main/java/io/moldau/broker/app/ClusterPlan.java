@@ -20,14 +20,14 @@ import java.util.stream.Collectors;
 /// @param config the effective settings
 /// @param stored the cluster recorded in the data directory; empty for a new node
 /// @param unmetSettings settings that imply other nodes but have no effect, because they were not
-///     applied when the data directory was created
+///   applied when the data directory was created
 public record ClusterPlan(
         BrokerConfig config, Optional<StoredCluster> stored, Optional<String> unmetSettings) {
 
     /// Reads the node's metadata directory and plans the start.
     ///
     /// @throws InvalidSettingException if the node is new and can neither bootstrap nor join a
-    ///     cluster with these settings
+    ///   cluster with these settings
     /// @throws StartupException if the metadata directory cannot be read
     public static ClusterPlan of(BrokerConfig config) {
         return of(config, StoredCluster.read(config));
@@ -67,7 +67,12 @@ public record ClusterPlan(
     /// Returns the error to report if the node turns out to be the only member of its cluster.
     public Optional<String> errorIfAlone() {
         return unmetSettings.map(settings ->
-                ("%s describes a cluster of several nodes, but the data directory %s was bootstrapped as a single-node cluster and is opened as such. Other nodes that were started this way are separate clusters with their own topics, even if the cluster id is the same. To get one cluster, keep one node, copy the records that you need from the others, and restart those with empty data directories and MOLDAU_JOIN set to the kept node's HOST:%s.")
+                ("%s describes a cluster of several nodes, but the data directory %s was"
+                                + " bootstrapped as a single-node cluster and is opened as such. Other nodes"
+                                + " that were started this way are separate clusters with their own topics,"
+                                + " even if the cluster id is the same. To get one cluster, keep one node,"
+                                + " copy the records that you need from the others, and restart those with"
+                                + " empty data directories and MOLDAU_JOIN set to the kept node's HOST:%s.")
                         .formatted(
                                 settings, config.metadataDir(), config.cluster().listen().port()));
     }

@@ -200,7 +200,9 @@ final class ClusterServices implements AutoCloseable {
                 return link.isPresent()
                         && address != null
                         && node.id() != config.nodeId()
-                        && channels.get().isRecentlyDisconnected(new PeerAddress(address.host(), address.port()));
+                        && channels.get()
+                                .isRecentlyDisconnected(
+                                        new PeerAddress(address.host(), address.port()));
             }
         };
     }
@@ -220,8 +222,11 @@ final class ClusterServices implements AutoCloseable {
         if (currentSession != null
                 && config.getBoolean("controlled.shutdown.enable")
                 && hasLivePeers(quorum.image())) {
-            boolean leadsPartitions = LeadershipCounts.pendingTransfers(config.nodeId(), quorum.image()) > 0;
-            awaitLeadershipTransfer(currentSession.shutDown(CONTROLLED_SHUTDOWN_MS_MAX), leadsPartitions && hasClients ? DRAIN_MS : 0);
+            boolean leadsPartitions =
+                    LeadershipCounts.pendingTransfers(config.nodeId(), quorum.image()) > 0;
+            awaitLeadershipTransfer(
+                    currentSession.shutDown(CONTROLLED_SHUTDOWN_MS_MAX),
+                    leadsPartitions && hasClients ? DRAIN_MS : 0);
             quorum.transferLeadership().join();
         }
     }
@@ -235,7 +240,8 @@ final class ClusterServices implements AutoCloseable {
                 if (quorum.leaderId().isPresent()) {
                     leaderSeenNanos = System.nanoTime();
                 } else if (System.nanoTime() - leaderSeenNanos > LEADERLESS_NANOS_MAX) {
-                    LOGGER.atInfo().log("skipping controlled shutdown: the metadata quorum has no leader");
+                    LOGGER.atInfo().log(
+                            "skipping controlled shutdown: the metadata quorum has no leader");
                     return;
                 }
                 TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MS);

@@ -175,7 +175,8 @@ final class DataDirectories implements AutoCloseable {
     }
 
     private DiskSpaceThresholds watermarks(Path path) {
-        return DiskSpaceThresholds.of(config.getLong("disk.min.free.bytes"), Disk.system().totalBytes(path));
+        return DiskSpaceThresholds.of(
+                config.getLong("disk.min.free.bytes"), Disk.system().totalBytes(path));
     }
 
     private long reserveBytes(Path path) {
@@ -246,7 +247,7 @@ final class DataDirectories implements AutoCloseable {
     ///
     /// @param metadata the metadata directory
     /// @param metadataId its directory id in the quorum; tools that add and remove voters read it
-    ///     from this file
+    ///   from this file
     void writeIdentity(String clusterId, int nodeId, Path metadata, Uuid metadataId) {
         if (generation.filter(current -> current.metadataId().equals(metadataId)).isEmpty()) {
             generation = Optional.of(new DirectoryGeneration(metadataId, 0, 0));

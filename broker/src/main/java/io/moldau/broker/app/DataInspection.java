@@ -231,7 +231,12 @@ public final class DataInspection {
                             .filter(other -> generations.get(other).number() > metadataGeneration);
             throw rejected(
                     "the metadata in %s (generation %s) is older than %s (generation %s), as after a restore from a backup; nothing was changed: put the current metadata back. To use the older metadata anyway, %s"
-                            .formatted(quorum, metadataGeneration, directory, found.number(), overrideHint(newer)));
+                            .formatted(
+                                    quorum,
+                                    metadataGeneration,
+                                    directory,
+                                    found.number(),
+                                    overrideHint(newer)));
         }
     }
 

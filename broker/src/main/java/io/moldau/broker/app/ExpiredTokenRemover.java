@@ -19,8 +19,10 @@ final class ExpiredTokenRemover {
     }
 
     /// Schedules a periodic check, which runs until `shard` stops.
-    static void start(MetadataQuorum quorum, int nodeId, long intervalMs, Shard shard, Clock clock) {
-        shard.repeat(() -> intervalMs, new ExpiredTokenRemover(quorum, nodeId, clock)::removeExpired);
+    static void start(
+            MetadataQuorum quorum, int nodeId, long intervalMs, Shard shard, Clock clock) {
+        shard.repeat(
+                () -> intervalMs, new ExpiredTokenRemover(quorum, nodeId, clock)::removeExpired);
     }
 
     /// Only the controller submits the removal.

@@ -52,7 +52,8 @@ final class InitialUserCreator implements ImageListener {
         if (!quorum.image().isNew() && !creator.submitted.get()) {
             LOGGER.atWarn()
                     .log(
-                            "initial users are not created until every node runs this version and 'moldau cluster upgrade finalize' has been run");
+                            "initial users are not created until every node runs this version and"
+                                    + " 'moldau cluster upgrade finalize' has been run");
             return;
         }
         creator.completed.completeOnTimeout(null, TIMEOUT_MS, TimeUnit.MILLISECONDS).join();

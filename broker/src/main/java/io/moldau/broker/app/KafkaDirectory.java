@@ -18,7 +18,11 @@ final class KafkaDirectory {
     /// Only Moldau writes these. Earlier releases took over Kafka's directories and left its
     /// `meta.properties` in place; such a directory now holds Moldau's data.
     private static final List<String> MOLDAU_FILES =
-            List.of(DataInspection.QUORUM, DirectoryGeneration.FILE, ".reserve", "scrub-checkpoint");
+            List.of(
+                    DataInspection.QUORUM,
+                    DirectoryGeneration.FILE,
+                    ".reserve",
+                    "scrub-checkpoint");
 
     /// The comment that `Properties.store` writes, such as `#Tue Mar 03 09:15:00 UTC 2026`.
     private static final Pattern TIMESTAMP = Pattern.compile("#.*\\d\\d:\\d\\d:\\d\\d.*");

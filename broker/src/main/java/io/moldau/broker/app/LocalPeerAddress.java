@@ -44,11 +44,11 @@ record LocalPeerAddress(ClusterConfig settings) {
     /// it.
     PeerAddress advertised(Optional<PeerAddress> stored, int port) {
         var storedHost =
-                stored
-                        .map(PeerAddress::host)
+                stored.map(PeerAddress::host)
                         .filter(host ->
                                 isWildcard()
-                                        || joinAddresses().stream().anyMatch(address -> address.host().equals(host)));
+                                        || joinAddresses().stream()
+                                                .anyMatch(address -> address.host().equals(host)));
         return storedHost
                 .map(host -> new PeerAddress(host, port))
                 .or(() -> fromSettings(port))

@@ -59,7 +59,9 @@ final class NodeRegistrations {
             endpoints.add(
                     new NodeEndpoint(
                             spec.name(),
-                            advertised.map(address -> address.host()).orElse(boundHost(spec.host())),
+                            advertised
+                                    .map(address -> address.host())
+                                    .orElse(boundHost(spec.host())),
                             advertised.map(address -> address.port()).orElse(bound.port()),
                             spec.securityProtocol()));
         }

@@ -29,7 +29,8 @@ record PeerPortView(PeerProtectionPolicy policy, Supplier<Optional<PeerLink>> li
                 .filter(_ -> policy.kind() == PeerProtectionPolicy.Kind.LISTENER)
                 .flatMap(PeerProtection::tls)
                 .flatMap(PeerSslEngineFactory::certificate)
-                .map(certificate -> certificate.getNotAfter().toInstant().toEpochMilli() - clock.wallMs())
+                .map(certificate ->
+                        certificate.getNotAfter().toInstant().toEpochMilli() - clock.wallMs())
                 .map(remainingMs -> Math.floorDiv(remainingMs, TimeUnit.DAYS.toMillis(1)))
                 .map(days -> new CertificateValidity(CertificateValidity.INTER_NODE_PORT, days));
     }

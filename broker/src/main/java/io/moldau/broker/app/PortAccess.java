@@ -45,7 +45,8 @@ public record PortAccess(String name, HostPort address, String access) {
                                 new PortAccess(
                                         "admin",
                                         admin,
-                                        "anyone, read-only; routes that name clients or users only from this machine")));
+                                        "anyone, read-only; routes that name clients or users only"
+                                                + " from this machine")));
         return ports;
     }
 

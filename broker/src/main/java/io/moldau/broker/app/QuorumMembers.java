@@ -15,7 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Adapts the metadata quorum to the [ClusterMembers] interface, which handles nodes that join and leave.
+/// Adapts the metadata quorum to the [ClusterMembers] interface, which handles nodes that join and
+/// leave.
 final class QuorumMembers implements ClusterMembers {
     private static final Logger LOGGER = LoggerFactory.getLogger(QuorumMembers.class);
 
@@ -45,7 +46,10 @@ final class QuorumMembers implements ClusterMembers {
         try {
             return Optional.of(quorum.addressOf(nodeId));
         } catch (NoSuchElementException unknown) {
-            LOGGER.atDebug().addKeyValue("nodeId", nodeId).setCause(unknown).log("no address is known for the node");
+            LOGGER.atDebug()
+                    .addKeyValue("nodeId", nodeId)
+                    .setCause(unknown)
+                    .log("no address is known for the node");
             return Optional.empty();
         }
     }
@@ -66,7 +70,9 @@ final class QuorumMembers implements ClusterMembers {
         return members.stream()
                 .flatMap(member ->
                         address(member.nodeId())
-                                .map(peerAddress -> new ClusterPeer(member.nodeId(), member.directoryId(), peerAddress))
+                                .map(peerAddress ->
+                                        new ClusterPeer(
+                                                member.nodeId(), member.directoryId(), peerAddress))
                                 .stream())
                 .toList();
     }

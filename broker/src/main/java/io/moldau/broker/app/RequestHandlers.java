@@ -170,7 +170,8 @@ final class RequestHandlers {
     }
 
     private List<RequestHandler<?, ?>> tokenHandlers() {
-        var tokens = new DelegationTokenOperations(metadata, security.tokens(), config::current, clock);
+        var tokens =
+                new DelegationTokenOperations(metadata, security.tokens(), config::current, clock);
         return List.of(
                 new CreateDelegationTokenHandler(tokens),
                 new RenewDelegationTokenHandler(tokens),
@@ -204,14 +205,16 @@ final class RequestHandlers {
                         broker.getInt("max.incremental.fetch.session.cache.partitions"),
                         clock);
         return List.of(
-                new ProduceHandler(replicaManager, new TxnPartitionVerifier(transactions), addresses),
+                new ProduceHandler(
+                        replicaManager, new TxnPartitionVerifier(transactions), addresses),
                 new FetchHandler(
                         replicaManager,
                         metadata,
                         sessions,
                         addresses,
                         broker.getInt("fetch.max.bytes"),
-                        ReadReplicaSelector.forClassName(broker.find("replica.selector.class").orElse("")),
+                        ReadReplicaSelector.forClassName(
+                                broker.find("replica.selector.class").orElse("")),
                         access.readableTopics()),
                 new ListOffsetsHandler(replicaManager),
                 new DeleteRecordsHandler(replicaManager),

@@ -16,7 +16,7 @@ final class RoleEnforcement {
     private RoleEnforcement() {}
 
     /// @throws StartupException if the node is configured as controller-only but is still assigned
-    ///     replicas, which no client could reach
+    ///   replicas, which no client could reach
     static void checkReplicas(int nodeId, NodeRole role, ClusterImage image) {
         if (role != NodeRole.CONTROLLER) {
             return;

@@ -9,7 +9,7 @@ import io.moldau.broker.internode.PeerProtectionPlan;
 public record StartPlan(DataInspection data, ClusterPlan cluster, PeerProtectionPlan peers) {
     /// @throws StartupException if the directories are rejected
     /// @throws InvalidSettingException if the node can neither bootstrap nor join a cluster, or if
-    ///     the port between nodes would lack the required protection
+    ///   the port between nodes would lack the required protection
     public static StartPlan of(BrokerConfig config) {
         var data = DataInspection.of(config);
         var cluster = ClusterPlan.of(config);

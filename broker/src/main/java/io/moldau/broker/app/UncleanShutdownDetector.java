@@ -30,7 +30,11 @@ final class UncleanShutdownDetector {
             boolean sameBoot = Files.exists(file) && Files.readString(file).strip().equals(bootId);
             return cleanShutdown || sameBoot;
         } catch (IOException e) {
-            LOGGER.atWarn().setCause(e).log("failed to read the boot id; cannot determine whether the machine was restarted");
+            LOGGER.atWarn()
+                    .setCause(e)
+                    .log(
+                            "failed to read the boot id; cannot determine whether the machine was"
+                                    + " restarted");
             return cleanShutdown;
         }
     }

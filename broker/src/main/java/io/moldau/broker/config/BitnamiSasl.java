@@ -61,9 +61,13 @@ final class BitnamiSasl {
                         ? login("KAFKA_INTER_BROKER", "user")
                         : Optional.empty();
         Map<String, String> clients = clients();
-        String listenerMechanisms = merged.text(ListenerSettings.PREFIX + listener + "." + MECHANISMS);
+        String listenerMechanisms =
+                merged.text(ListenerSettings.PREFIX + listener + "." + MECHANISMS);
         for (String mechanism :
-                DeclaredListeners.items(listenerMechanisms.isEmpty() ? merged.text(MECHANISMS) : listenerMechanisms)) {
+                DeclaredListeners.items(
+                        listenerMechanisms.isEmpty()
+                                ? merged.text(MECHANISMS)
+                                : listenerMechanisms)) {
             jaas(listener, mechanism, login, clients);
             clients.forEach((user, password) -> scramUser(mechanism, user, password));
         }

@@ -59,7 +59,9 @@ final class BitnamiTls {
         for (String listener : listeners) {
             String variable = "KAFKA_TLS_" + listener.toUpperCase(Locale.ROOT) + "_CLIENT_AUTH";
             String setting = ListenerSettings.PREFIX + listener + ".ssl.client.auth";
-            variables.get(variable).ifPresent(value -> merged.putIfAbsent(setting, value, variable));
+            variables
+                    .get(variable)
+                    .ifPresent(value -> merged.putIfAbsent(setting, value, variable));
         }
     }
 
@@ -74,7 +76,10 @@ final class BitnamiTls {
         }
         Path key = file.resolveSibling("kafka.keystore.key");
         merged.put("ssl.keystore.key", ContainerImageVariables.content(TYPE, key), DEFAULTS);
-        merged.put("ssl.keystore.certificate.chain", ContainerImageVariables.content(TYPE, file), DEFAULTS);
+        merged.put(
+                "ssl.keystore.certificate.chain",
+                ContainerImageVariables.content(TYPE, file),
+                DEFAULTS);
     }
 
     private void trustStore(String type, Path file) {
@@ -101,7 +106,8 @@ final class BitnamiTls {
     /// it fails.
     private Optional<Path> inCerts(String name) {
         String mounted = variables.get("KAFKA_MOUNTED_CONF_DIR").orElse("/bitnami/kafka/config");
-        String certsDir = variables.get("KAFKA_CERTS_DIR").orElse("/opt/bitnami/kafka/config/certs");
+        String certsDir =
+                variables.get("KAFKA_CERTS_DIR").orElse("/opt/bitnami/kafka/config/certs");
         return List.of(Path.of(mounted, "certs", name), Path.of(certsDir, name)).stream()
                 .filter(file -> !Files.notExists(file))
                 .findFirst();

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// An immutable snapshot of one node's settings, with look-up by name.
 ///
 /// In order of precedence, a value comes from the dynamic config of this node, the dynamic
-/// cluster-wide default, the static config or the built-in default. [#withDynamicConfigs] returns the snapshot
-/// after a dynamic change.
+/// cluster-wide default, the static config or the built-in default. [#withDynamicConfigs] returns
+/// the snapshot after a dynamic change.
 public final class BrokerConfig {
     private final ConfigLayers layers;
     private final StaticSettings staticSettings;
@@ -27,7 +27,8 @@ public final class BrokerConfig {
     private final LogConfig topicDefaults;
     private volatile List<ConfigEntry> defaultTopicEntries = List.of();
 
-    private BrokerConfig(ConfigLayers layers, StaticSettings staticSettings, List<ListenerSpec> listeners) {
+    private BrokerConfig(
+            ConfigLayers layers, StaticSettings staticSettings, List<ListenerSpec> listeners) {
         this.layers = layers;
         this.staticSettings = staticSettings;
         this.listeners = listeners;
@@ -85,18 +86,25 @@ public final class BrokerConfig {
     BrokerConfig effectiveIn(ClusterImage image, BrokerConfig previous) {
         var agreed = CommonSettings.agreed(nodeId(), layers.staticConfig(), image);
         var clusterDefault = image.configs(CommonSettings.ALL_NODES);
-        var perBroker = staticSettings.dynamicSecrets().apply(CommonSettings.perBrokerConfig(nodeId(), image));
+        var perBroker =
+                staticSettings
+                        .dynamicSecrets()
+                        .apply(CommonSettings.perBrokerConfig(nodeId(), image));
         var updated = new ConfigLayers(perBroker, Map.copyOf(clusterDefault), agreed);
-        return previous.layers.equals(updated) ? previous : new BrokerConfig(updated, staticSettings, listeners);
+        return previous.layers.equals(updated)
+                ? previous
+                : new BrokerConfig(updated, staticSettings, listeners);
     }
 
     /// Returns a snapshot in which the given dynamic configs replace the previous ones.
     ///
     /// @param clusterDefault the dynamic cluster-wide defaults
     /// @param perBroker the dynamic config of this node
-    BrokerConfig withDynamicConfigs(Map<String, String> clusterDefault, Map<String, String> perBroker) {
+    BrokerConfig withDynamicConfigs(
+            Map<String, String> clusterDefault, Map<String, String> perBroker) {
         return new BrokerConfig(
-                new ConfigLayers(Map.copyOf(perBroker), Map.copyOf(clusterDefault), layers.staticConfig()),
+                new ConfigLayers(
+                        Map.copyOf(perBroker), Map.copyOf(clusterDefault), layers.staticConfig()),
                 staticSettings,
                 listeners);
     }
@@ -186,7 +194,8 @@ public final class BrokerConfig {
     ///
     /// @param perBroker the complete dynamic config of this node after the change
     public BrokerConfig withPerBrokerConfig(Map<String, String> perBroker) {
-        return withDynamicConfigs(layers.clusterDefault(), staticSettings.dynamicSecrets().validate(perBroker));
+        return withDynamicConfigs(
+                layers.clusterDefault(), staticSettings.dynamicSecrets().validate(perBroker));
     }
 
     /// Returns the listener that Kafka would use between brokers: `inter.broker.listener.name`,
@@ -287,10 +296,12 @@ public final class BrokerConfig {
     public String topicValue(String name, Map<String, String> overrides) {
         TopicSetting topic =
                 SettingTable.topic(name)
-                        .orElseThrow(
-                                () -> new IllegalArgumentException("unknown topic setting " + name));
+                        .orElseThrow(() ->
+                                new IllegalArgumentException("unknown topic setting " + name));
         String override = overrides.get(name);
-        return topic.setting().tryParse(override).isPresent() ? override.strip() : topic.fallback(layers::value);
+        return topic.setting().tryParse(override).isPresent()
+                ? override.strip()
+                : topic.fallback(layers::value);
     }
 
     /// Returns the DescribeConfigs entries of this node.

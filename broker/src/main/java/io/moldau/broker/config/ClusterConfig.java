@@ -14,9 +14,10 @@ import java.util.regex.Pattern;
 /// The settings for this node's cluster membership, the port between nodes and the admin endpoint.
 ///
 /// @param listen the bind address of the port between nodes; an empty host means all interfaces
-/// @param listenRequired whether the settings require that port, so that a failure to bind it is fatal
+/// @param listenRequired whether the settings require that port, so that a failure to bind it is
+///   fatal
 /// @param join the addresses of the other nodes, possibly including this one; empty for a
-///     single-node cluster
+///   single-node cluster
 /// @param joinSetting the name of the setting that `join` comes from
 /// @param voterCount the number of voters in `controller.quorum.voters`; 0 if it is not used
 /// @param host the name by which other nodes can reach this one, if the settings give one
@@ -38,7 +39,8 @@ public record ClusterConfig(
 
     private static final String JOIN = "cluster.join";
     private static final Pattern LITERAL_ADDRESS = Pattern.compile("[\\d.]+|[0-9a-fA-F:.]*:.*");
-    private static final HostPort ADMIN = new HostPort("127.0.0.1", ClusterSettingParser.ADMIN_PORT);
+    private static final HostPort ADMIN =
+            new HostPort("127.0.0.1", ClusterSettingParser.ADMIN_PORT);
 
     /// The PEM files for mutual TLS between nodes.
     public record Tls(Path certificate, Path key, Path trusted) {}
@@ -46,7 +48,9 @@ public record ClusterConfig(
     static ClusterConfig of(BrokerConfig config) {
         Optional<HostPort> configuredListen =
                 config.find("cluster.listen")
-                        .flatMap(text -> ClusterSettingParser.parse(text, ClusterSettingParser.CLUSTER_PORT));
+                        .flatMap(text ->
+                                ClusterSettingParser.parse(
+                                        text, ClusterSettingParser.CLUSTER_PORT));
         List<HostPort> explicit = ClusterSettingParser.addresses(config.getList(JOIN));
         Optional<ControllerAddresses> controllers =
                 explicit.isEmpty() ? ControllerAddresses.of(config) : Optional.empty();
@@ -58,7 +62,9 @@ public record ClusterConfig(
         Optional<String> admin = config.find("admin.listen");
         return new ClusterConfig(
                 configuredListen.orElseGet(() -> defaultListen(config, controllers)),
-                configuredListen.isPresent() || !join.isEmpty() || config.role() == NodeRole.CONTROLLER,
+                configuredListen.isPresent()
+                        || !join.isEmpty()
+                        || config.role() == NodeRole.CONTROLLER,
                 join,
                 controllers.map(ControllerAddresses::setting).orElse(JOIN),
                 controllers.map(addresses -> addresses.voters().size()).orElse(0),
@@ -70,7 +76,9 @@ public record ClusterConfig(
                 admin.isEmpty()
                         ? Optional.of(ADMIN)
                         : admin.filter(text -> !text.equals(ClusterSettingParser.NONE))
-                                .flatMap(text -> ClusterSettingParser.parse(text, ClusterSettingParser.ADMIN_PORT)),
+                                .flatMap(text ->
+                                        ClusterSettingParser.parse(
+                                                text, ClusterSettingParser.ADMIN_PORT)),
                 admin.isPresent());
     }
 
@@ -159,7 +167,10 @@ public record ClusterConfig(
 
     private static Optional<Tls> tls(BrokerConfig config) {
         var files = ClusterSettingParser.TLS.stream().map(config::find).toList();
-        var missing = ClusterSettingParser.TLS.stream().filter(name -> config.find(name).isEmpty()).toList();
+        var missing =
+                ClusterSettingParser.TLS.stream()
+                        .filter(name -> config.find(name).isEmpty())
+                        .toList();
         if (missing.size() == files.size()) {
             return Optional.empty();
         }

@@ -36,7 +36,8 @@ import org.apache.kafka.common.protocol.Errors;
 /// A controller-only node votes only on [#CONTROLLER_NAMES], and only if no broker sets them: its
 /// file commonly has sample values, such as a retention time, that Kafka never applies.
 ///
-/// [#ELECTION_SETTINGS] are stored in the metadata; the static config only provides their initial values.
+/// [#ELECTION_SETTINGS] are stored in the metadata; the static config only provides their initial
+/// values.
 public final class CommonSettings {
     private static final String MIN_ISR = "min.insync.replicas";
     private static final String UNCLEAN = "unclean.leader.election.enable";
@@ -139,7 +140,8 @@ public final class CommonSettings {
         agreed.keySet()
                 .removeIf(name ->
                         NAMES.contains(name)
-                                || (ELECTION_SETTINGS.contains(name) && !clusterDefaultNames.contains(name)));
+                                || (ELECTION_SETTINGS.contains(name)
+                                        && !clusterDefaultNames.contains(name)));
         var reports = new TreeMap<Integer, Map<String, String>>();
         image.nodes().keySet().forEach(id -> reports.put(id, reportOf(id, image)));
         reports.put(self, staticConfig);
@@ -215,8 +217,8 @@ public final class CommonSettings {
         return report;
     }
 
-    /// Returns a rejection if a change for a single node sets one of [#ELECTION_SETTINGS], or deletes
-    /// `min.insync.replicas`.
+    /// Returns a rejection if a change for a single node sets one of [#ELECTION_SETTINGS], or
+    /// deletes `min.insync.replicas`.
     static Optional<ConfigAlteration> perBrokerRejection(List<ConfigAlteration.Operation> steps) {
         return steps.stream()
                 .filter(step ->
@@ -227,18 +229,22 @@ public final class CommonSettings {
                         new ConfigAlteration.Rejected(
                                 Errors.INVALID_CONFIG,
                                 step.name()
-                                        + " cannot be set for a single node; set it for the cluster or for a topic."));
+                                        + " cannot be set for a single node; set it for the cluster"
+                                        + " or for a topic."));
     }
 
     /// Returns `change` to the cluster-wide defaults, or a rejection if it removes
     /// `min.insync.replicas`, which leader elections need.
-    static ConfigAlteration rejectMinIsrRemoval(Map<String, String> before, ConfigAlteration change) {
+    static ConfigAlteration rejectMinIsrRemoval(
+            Map<String, String> before, ConfigAlteration change) {
         return change instanceof ConfigAlteration.Accepted(var after)
                         && before.containsKey(MIN_ISR)
                         && !after.containsKey(MIN_ISR)
                 ? new ConfigAlteration.Rejected(
                         Errors.INVALID_CONFIG,
-                        MIN_ISR + " cannot be removed from the cluster-wide config; set it to another value instead.")
+                        MIN_ISR
+                                + " cannot be removed from the cluster-wide config; set it to"
+                                + " another value instead.")
                 : change;
     }
 
@@ -306,11 +312,12 @@ public final class CommonSettings {
         return chosen;
     }
 
-    /// Returns the command with which the first node of a cluster initializes [#ELECTION_SETTINGS]. A
-    /// controller-only node leaves the values that it does not set to the first broker.
+    /// Returns the command with which the first node of a cluster initializes [#ELECTION_SETTINGS].
+    /// A controller-only node leaves the values that it does not set to the first broker.
     static AlterConfigs bootstrapCommand(BrokerConfig firstNode) {
         var initialValues = new ArrayList<MetadataCommand.ConfigChange>();
-        if (firstNode.role() != NodeRole.CONTROLLER || firstNode.staticConfig().containsKey(MIN_ISR)) {
+        if (firstNode.role() != NodeRole.CONTROLLER
+                || firstNode.staticConfig().containsKey(MIN_ISR)) {
             initialValues.add(ifAbsent(MIN_ISR, Integer.toString(firstNode.getInt(MIN_ISR))));
         }
         if (firstNode.getBoolean(UNCLEAN)) {
@@ -326,8 +333,8 @@ public final class CommonSettings {
     }
 
     /// Returns the commands with which a registered node reports its static config, and deletes the
-    /// per-node values of [#ELECTION_SETTINGS] that an earlier version allowed. Empty if the metadata is up
-    /// to date.
+    /// per-node values of [#ELECTION_SETTINGS] that an earlier version allowed. Empty if the
+    /// metadata is up to date.
     static List<AlterConfigs> reportCommands(
             int self, Map<String, String> staticConfig, ClusterImage image) {
         var reported = reportOf(self, image);
@@ -351,7 +358,9 @@ public final class CommonSettings {
             var perBroker = subset(List.of(MIN_ISR, UNCLEAN), image.configs(nodeResource(node)));
             if (!perBroker.isEmpty()) {
                 var deletions =
-                        perBroker.keySet().stream().map(MetadataCommand.ConfigChange::delete).toList();
+                        perBroker.keySet().stream()
+                                .map(MetadataCommand.ConfigChange::delete)
+                                .toList();
                 reports.add(new AlterConfigs(nodeResource(node), deletions, false));
             }
         }

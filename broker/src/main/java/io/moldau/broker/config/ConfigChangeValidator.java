@@ -45,7 +45,8 @@ public final class ConfigChangeValidator {
     /// Validates IncrementalAlterConfigs for a topic.
     ///
     /// @param current the topic's overrides before the change
-    public ConfigAlteration topic(Map<String, String> current, List<ConfigAlteration.Operation> operations) {
+    public ConfigAlteration topic(
+            Map<String, String> current, List<ConfigAlteration.Operation> operations) {
         return validateCombinations(applyAll(current, operations, topicRules()));
     }
 
@@ -57,30 +58,36 @@ public final class ConfigChangeValidator {
     /// Validates IncrementalAlterConfigs for one broker.
     ///
     /// @param current the broker's dynamic config before the change
-    public ConfigAlteration broker(Map<String, String> current, List<ConfigAlteration.Operation> operations) {
+    public ConfigAlteration broker(
+            Map<String, String> current, List<ConfigAlteration.Operation> operations) {
         return CommonSettings.perBrokerRejection(operations)
                 .orElseGet(() -> applyAll(current, operations, brokerRules()));
     }
 
     /// Validates AlterConfigs for one broker. Settings that the request omits are removed, but the
     /// broker's report of its static config is kept.
-    public ConfigAlteration replaceBroker(Map<String, String> current, List<ConfigAlteration.Operation> operations) {
+    public ConfigAlteration replaceBroker(
+            Map<String, String> current, List<ConfigAlteration.Operation> operations) {
         return broker(CommonSettings.reportIn(current), operations);
     }
 
     /// Validates IncrementalAlterConfigs for the cluster-wide default.
-    public ConfigAlteration allBrokers(Map<String, String> current, List<ConfigAlteration.Operation> operations) {
-        return CommonSettings.rejectMinIsrRemoval(current, applyAll(current, operations, clusterDefaultRules()));
+    public ConfigAlteration allBrokers(
+            Map<String, String> current, List<ConfigAlteration.Operation> operations) {
+        return CommonSettings.rejectMinIsrRemoval(
+                current, applyAll(current, operations, clusterDefaultRules()));
     }
 
     /// Validates AlterConfigs for the cluster-wide default.
     public ConfigAlteration replaceAllBrokers(
             Map<String, String> current, List<ConfigAlteration.Operation> operations) {
-        return CommonSettings.rejectMinIsrRemoval(current, applyAll(Map.of(), operations, clusterDefaultRules()));
+        return CommonSettings.rejectMinIsrRemoval(
+                current, applyAll(Map.of(), operations, clusterDefaultRules()));
     }
 
     /// Validates IncrementalAlterConfigs for a group.
-    public ConfigAlteration group(Map<String, String> current, List<ConfigAlteration.Operation> operations) {
+    public ConfigAlteration group(
+            Map<String, String> current, List<ConfigAlteration.Operation> operations) {
         var changed = resource(ResourceSettings.GROUP, current, operations);
         return changed instanceof ConfigAlteration.Accepted(var after)
                 ? new GroupConfigLimits(broker).rejection(operations, after).orElse(changed)
@@ -94,7 +101,9 @@ public final class ConfigChangeValidator {
     }
 
     private static ConfigAlteration resource(
-            ResourceSettings kind, Map<String, String> current, List<ConfigAlteration.Operation> operations) {
+            ResourceSettings kind,
+            Map<String, String> current,
+            List<ConfigAlteration.Operation> operations) {
         return applyAll(
                 current,
                 operations,
@@ -107,7 +116,9 @@ public final class ConfigChangeValidator {
 
     private static List<ConfigAlteration.Operation> assignments(Map<String, String> settings) {
         return settings.entrySet().stream()
-                .map(entry -> new ConfigAlteration.Operation(OpType.SET, entry.getKey(), entry.getValue()))
+                .map(entry ->
+                        new ConfigAlteration.Operation(
+                                OpType.SET, entry.getKey(), entry.getValue()))
                 .toList();
     }
 
@@ -164,18 +175,22 @@ public final class ConfigChangeValidator {
         return setting.filter(known -> known.updateMode() == UpdateMode.READ_ONLY).isPresent()
                 ? Optional.of(
                         name
-                                + " cannot be changed while the broker runs; set it in the static configuration and restart the broker.")
+                                + " cannot be changed while the broker runs; set it in the static"
+                                + " configuration and restart the broker.")
                 : Optional.empty();
     }
 
     private static ConfigAlteration applyAll(
-            Map<String, String> current, List<ConfigAlteration.Operation> operations, ResourceRules rules) {
+            Map<String, String> current,
+            List<ConfigAlteration.Operation> operations,
+            ResourceRules rules) {
         Set<String> seen = new HashSet<>();
         Map<String, String> settings = new HashMap<>(current);
         for (ConfigAlteration.Operation operation : operations) {
             if (!seen.add(operation.name())) {
                 return new ConfigAlteration.Rejected(
-                        Errors.INVALID_REQUEST, operation.name() + " is changed twice in one request");
+                        Errors.INVALID_REQUEST,
+                        operation.name() + " is changed twice in one request");
             }
             Optional<ConfigAlteration.Rejected> rejected = apply(operation, settings, rules);
             if (rejected.isPresent()) {
@@ -188,7 +203,9 @@ public final class ConfigChangeValidator {
     /// Applies one operation to `settings`. Deleting a setting that is not set is not an error,
     /// even if its name is unknown.
     private static Optional<ConfigAlteration.Rejected> apply(
-            ConfigAlteration.Operation operation, Map<String, String> settings, ResourceRules rules) {
+            ConfigAlteration.Operation operation,
+            Map<String, String> settings,
+            ResourceRules rules) {
         if (operation.op() == OpType.DELETE) {
             settings.remove(operation.name());
             return Optional.empty();
@@ -207,7 +224,10 @@ public final class ConfigChangeValidator {
             return Optional.of(
                     new ConfigAlteration.Rejected(
                             Errors.INVALID_CONFIG,
-                            operation.op() + " is not allowed because " + operation.name() + " is not a list"));
+                            operation.op()
+                                    + " is not allowed because "
+                                    + operation.name()
+                                    + " is not a list"));
         }
         String value =
                 switch (operation.op()) {
@@ -215,8 +235,10 @@ public final class ConfigChangeValidator {
                             setting.type() == ConfigDef.Type.LIST
                                     ? normalized(operation.value())
                                     : operation.value().strip();
-                    case APPEND -> appended(currentList(operation, settings, rules), operation.value());
-                    case SUBTRACT -> without(currentList(operation, settings, rules), operation.value());
+                    case APPEND ->
+                            appended(currentList(operation, settings, rules), operation.value());
+                    case SUBTRACT ->
+                            without(currentList(operation, settings, rules), operation.value());
                     case DELETE -> throw new AssertionError("handled above");
                 };
         return check(setting, value)
@@ -230,7 +252,9 @@ public final class ConfigChangeValidator {
     /// Returns the list that APPEND or SUBTRACT starts from: the override, or else the fallback
     /// value.
     private static String currentList(
-            ConfigAlteration.Operation operation, Map<String, String> settings, ResourceRules rules) {
+            ConfigAlteration.Operation operation,
+            Map<String, String> settings,
+            ResourceRules rules) {
         String override = settings.get(operation.name());
         return override != null ? override : rules.fallback().apply(operation.name());
     }

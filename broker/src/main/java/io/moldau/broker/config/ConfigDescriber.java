@@ -79,8 +79,11 @@ final class ConfigDescriber {
                                         .flatMap(name -> ListenerSettings.find(name).stream()))
                         .filter(setting -> clusterDefaults.containsKey(setting.name()))
                         .map(setting ->
-                                clusterDefault(setting, Optional.of(clusterDefaults.get(setting.name()))));
-        return Stream.concat(defined, customEntries(new ConfigLayers(Map.of(), clusterDefaults, Map.of())))
+                                clusterDefault(
+                                        setting, Optional.of(clusterDefaults.get(setting.name()))));
+        return Stream.concat(
+                        defined,
+                        customEntries(new ConfigLayers(Map.of(), clusterDefaults, Map.of())))
                 .sorted(Comparator.comparing(ConfigEntry::name))
                 .toList();
     }
@@ -118,7 +121,8 @@ final class ConfigDescriber {
                 : topic(SettingTable.topic(defaults.name()).orElseThrow(), layers, override);
     }
 
-    private static ConfigEntry topic(TopicSetting topic, ConfigLayers layers, Optional<String> override) {
+    private static ConfigEntry topic(
+            TopicSetting topic, ConfigLayers layers, Optional<String> override) {
         List<ConfigEntry.Synonym> synonyms = new ArrayList<>();
         override.ifPresent(value ->
                 synonyms.add(

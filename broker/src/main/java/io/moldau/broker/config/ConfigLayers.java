@@ -57,7 +57,8 @@ record ConfigLayers(
                 setting.updateMode() == UpdateMode.READ_ONLY
                         ? Stream.of(staticConfig)
                         : Stream.of(perBroker, clusterDefault, staticConfig);
-        return candidates.flatMap(layer -> setting.tryParse(layer.get(setting.name())).stream())
+        return candidates
+                .flatMap(layer -> setting.tryParse(layer.get(setting.name())).stream())
                 .findFirst()
                 .or(setting::typedDefault);
     }

@@ -95,7 +95,8 @@ public final class ConfigService implements ImageListener {
         warningsEnabled = true;
         warnAboutOverriddenValues();
         warnAboutMissingAuthorizer();
-        return CommonSettings.reportCommands(initialConfig.nodeId(), initialConfig.staticConfig(), image);
+        return CommonSettings.reportCommands(
+                initialConfig.nodeId(), initialConfig.staticConfig(), image);
     }
 
     private void warnAboutOverriddenValues() {
@@ -103,7 +104,8 @@ public final class ConfigService implements ImageListener {
             return;
         }
         var overridden =
-                CommonSettings.overriddenValues(initialConfig.nodeId(), initialConfig.staticConfig(), image);
+                CommonSettings.overriddenValues(
+                        initialConfig.nodeId(), initialConfig.staticConfig(), image);
         overridden.forEach((local, effective) -> {
             if (!effective.equals(loggedOverrides.get(local))) {
                 LOGGER.atWarn()
@@ -126,7 +128,8 @@ public final class ConfigService implements ImageListener {
             LOGGER.atWarn()
                     .addKeyValue("others", withAuthorizer)
                     .log(
-                            "this node allows all requests while other nodes enforce ACLs; set authorizer.class.name on this node too");
+                            "this node allows all requests while other nodes enforce ACLs; set"
+                                    + " authorizer.class.name on this node too");
         }
         loggedMissingAuthorizer = !withAuthorizer.isEmpty();
     }

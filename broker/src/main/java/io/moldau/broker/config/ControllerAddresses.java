@@ -74,7 +74,8 @@ record ControllerAddresses(
 
     private static InvalidSettingException malformed(String setting, String entry, String form) {
         return new InvalidSettingException(
-                "%s has the invalid entry '%s'; write each entry as %s.".formatted(setting, entry, form));
+                "%s has the invalid entry '%s'; write each entry as %s."
+                        .formatted(setting, entry, form));
     }
 
     /// Returns the entry for this node, if the settings alone identify it. No name is resolved.

@@ -19,11 +19,13 @@ final class GroupConfigLimits {
     /// Returns a rejection for the first changed setting that is out of bounds.
     ///
     /// @param after the group's overrides after `operations`
-    Optional<ConfigAlteration> rejection(List<ConfigAlteration.Operation> operations, Map<String, String> after) {
+    Optional<ConfigAlteration> rejection(
+            List<ConfigAlteration.Operation> operations, Map<String, String> after) {
         return operations.stream()
                 .map(ConfigAlteration.Operation::name)
                 .filter(name -> name.startsWith(CONSUMER_PREFIX) && after.containsKey(name))
-                .flatMap(name -> rejection(name, Integer.parseInt(after.get(name).strip())).stream())
+                .flatMap(
+                        name -> rejection(name, Integer.parseInt(after.get(name).strip())).stream())
                 .findFirst();
     }
 

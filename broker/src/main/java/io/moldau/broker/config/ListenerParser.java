@@ -54,7 +54,8 @@ final class ListenerParser {
             throw new InvalidSettingException(
                     "There is no client listener: listeners="
                             + String.join(",", listeners)
-                            + " is empty or has only controller listeners; add one such as PLAINTEXT://:9092, or set process.roles=controller.");
+                            + " is empty or has only controller listeners; add one such as"
+                            + " PLAINTEXT://:9092, or set process.roles=controller.");
         }
         return List.copyOf(specs);
     }
@@ -72,10 +73,15 @@ final class ListenerParser {
                 advertised.stream()
                         .filter(text -> names.contains(parse("advertised.listeners", text).name()))
                         .toList();
-        Map<String, Entry> advertisedEntries = advertisedByName(controllerAdvertised, bound, Set.copyOf(names));
+        Map<String, Entry> advertisedEntries =
+                advertisedByName(controllerAdvertised, bound, Set.copyOf(names));
         return names.stream()
                 .filter(bound::containsKey)
-                .map(name -> spec(bound.get(name), controllerProtocol(name, protocolMap), advertisedEntries))
+                .map(name ->
+                        spec(
+                                bound.get(name),
+                                controllerProtocol(name, protocolMap),
+                                advertisedEntries))
                 .toList();
     }
 
@@ -92,7 +98,8 @@ final class ListenerParser {
             Entry entry, SecurityProtocol protocol, Map<String, Entry> advertisedEntries) {
         Optional<HostPort> advertised =
                 Optional.ofNullable(advertisedEntries.get(entry.name()))
-                        .map(advertisedEntry -> new HostPort(advertisedEntry.host(), advertisedEntry.port()));
+                        .map(advertisedEntry ->
+                                new HostPort(advertisedEntry.host(), advertisedEntry.port()));
         return new ListenerSpec(entry.name(), protocol, entry.host(), entry.port(), advertised);
     }
 
@@ -132,7 +139,9 @@ final class ListenerParser {
     }
 
     private static boolean overlap(String host, String other) {
-        return HostPort.isWildcard(host) || HostPort.isWildcard(other) || host.equalsIgnoreCase(other);
+        return HostPort.isWildcard(host)
+                || HostPort.isWildcard(other)
+                || host.equalsIgnoreCase(other);
     }
 
     private static Map<String, Entry> advertisedByName(
@@ -144,7 +153,8 @@ final class ListenerParser {
                 throw new InvalidSettingException(
                         "advertised.listeners cannot be "
                                 + text
-                                + ": clients cannot connect to a wildcard address; use a host name or address that they can reach.");
+                                + ": clients cannot connect to a wildcard address; use a host name"
+                                + " or address that they can reach.");
             }
             if (byName.putIfAbsent(entry.name(), entry) != null) {
                 throw new InvalidSettingException(

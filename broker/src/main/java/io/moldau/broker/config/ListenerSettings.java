@@ -160,7 +160,10 @@ final class ListenerSettings {
     /// Returns the configured value of a listener-prefixed setting. Such a setting has no default.
     private static Optional<Object> value(Setting setting, ConfigLayers layers) {
         boolean isReadOnly = setting.updateMode() == UpdateMode.READ_ONLY;
-        String text = isReadOnly ? layers.staticConfig().get(setting.name()) : layers.text(setting.name());
+        String text =
+                isReadOnly
+                        ? layers.staticConfig().get(setting.name())
+                        : layers.text(setting.name());
         return Optional.ofNullable(text).map(configured -> parse(setting, configured));
     }
 

@@ -10,8 +10,8 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 /// @param host empty for all interfaces
 /// @param port 0 selects an ephemeral port
 /// @param advertised empty if `advertised.listeners` has no entry for this listener; it then
-///     advertises its bound address or, if it binds all interfaces, the address that the client
-///     connected to
+///   advertises its bound address or, if it binds all interfaces, the address that the client
+///   connected to
 public record ListenerSpec(
         String name,
         SecurityProtocol securityProtocol,

@@ -36,14 +36,25 @@ public final class ResourceSettings {
                             consumer("session.timeout.ms", 45_000, 1, Descriptions.SESSION),
                             consumer("heartbeat.interval.ms", 5_000, 1, Descriptions.HEARTBEAT),
                             consumer("assignment.interval.ms", 1_000, 0, Descriptions.ASSIGNMENT),
-                            share("session.timeout.ms", 45_000, 45_000, 60_000, Descriptions.SESSION),
-                            share("heartbeat.interval.ms", 5_000, 5_000, 15_000, Descriptions.HEARTBEAT),
+                            share(
+                                    "session.timeout.ms",
+                                    45_000,
+                                    45_000,
+                                    60_000,
+                                    Descriptions.SESSION),
+                            share(
+                                    "heartbeat.interval.ms",
+                                    5_000,
+                                    5_000,
+                                    15_000,
+                                    Descriptions.HEARTBEAT),
                             share(
                                     "record.lock.duration.ms",
                                     30_000,
                                     1_000,
                                     3_600_000,
-                                    "How long a fetched record stays locked to the member that acquired it."),
+                                    "How long a fetched record stays locked to the member that"
+                                            + " acquired it."),
                             share(
                                     "delivery.count.limit",
                                     5,
@@ -54,28 +65,48 @@ public final class ResourceSettings {
                                             "share.auto.offset.reset",
                                             ConfigDef.Type.STRING,
                                             "latest",
-                                            "The start position of a share group that has no offset yet: latest, earliest or by_duration:<ISO 8601 duration>.")
+                                            "The start position of a share group that has no offset"
+                                                    + " yet: latest, earliest or by_duration:<ISO 8601"
+                                                    + " duration>.")
                                     .withValidator(
                                             LambdaValidator.with(
                                                     ResourceSettings::checkReset,
                                                     () ->
-                                                            "latest, earliest, by_duration:<duration>"))
+                                                            "latest, earliest,"
+                                                                    + " by_duration:<duration>"))
                                     .unsupported(Descriptions.SHARE),
                             ofType(
                                             "share.isolation.level",
                                             ConfigDef.Type.STRING,
                                             "read_uncommitted",
-                                            "Whether a share group receives records of uncommitted transactions.")
-                                    .withValidator(ValidString.in("read_committed", "read_uncommitted"))
+                                            "Whether a share group receives records of uncommitted"
+                                                    + " transactions.")
+                                    .withValidator(
+                                            ValidString.in("read_committed", "read_uncommitted"))
                                     .unsupported(Descriptions.SHARE),
                             ofBoolean(
                                             "share.renew.acknowledge.enable",
                                             true,
                                             "Whether a member may renew its lock on a record.")
                                     .unsupported(Descriptions.SHARE),
-                            streams("session.timeout.ms", 45_000, 45_000, 60_000, Descriptions.SESSION),
-                            streams("heartbeat.interval.ms", 5_000, 5_000, 15_000, Descriptions.HEARTBEAT),
-                            streams("assignment.interval.ms", 1_000, 0, 15_000, Descriptions.ASSIGNMENT),
+                            streams(
+                                    "session.timeout.ms",
+                                    45_000,
+                                    45_000,
+                                    60_000,
+                                    Descriptions.SESSION),
+                            streams(
+                                    "heartbeat.interval.ms",
+                                    5_000,
+                                    5_000,
+                                    15_000,
+                                    Descriptions.HEARTBEAT),
+                            streams(
+                                    "assignment.interval.ms",
+                                    1_000,
+                                    0,
+                                    15_000,
+                                    Descriptions.ASSIGNMENT),
                             streams(
                                     "num.standby.replicas",
                                     0,
@@ -87,25 +118,32 @@ public final class ResourceSettings {
                                     3_000,
                                     0,
                                     Integer.MAX_VALUE,
-                                    "How long a new group waits for more members before its tasks are assigned.")));
+                                    "How long a new group waits for more members before its tasks"
+                                            + " are assigned.")));
 
     public static final ResourceSettings CLIENT_METRICS =
             new ResourceSettings(
                     "client metrics",
                     ConfigSource.CLIENT_METRICS_CONFIG,
                     List.of(
-                            ofInt("interval.ms", 300_000, "The interval at which clients push their metrics.")
+                            ofInt(
+                                            "interval.ms",
+                                            300_000,
+                                            "The interval at which clients push their metrics.")
                                     .withValidator(Range.between(100, 3_600_000)),
                             ofType(
                                     "metrics",
                                     ConfigDef.Type.LIST,
                                     "",
-                                    "The name prefixes of the metrics that clients push; empty selects none, and * selects all."),
+                                    "The name prefixes of the metrics that clients push; empty"
+                                            + " selects none, and * selects all."),
                             ofType(
                                             "match",
                                             ConfigDef.Type.LIST,
                                             "",
-                                            "The clients that the subscription applies to, as property=regex separated by commas; empty matches all clients.")
+                                            "The clients that the subscription applies to, as"
+                                                    + " property=regex separated by commas; empty"
+                                                    + " matches all clients.")
                                     .withValidator(
                                             LambdaValidator.with(
                                                     (name, value) ->
@@ -132,26 +170,31 @@ public final class ResourceSettings {
     }
 
     private static final class Descriptions {
-        static final String SESSION = "A member is removed from the group if it sends no heartbeat for this long.";
+        static final String SESSION =
+                "A member is removed from the group if it sends no heartbeat for this long.";
         static final String HEARTBEAT = "The interval at which members must send heartbeats.";
-        static final String ASSIGNMENT = "The minimum time between two computations of the target assignment.";
+        static final String ASSIGNMENT =
+                "The minimum time between two computations of the target assignment.";
         static final String SHARE = "share groups";
         static final String STREAMS = "streams groups";
 
         private Descriptions() {}
     }
 
-    /// Defines a consumer group setting. Its other bounds are broker settings; see [GroupConfigLimits].
+    /// Defines a consumer group setting. Its other bounds are broker settings; see
+    /// [GroupConfigLimits].
     private static Setting consumer(String name, int value, int min, String documentation) {
         return ofInt("consumer." + name, value, documentation).withValidator(Range.atLeast(min));
     }
 
     private static Setting share(String name, int value, int min, int max, String documentation) {
-        return bounded("share." + name, value, min, max, documentation).unsupported(Descriptions.SHARE);
+        return bounded("share." + name, value, min, max, documentation)
+                .unsupported(Descriptions.SHARE);
     }
 
     private static Setting streams(String name, int value, int min, int max, String documentation) {
-        return bounded("streams." + name, value, min, max, documentation).unsupported(Descriptions.STREAMS);
+        return bounded("streams." + name, value, min, max, documentation)
+                .unsupported(Descriptions.STREAMS);
     }
 
     private static Setting bounded(String name, int value, int min, int max, String documentation) {
@@ -220,14 +263,16 @@ public final class ResourceSettings {
         for (var setting : settings.values()) {
             var override = Optional.ofNullable(overrides.get(setting.name()));
             var synonyms = new ArrayList<ConfigEntry.Synonym>();
-            override.ifPresent(_ -> synonyms.add(new ConfigEntry.Synonym(setting.name(), override, source)));
+            override.ifPresent(
+                    _ -> synonyms.add(new ConfigEntry.Synonym(setting.name(), override, source)));
             brokerEntry.apply(setting.name()).ifPresent(entry -> synonyms.addAll(entry.synonyms()));
             var effective = synonyms.stream().findFirst();
             entries.add(
                     new ConfigEntry(
                             setting.name(),
                             effective.flatMap(ConfigEntry.Synonym::value).or(setting::defaultValue),
-                            effective.map(ConfigEntry.Synonym::source)
+                            effective
+                                    .map(ConfigEntry.Synonym::source)
                                     .orElse(ConfigSource.DEFAULT_CONFIG),
                             ConfigType.valueOf(setting.type().name()),
                             List.copyOf(synonyms),

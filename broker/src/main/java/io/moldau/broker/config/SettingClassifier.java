@@ -80,7 +80,8 @@ final class SettingClassifier {
     private static SettingEffect ofKnown(Setting setting, String value) {
         return setting.unsupportedFeature()
                 .filter(_ -> !setting.defaultValue().equals(Optional.of(value)))
-                .map(feature -> SettingEffect.ignored("has no effect: there is no support for " + feature))
+                .map(feature ->
+                        SettingEffect.ignored("has no effect: there is no support for " + feature))
                 .orElse(SettingEffect.HONORED);
     }
 
@@ -90,7 +91,9 @@ final class SettingClassifier {
                     "is obsolete, and the node would listen on every interface: set listeners"
                             + " instead");
         }
-        return UnrecognizedSettings.reason(key).map(SettingEffect::ignored).orElseGet(() -> ofUnknown(key));
+        return UnrecognizedSettings.reason(key)
+                .map(SettingEffect::ignored)
+                .orElseGet(() -> ofUnknown(key));
     }
 
     private SettingEffect ofUnknown(String key) {
@@ -108,7 +111,8 @@ final class SettingClassifier {
 
     private static SettingEffect misspelled(String intended) {
         return SettingEffect.refused(
-                "is not a known setting, and ignoring it could leave the node unprotected; did you mean "
+                "is not a known setting, and ignoring it could leave the node unprotected; did you"
+                        + " mean "
                         + intended
                         + "?");
     }

@@ -6,7 +6,7 @@ import java.util.Optional;
 /// The effect of one configured setting or environment variable.
 ///
 /// @param reason completes a sentence that starts with the name; empty for a setting that is simply
-///     applied
+///   applied
 public record SettingEffect(Status status, String reason) {
     static final SettingEffect HONORED = new SettingEffect(Status.HONORED, "");
 

@@ -13,7 +13,7 @@ import java.util.Optional;
 /// the environment over the file.
 ///
 /// @param environment the complete environment of the process, including variables that are not
-///     settings
+///   settings
 public record SettingSources(
         Map<String, String> file, Map<String, String> environment, Map<String, String> overrides) {
 
@@ -40,7 +40,9 @@ public record SettingSources(
     public static SettingSources read(
             Optional<Path> file, Map<String, String> environment, List<String> overrides) {
         return new SettingSources(
-                file.map(SettingSources::properties).orElse(Map.of()), environment, pairs(overrides));
+                file.map(SettingSources::properties).orElse(Map.of()),
+                environment,
+                pairs(overrides));
     }
 
     private static Map<String, String> properties(Path file) {

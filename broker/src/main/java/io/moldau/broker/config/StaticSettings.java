@@ -106,7 +106,8 @@ record StaticSettings(
         var variables = new ContainerImageVariables(environment, merged);
         variables
                 .get("KAFKA_KRAFT_CLUSTER_ID")
-                .ifPresent(id -> merged.put("moldau.cluster.id", id, "KAFKA_KRAFT_CLUSTER_ID_FILE"));
+                .ifPresent(
+                        id -> merged.put("moldau.cluster.id", id, "KAFKA_KRAFT_CLUSTER_ID_FILE"));
         String mechanisms = "KAFKA_CFG_SASL_ENABLED_MECHANISMS";
         variables
                 .get(mechanisms)
@@ -254,7 +255,11 @@ record StaticSettings(
             definition.get().parse(text);
         } catch (ConfigException invalid) {
             String allowed =
-                    definition.get().validator().map(values -> "; valid values: " + values).orElse("");
+                    definition
+                            .get()
+                            .validator()
+                            .map(values -> "; valid values: " + values)
+                            .orElse("");
             throw new InvalidSettingException(
                     invalid.getMessage() + allowed + " (from " + setting.source() + ").");
         }

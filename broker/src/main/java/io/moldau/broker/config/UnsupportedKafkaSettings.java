@@ -109,7 +109,8 @@ final class UnsupportedKafkaSettings {
                 share.fetch.purgatory.purge.interval.requests
                 """);
         ignore(
-                "has no effect: tiered storage is not supported, so all records stay on local disks",
+                "has no effect: tiered storage is not supported, so all records stay on local"
+                        + " disks",
                 """
                 follower.fetch.last.tiered.offset.enable log.local.retention.bytes
                 log.local.retention.ms log.remote.* remote.* rlmm.config.* rsm.config.*

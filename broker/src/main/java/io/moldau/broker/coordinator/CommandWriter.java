@@ -26,7 +26,8 @@ public final class CommandWriter<S extends CoordinatorEntry> {
     private final SerialExecutor executor;
     private final MetadataStore store;
 
-    public CommandWriter(CoordinatorRuntime<S> runtime, SerialExecutor executor, MetadataStore store) {
+    public CommandWriter(
+            CoordinatorRuntime<S> runtime, SerialExecutor executor, MetadataStore store) {
         this.runtime = runtime;
         this.executor = executor;
         this.store = store;
@@ -52,7 +53,7 @@ public final class CommandWriter<S extends CoordinatorEntry> {
     /// serial executor.
     ///
     /// @param retry saves the state that is current at that time; called if the outcome of this
-    ///     save is unknown and no later save has been submitted
+    ///   save is unknown and no later save has been submitted
     public CompletableFuture<Outcome> save(S entry, MetadataCommand command, Runnable retry) {
         long saveNumber = entry.nextSaveNumber();
         return submit(
@@ -76,7 +77,8 @@ public final class CommandWriter<S extends CoordinatorEntry> {
         var _ = executor.schedule(RETRY_BACKOFF_MS, task);
     }
 
-    /// @param onCompletion receives true if the command was applied, and false if its outcome is unknown
+    /// @param onCompletion receives true if the command was applied, and false if its outcome is
+    ///   unknown
     private CompletableFuture<Outcome> submit(
             S entry, MetadataCommand command, Consumer<Boolean> onCompletion) {
         entry.inFlight.incrementAndGet();

@@ -69,7 +69,11 @@ public abstract class CoordinatorEntry {
     }
 
     final void onSaveApplied(long saveNumber) {
-        check(saveNumber <= lastSubmittedSave, "save %s was applied, but only %s saves were submitted", saveNumber, lastSubmittedSave);
+        check(
+                saveNumber <= lastSubmittedSave,
+                "save %s was applied, but only %s saves were submitted",
+                saveNumber,
+                lastSubmittedSave);
         lastAppliedSave = Math.max(lastAppliedSave, saveNumber);
     }
 
@@ -77,7 +81,8 @@ public abstract class CoordinatorEntry {
         return saveNumber == lastSubmittedSave;
     }
 
-    /// Schedules `onTimer` for [#wakeAtMs()], unless a timer is already set for that time or earlier.
+    /// Schedules `onTimer` for [#wakeAtMs()], unless a timer is already set for that time or
+    /// earlier.
     final void scheduleTimer(SerialExecutor executor, long nowMs, Runnable onTimer) {
         if (wakeAtMs() < timerAtMs) {
             cancelTimer();

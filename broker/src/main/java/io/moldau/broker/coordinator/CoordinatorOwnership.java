@@ -85,7 +85,11 @@ public final class CoordinatorOwnership {
 
     private int ownedEpoch(@Nullable TopicImage topic, int index) {
         PartitionImage partition =
-                topic != null && index < partitionCount(topic) ? topic.partitions().get(index) : null;
-        return partition != null && partition.leader() == nodeId ? partition.leaderEpoch() : NOT_OWNED;
+                topic != null && index < partitionCount(topic)
+                        ? topic.partitions().get(index)
+                        : null;
+        return partition != null && partition.leader() == nodeId
+                ? partition.leaderEpoch()
+                : NOT_OWNED;
     }
 }

@@ -32,6 +32,7 @@ public record CoordinatorPartition(int partition, int node, int epoch) {
         }
         int partition = Utils.abs(id.hashCode()) % topic.partitions().size();
         var leader = topic.partitions().get(partition);
-        return Optional.of(new CoordinatorPartition(partition, leader.leader(), leader.leaderEpoch()));
+        return Optional.of(
+                new CoordinatorPartition(partition, leader.leader(), leader.leaderEpoch()));
     }
 }

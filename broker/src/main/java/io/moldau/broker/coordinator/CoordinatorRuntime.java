@@ -21,7 +21,11 @@ public final class CoordinatorRuntime<S extends CoordinatorEntry> {
     private final Map<String, S> entries = new HashMap<>();
 
     /// @param nowMs the clock that the entries' deadlines refer to
-    public CoordinatorRuntime(CoordinatorStateMachine<S> stateMachine, CoordinatorOwnership ownership, SerialExecutor executor, LongSupplier nowMs) {
+    public CoordinatorRuntime(
+            CoordinatorStateMachine<S> stateMachine,
+            CoordinatorOwnership ownership,
+            SerialExecutor executor,
+            LongSupplier nowMs) {
         this.stateMachine = stateMachine;
         this.ownership = ownership;
         this.executor = executor;
@@ -31,7 +35,8 @@ public final class CoordinatorRuntime<S extends CoordinatorEntry> {
     /// Returns the entry of `id` for the current coordinator epoch, and loads it if necessary. The
     /// caller must call [#unloadOrSchedule] after using it.
     ///
-    /// @throws RuntimeException from [CoordinatorStateMachine#notCoordinator] if another node is the coordinator
+    /// @throws RuntimeException from [CoordinatorStateMachine#notCoordinator] if another node is
+    ///   the coordinator
     public S get(String id) {
         var loaded = entries.get(id);
         if (loaded != null) {
@@ -58,10 +63,11 @@ public final class CoordinatorRuntime<S extends CoordinatorEntry> {
     /// coordinator that has not applied the leader change yet does not know the members that have
     /// joined since, so its response could be wrong.
     ///
-    /// @return `response`, on the store's thread; fails with [CoordinatorStateMachine#notCoordinator] if ownership is not
-    ///     confirmed
+    /// @return `response`, on the store's thread; fails with
+    ///   [CoordinatorStateMachine#notCoordinator] if ownership is not confirmed
     public <A> CompletableFuture<A> ifStillCoordinator(S entry, A response) {
-        return ownership.stillOwns(entry.id(), entry.coordinatorEpoch())
+        return ownership
+                .stillOwns(entry.id(), entry.coordinatorEpoch())
                 .thenApply(isOwner -> {
                     if (isOwner) {
                         return response;

@@ -1,7 +1,7 @@
 package io.moldau.broker.coordinator;
 
-/// The coordinator-specific callbacks of [CoordinatorRuntime]: loading state from the store, handling timers,
-/// and resigning. They are called on the coordinator shard's serial executor.
+/// The coordinator-specific callbacks of [CoordinatorRuntime]: loading state from the store,
+/// handling timers, and resigning. They are called on the coordinator shard's serial executor.
 public interface CoordinatorStateMachine<S extends CoordinatorEntry> {
     /// Loads the state of `id` from the store, or creates it if the store has none.
     S restore(String id, int coordinatorEpoch);

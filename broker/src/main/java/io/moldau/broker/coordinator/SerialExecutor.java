@@ -23,7 +23,7 @@ public final class SerialExecutor implements Executor {
     private final AtomicInteger pendingCount = new AtomicInteger();
 
     /// @param shard runs the timers and the tasks that callers hand off; this class does not close
-    ///     it
+    ///   it
     public SerialExecutor(Shard shard) {
         this.shard = shard;
     }

@@ -70,8 +70,9 @@ public final class DataDir implements AutoCloseable {
     /// Wraps an open log directory.
     ///
     /// @param reserveBytes the size of the reserve file, which is deleted when the disk runs out of
-    ///     space
-    public static DataDir of(LogDirectory logs, Disk disk, DiskSpaceThresholds thresholds, long reserveBytes) {
+    ///   space
+    public static DataDir of(
+            LogDirectory logs, Disk disk, DiskSpaceThresholds thresholds, long reserveBytes) {
         return new DataDir(logs.root(), disk, logs, thresholds, reserveBytes, null);
     }
 
@@ -81,7 +82,8 @@ public final class DataDir implements AutoCloseable {
     }
 
     /// Returns a data directory that holds no partitions.
-    public static DataDir withoutLogs(Path root, Disk disk, DiskSpaceThresholds thresholds, long reserveBytes) {
+    public static DataDir withoutLogs(
+            Path root, Disk disk, DiskSpaceThresholds thresholds, long reserveBytes) {
         return new DataDir(root, disk, null, thresholds, reserveBytes, null);
     }
 
@@ -134,7 +136,8 @@ public final class DataDir implements AutoCloseable {
     /// Accounts for appended records, so that a fast producer is rejected without waiting for the
     /// next check.
     public void onWritten(long bytes) {
-        if (estimatedFreeBytes.addAndGet(-bytes) < thresholds.low() && diskSpaceLevel == DiskSpaceLevel.ENOUGH) {
+        if (estimatedFreeBytes.addAndGet(-bytes) < thresholds.low()
+                && diskSpaceLevel == DiskSpaceLevel.ENOUGH) {
             diskSpaceLevel = DiskSpaceLevel.LOW;
             requestCheck();
         }
@@ -151,7 +154,10 @@ public final class DataDir implements AutoCloseable {
         try {
             return isOnline() && disk.usableBytes(root) < FULL_BELOW_BYTES;
         } catch (UncheckedIOException e) {
-            LOGGER.atDebug().addKeyValue("directory", root).setCause(e).log("failed to read free disk space");
+            LOGGER.atDebug()
+                    .addKeyValue("directory", root)
+                    .setCause(e)
+                    .log("failed to read free disk space");
             return false;
         }
     }
@@ -214,13 +220,17 @@ public final class DataDir implements AutoCloseable {
                 reserve.release();
             }
             estimatedFreeBytes.set(usable);
-            diskSpaceLevel = isFull ? DiskSpaceLevel.CRITICAL : thresholds.nextLevel(diskSpaceLevel, usable);
+            diskSpaceLevel =
+                    isFull ? DiskSpaceLevel.CRITICAL : thresholds.nextLevel(diskSpaceLevel, usable);
             if (diskSpaceLevel != DiskSpaceLevel.ENOUGH && logs != null) {
                 logs.sweepAll();
             }
             return true;
         } catch (UncheckedIOException e) {
-            LOGGER.atWarn().addKeyValue("directory", root).setCause(e).log("failed to read free disk space");
+            LOGGER.atWarn()
+                    .addKeyValue("directory", root)
+                    .setCause(e)
+                    .log("failed to read free disk space");
             return false;
         }
     }
@@ -282,7 +292,10 @@ public final class DataDir implements AutoCloseable {
                 reserve.allocate();
             }
         } catch (UncheckedIOException e) {
-            LOGGER.atInfo().addKeyValue("directory", root).setCause(e).log("failed to allocate the disk reserve file");
+            LOGGER.atInfo()
+                    .addKeyValue("directory", root)
+                    .setCause(e)
+                    .log("failed to allocate the disk reserve file");
         }
     }
 

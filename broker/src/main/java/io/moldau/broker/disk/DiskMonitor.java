@@ -39,7 +39,7 @@ public final class DiskMonitor implements AutoCloseable {
     }
 
     /// @param listener called on the monitor thread when a directory's online state or space level
-    ///     changes
+    ///   changes
     public static DiskMonitor start(
             List<DataDir> directories, Clock clock, Consumer<DataDir> listener) {
         return start(directories, clock, () -> true, listener, () -> {});
@@ -79,7 +79,9 @@ public final class DiskMonitor implements AutoCloseable {
         try {
             executor.execute(() -> checkSafely(directory));
         } catch (RejectedExecutionException stopping) {
-            LOGGER.atDebug().setCause(stopping).log("skipped data directory check: the disk monitor is closed");
+            LOGGER.atDebug()
+                    .setCause(stopping)
+                    .log("skipped data directory check: the disk monitor is closed");
         }
     }
 
@@ -98,14 +100,18 @@ public final class DiskMonitor implements AutoCloseable {
                 directory.allocateReserve();
             }
         } catch (RejectedExecutionException stopping) {
-            LOGGER.atDebug().setCause(stopping).log("skipped data directory notification: the node is shutting down");
+            LOGGER.atDebug()
+                    .setCause(stopping)
+                    .log("skipped data directory notification: the node is shutting down");
         }
     }
 
     private static void logState(DataDir directory) {
         var problem = directory.problem();
         if (problem.isEmpty()) {
-            LOGGER.atInfo().addKeyValue("directory", directory).log("data directory is healthy again");
+            LOGGER.atInfo()
+                    .addKeyValue("directory", directory)
+                    .log("data directory is healthy again");
         } else {
             LOGGER.atError().log(problem);
         }

@@ -9,7 +9,7 @@ package io.moldau.broker.disk;
 /// @param low produce requests are rejected below this value
 /// @param critical replication stops below this value
 /// @param resume produce requests are accepted again from this value; it exceeds `low`, so that the
-///     level does not change with every segment
+///   level does not change with every segment
 public record DiskSpaceThresholds(long low, long critical, long resume) {
     /// Thresholds that are never reached.
     public static final DiskSpaceThresholds NONE = new DiskSpaceThresholds(0, 0, 0);
@@ -24,7 +24,10 @@ public record DiskSpaceThresholds(long low, long critical, long resume) {
     ///
     /// @param configuredBytes the configured value; negative for the default
     public static DiskSpaceThresholds of(long configuredBytes, long totalBytes) {
-        long low = configuredBytes >= 0 ? configuredBytes : Math.min(totalBytes / DEFAULT_LOW_DIVISOR, LOW_MAX);
+        long low =
+                configuredBytes >= 0
+                        ? configuredBytes
+                        : Math.min(totalBytes / DEFAULT_LOW_DIVISOR, LOW_MAX);
         return new DiskSpaceThresholds(low, low / 2, low + low / HYSTERESIS_DIVISOR);
     }
 
@@ -35,8 +38,12 @@ public record DiskSpaceThresholds(long low, long critical, long resume) {
             return DiskSpaceLevel.CRITICAL;
         }
         if (usable < low) {
-            return previous == DiskSpaceLevel.CRITICAL ? DiskSpaceLevel.CRITICAL : DiskSpaceLevel.LOW;
+            return previous == DiskSpaceLevel.CRITICAL
+                    ? DiskSpaceLevel.CRITICAL
+                    : DiskSpaceLevel.LOW;
         }
-        return usable < resume && previous != DiskSpaceLevel.ENOUGH ? DiskSpaceLevel.LOW : DiskSpaceLevel.ENOUGH;
+        return usable < resume && previous != DiskSpaceLevel.ENOUGH
+                ? DiskSpaceLevel.LOW
+                : DiskSpaceLevel.ENOUGH;
     }
 }

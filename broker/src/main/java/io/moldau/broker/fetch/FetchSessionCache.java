@@ -27,7 +27,7 @@ public final class FetchSessionCache {
     private final Map<Integer, FetchSession> sessions = new ConcurrentHashMap<>();
 
     /// @param sessionsMax `max.incremental.fetch.session.cache.slots`; 0 makes every fetch
-    ///     sessionless
+    ///   sessionless
     public FetchSessionCache(int sessionsMax, Clock clock) {
         this(sessionsMax, Integer.MAX_VALUE, clock);
     }
@@ -60,7 +60,9 @@ public final class FetchSessionCache {
         var targets = new LinkedHashMap<FetchTarget.Key, FetchTarget>();
         for (var topic : request.topics()) {
             for (var fetchPartition : topic.partitions()) {
-                var key = new FetchTarget.Key(topic.topicId(), topic.topic(), fetchPartition.partition());
+                var key =
+                        new FetchTarget.Key(
+                                topic.topicId(), topic.topic(), fetchPartition.partition());
                 targets.put(key, new FetchTarget(key, fetchPartition));
             }
         }

@@ -88,8 +88,9 @@ final class ClassicAssignments {
     /// Serializes an assignment in a version that the member supports. Deleted topics are omitted.
     ///
     /// @param metadata the subscription from the member's JoinGroup request, which determines the
-    ///     version
-    static ByteString write(Set<PartitionId> partitions, ByteString metadata, TopicsSnapshot topics) {
+    ///   version
+    static ByteString write(
+            Set<PartitionId> partitions, ByteString metadata, TopicsSnapshot topics) {
         var data = new ConsumerProtocolAssignment();
         for (var partition : partitions) {
             var name = topics.nameOf(partition.topicId());
@@ -105,7 +106,10 @@ final class ClassicAssignments {
         data.assignedPartitions().forEach(topic -> topic.partitions().sort(null));
         short subscriptionVersion = metadata.asReadOnlyByteBuffer().getShort();
         short version =
-                (short) Math.min(subscriptionVersion, ConsumerProtocolAssignment.HIGHEST_SUPPORTED_VERSION);
+                (short)
+                        Math.min(
+                                subscriptionVersion,
+                                ConsumerProtocolAssignment.HIGHEST_SUPPORTED_VERSION);
         return UnsafeByteOperations.unsafeWrap(
                 MessageUtil.toVersionPrefixedByteBuffer(version, data));
     }

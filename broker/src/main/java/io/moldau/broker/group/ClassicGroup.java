@@ -44,12 +44,14 @@ public final class ClassicGroup implements Group {
     }
 
     /// Creates a new, empty group.
-    public static ClassicGroup empty(String groupId, GroupCoordinatorSettings settings, long nowMs) {
+    public static ClassicGroup empty(
+            String groupId, GroupCoordinatorSettings settings, long nowMs) {
         return new ClassicGroup(new ClassicGroupState(groupId, settings, nowMs));
     }
 
     /// Restores a group from its saved state. Its members continue without a rebalance.
-    public static ClassicGroup restored(GroupImage saved, GroupCoordinatorSettings settings, long nowMs) {
+    public static ClassicGroup restored(
+            GroupImage saved, GroupCoordinatorSettings settings, long nowMs) {
         return new ClassicGroup(ClassicGroupState.restored(saved, settings, nowMs));
     }
 
@@ -64,7 +66,8 @@ public final class ClassicGroup implements Group {
             GroupCoordinatorSettings settings,
             long nowMs) {
         var group = restored(saved, settings, nowMs);
-        group.currentMembers().forEach(member -> member.formerGeneration(generations.get(member.id())));
+        group.currentMembers()
+                .forEach(member -> member.formerGeneration(generations.get(member.id())));
         return group;
     }
 
@@ -80,7 +83,9 @@ public final class ClassicGroup implements Group {
         switch (event) {
             case Join join -> joinProcessor.onJoin(join, nowMs);
             case Sync sync -> onSync(sync, nowMs);
-            case Heartbeat heartbeat -> state.respond(heartbeat.caller(), new HeartbeatResult(onHeartbeat(heartbeat, nowMs)));
+            case Heartbeat heartbeat ->
+                    state.respond(
+                            heartbeat.caller(), new HeartbeatResult(onHeartbeat(heartbeat, nowMs)));
             case Leave leave -> leaveProcessor.onLeave(leave, nowMs);
             case Tick() -> onTick(nowMs);
             case GroupEvent.Resign() -> state.toDead(Errors.NOT_COORDINATOR);
@@ -115,9 +120,12 @@ public final class ClassicGroup implements Group {
         var member = state.members().get(sync.memberId());
         switch (state.phase()) {
             case ClassicGroupPhase.Empty() ->
-                    state.respond(sync.caller(), SyncGroupResult.rejected(Errors.UNKNOWN_MEMBER_ID));
-            case ClassicGroupPhase.InitialRebalanceDelay _, ClassicGroupPhase.PreparingRebalance _ ->
-                    state.respond(sync.caller(), SyncGroupResult.rejected(Errors.REBALANCE_IN_PROGRESS));
+                    state.respond(
+                            sync.caller(), SyncGroupResult.rejected(Errors.UNKNOWN_MEMBER_ID));
+            case ClassicGroupPhase.InitialRebalanceDelay _,
+                    ClassicGroupPhase.PreparingRebalance _ ->
+                    state.respond(
+                            sync.caller(), SyncGroupResult.rejected(Errors.REBALANCE_IN_PROGRESS));
             case ClassicGroupPhase.CompletingRebalance completing -> {
                 state.deferSync(member, sync.caller());
                 onMemberSynced(member);
@@ -131,7 +139,9 @@ public final class ClassicGroup implements Group {
                 state.respond(sync.caller(), state.syncResult(member));
             }
             case ClassicGroupPhase.Dead() ->
-                    state.respond(sync.caller(), SyncGroupResult.rejected(Errors.COORDINATOR_NOT_AVAILABLE));
+                    state.respond(
+                            sync.caller(),
+                            SyncGroupResult.rejected(Errors.COORDINATOR_NOT_AVAILABLE));
         }
     }
 
@@ -207,7 +217,8 @@ public final class ClassicGroup implements Group {
     }
 
     private boolean isSaving(long saveId) {
-        return state.phase() instanceof ClassicGroupPhase.CompletingRebalance(var saving) && saving == saveId;
+        return state.phase() instanceof ClassicGroupPhase.CompletingRebalance(var saving)
+                && saving == saveId;
     }
 
     // ---- heartbeats and commits ----
@@ -221,7 +232,8 @@ public final class ClassicGroup implements Group {
             return Errors.COORDINATOR_NOT_AVAILABLE;
         }
         var error = state.members().validateMember(heartbeat.memberId(), heartbeat.instanceId());
-        if (error == Errors.NONE && !isValidGeneration(heartbeat.memberId(), heartbeat.generation())) {
+        if (error == Errors.NONE
+                && !isValidGeneration(heartbeat.memberId(), heartbeat.generation())) {
             error = Errors.ILLEGAL_GENERATION;
         }
         if (error != Errors.NONE) {
@@ -229,9 +241,13 @@ public final class ClassicGroup implements Group {
         }
         state.renewSession(state.members().get(heartbeat.memberId()), nowMs);
         return switch (state.phase()) {
-            case ClassicGroupPhase.InitialRebalanceDelay _, ClassicGroupPhase.PreparingRebalance _ -> Errors.REBALANCE_IN_PROGRESS;
-            case ClassicGroupPhase.Empty(), ClassicGroupPhase.Stable(), ClassicGroupPhase.Dead() -> Errors.NONE;
-            case ClassicGroupPhase.CompletingRebalance _ -> Errors.NONE; // Members also heartbeat during the sync phase.
+            case ClassicGroupPhase.InitialRebalanceDelay _,
+                    ClassicGroupPhase.PreparingRebalance _ ->
+                    Errors.REBALANCE_IN_PROGRESS;
+            case ClassicGroupPhase.Empty(), ClassicGroupPhase.Stable(), ClassicGroupPhase.Dead() ->
+                    Errors.NONE;
+            case ClassicGroupPhase.CompletingRebalance _ ->
+                    Errors.NONE; // Members also heartbeat during the sync phase.
         };
     }
 
@@ -301,7 +317,9 @@ public final class ClassicGroup implements Group {
                 state.toDead(Errors.NOT_COORDINATOR);
                 yield Errors.NONE;
             }
-            case ClassicGroupPhase.InitialRebalanceDelay _, ClassicGroupPhase.PreparingRebalance _ -> Errors.NON_EMPTY_GROUP;
+            case ClassicGroupPhase.InitialRebalanceDelay _,
+                    ClassicGroupPhase.PreparingRebalance _ ->
+                    Errors.NON_EMPTY_GROUP;
             case ClassicGroupPhase.CompletingRebalance _ -> Errors.NON_EMPTY_GROUP;
             case ClassicGroupPhase.Stable() -> Errors.NON_EMPTY_GROUP;
         };
@@ -312,7 +330,9 @@ public final class ClassicGroup implements Group {
         return switch (state.phase()) {
             case ClassicGroupPhase.Dead() -> Errors.GROUP_ID_NOT_FOUND;
             case ClassicGroupPhase.Empty() -> Errors.NONE;
-            case ClassicGroupPhase.InitialRebalanceDelay _, ClassicGroupPhase.PreparingRebalance _ -> requireConsumerProtocol();
+            case ClassicGroupPhase.InitialRebalanceDelay _,
+                    ClassicGroupPhase.PreparingRebalance _ ->
+                    requireConsumerProtocol();
             case ClassicGroupPhase.CompletingRebalance _ -> requireConsumerProtocol();
             case ClassicGroupPhase.Stable() -> requireConsumerProtocol();
         };
@@ -341,7 +361,8 @@ public final class ClassicGroup implements Group {
 
     @Override
     public boolean isIdle() {
-        return state.phase() instanceof ClassicGroupPhase.Empty && state.members().pending().isEmpty();
+        return state.phase() instanceof ClassicGroupPhase.Empty
+                && state.members().pending().isEmpty();
     }
 
     @Override

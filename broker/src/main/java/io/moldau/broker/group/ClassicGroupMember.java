@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// A member of a classic group. Only [ClassicGroupMembers] and the group's request processing modify it.
+/// A member of a classic group. Only [ClassicGroupMembers] and the group's request processing
+/// modify it.
 final class ClassicGroupMember {
     private static final int NONE = Integer.MIN_VALUE;
 
@@ -156,7 +157,8 @@ final class ClassicGroupMember {
     /// Returns true if a request of this member may carry `generation` while the group's generation
     /// is `currentGeneration`.
     boolean acceptsGeneration(int generation, int currentGeneration) {
-        return generation == currentGeneration || (generation >= 0 && generation == formerGeneration);
+        return generation == currentGeneration
+                || (generation >= 0 && generation == formerGeneration);
     }
 
     void syncPending(boolean pending) {

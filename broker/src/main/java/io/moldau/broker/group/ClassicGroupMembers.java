@@ -82,7 +82,8 @@ final class ClassicGroupMembers {
         protocols.stream()
                 .map(Protocol::name)
                 .distinct()
-                .forEach(name -> supporters.merge(name, delta, (a, b) -> a + b == 0 ? null : a + b));
+                .forEach(
+                        name -> supporters.merge(name, delta, (a, b) -> a + b == 0 ? null : a + b));
     }
 
     /// @return the member's previous deferred join, if any
@@ -99,7 +100,9 @@ final class ClassicGroupMembers {
         if (caller != null) {
             rejoined--;
             Invariant.check(
-                    rejoined >= 0, "sent %s more join responses than members have rejoined", -rejoined);
+                    rejoined >= 0,
+                    "sent %s more join responses than members have rejoined",
+                    -rejoined);
         }
         return caller;
     }

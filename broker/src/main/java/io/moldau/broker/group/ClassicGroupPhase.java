@@ -6,7 +6,8 @@ package io.moldau.broker.group;
 /// - [InitialRebalanceDelay] to [CompletingRebalance]: the delay elapses.
 /// - [CompletingRebalance] to [Stable]: the leader's assignment is saved.
 /// - [CompletingRebalance] or [Stable] to [PreparingRebalance]: a member joins, changes or leaves.
-/// - [PreparingRebalance] to [CompletingRebalance]: all members have rejoined, or the rebalance timeout elapses.
+/// - [PreparingRebalance] to [CompletingRebalance]: all members have rejoined, or the rebalance
+///   timeout elapses.
 /// - [InitialRebalanceDelay] or [PreparingRebalance] to [Empty]: no member is left.
 sealed interface ClassicGroupPhase {
     /// Returns Kafka's name for the state.
@@ -24,8 +25,10 @@ sealed interface ClassicGroupPhase {
     /// consumers does not cause ten rebalances (KIP-134).
     ///
     /// @param remainingMs how much longer new members may extend the delay
-    /// @param hasNewMembers whether a member has joined since the delay was started or last extended
-    record InitialRebalanceDelay(long sinceMs, long deadlineMs, long remainingMs, boolean hasNewMembers)
+    /// @param hasNewMembers whether a member has joined since the delay was started or last
+    ///   extended
+    record InitialRebalanceDelay(
+            long sinceMs, long deadlineMs, long remainingMs, boolean hasNewMembers)
             implements ClassicGroupPhase {
         @Override
         public String stateName() {
@@ -33,7 +36,9 @@ sealed interface ClassicGroupPhase {
         }
 
         InitialRebalanceDelay withNewMember() {
-            return hasNewMembers ? this : new InitialRebalanceDelay(sinceMs, deadlineMs, remainingMs, true);
+            return hasNewMembers
+                    ? this
+                    : new InitialRebalanceDelay(sinceMs, deadlineMs, remainingMs, true);
         }
 
         boolean shouldExtend() {
@@ -42,7 +47,8 @@ sealed interface ClassicGroupPhase {
 
         InitialRebalanceDelay extended(long nowMs, long delayMs) {
             long extensionMs = Math.min(delayMs, remainingMs);
-            return new InitialRebalanceDelay(sinceMs, nowMs + extensionMs, remainingMs - extensionMs, false);
+            return new InitialRebalanceDelay(
+                    sinceMs, nowMs + extensionMs, remainingMs - extensionMs, false);
         }
     }
 
@@ -57,7 +63,7 @@ sealed interface ClassicGroupPhase {
     /// The generation is formed and its leader computes the assignment.
     ///
     /// @param saveId the save that makes the assignment durable, or [#NOT_SAVING] until the leader
-    ///     has sent it
+    ///   has sent it
     record CompletingRebalance(long saveId) implements ClassicGroupPhase {
         static final long NOT_SAVING = -1;
 

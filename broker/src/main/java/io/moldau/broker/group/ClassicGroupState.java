@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// The state of a classic group and its transitions: prepare a rebalance, form a generation, become
 /// stable.
 ///
-/// [ClassicJoinProcessor], [ClassicLeaveProcessor] and [ClassicGroup] validate the requests. This class keeps the
-/// members, the phase and the deferred requests consistent.
+/// [ClassicJoinProcessor], [ClassicLeaveProcessor] and [ClassicGroup] validate the requests. This
+/// class keeps the members, the phase and the deferred requests consistent.
 final class ClassicGroupState {
     static final long NEVER = Long.MAX_VALUE;
 
@@ -62,7 +62,8 @@ final class ClassicGroupState {
 
     /// Restores a group from its saved state. Members keep their generation and assignment, and
     /// their sessions restart.
-    static ClassicGroupState restored(GroupImage saved, GroupCoordinatorSettings settings, long nowMs) {
+    static ClassicGroupState restored(
+            GroupImage saved, GroupCoordinatorSettings settings, long nowMs) {
         var state = new ClassicGroupState(saved.groupId(), settings, saved.stateTimestampMs());
         state.generation = saved.generation();
         state.protocolType = Optional.of(saved.protocolType()).filter(type -> !type.isEmpty());
@@ -120,7 +121,9 @@ final class ClassicGroupState {
     private void beginInitialDelay(long nowMs) {
         long delayMs = settings.initialRebalanceDelayMs();
         long remainingMs = Math.max(members.maxRebalanceTimeoutMs() - delayMs, 0);
-        phase = new ClassicGroupPhase.InitialRebalanceDelay(nowMs, nowMs + delayMs, remainingMs, false);
+        phase =
+                new ClassicGroupPhase.InitialRebalanceDelay(
+                        nowMs, nowMs + delayMs, remainingMs, false);
         wakeBy(nowMs + delayMs);
         if (delayMs <= 0) {
             completeJoin(nowMs);
@@ -176,7 +179,9 @@ final class ClassicGroupState {
         generation++;
         protocolName = Optional.of(members.selectProtocol());
         updateSubscribedTopics();
-        phase = new ClassicGroupPhase.CompletingRebalance(ClassicGroupPhase.CompletingRebalance.NOT_SAVING);
+        phase =
+                new ClassicGroupPhase.CompletingRebalance(
+                        ClassicGroupPhase.CompletingRebalance.NOT_SAVING);
         stateSinceMs = nowMs;
         syncDeadlineMs = nowMs + Math.max(1, members.maxRebalanceTimeoutMs());
         wakeBy(syncDeadlineMs);
@@ -223,10 +228,12 @@ final class ClassicGroupState {
 
     // ---- members ----
 
-    void addAndRebalance(ClassicGroupMember member, Caller caller, RebalanceReason reason, long nowMs) {
+    void addAndRebalance(
+            ClassicGroupMember member, Caller caller, RebalanceReason reason, long nowMs) {
         members.add(member);
         deferJoin(member, caller, nowMs);
-        if (phase instanceof ClassicGroupPhase.InitialRebalanceDelay initialDelay && generation == 0) {
+        if (phase instanceof ClassicGroupPhase.InitialRebalanceDelay initialDelay
+                && generation == 0) {
             phase = initialDelay.withNewMember();
         }
         startOrContinueRebalance(List.of(reason), nowMs);
@@ -253,9 +260,11 @@ final class ClassicGroupState {
     /// left.
     void startOrContinueRebalance(List<RebalanceReason> newReasons, long nowMs) {
         switch (phase) {
-            case ClassicGroupPhase.Empty(), ClassicGroupPhase.Stable() -> prepareRebalance(newReasons, nowMs);
+            case ClassicGroupPhase.Empty(), ClassicGroupPhase.Stable() ->
+                    prepareRebalance(newReasons, nowMs);
             case ClassicGroupPhase.CompletingRebalance _ -> prepareRebalance(newReasons, nowMs);
-            case ClassicGroupPhase.InitialRebalanceDelay _, ClassicGroupPhase.PreparingRebalance _ -> {
+            case ClassicGroupPhase.InitialRebalanceDelay _,
+                    ClassicGroupPhase.PreparingRebalance _ -> {
                 newReasons.forEach(this::addReason);
                 maybeCompleteJoin(nowMs);
             }
@@ -285,9 +294,9 @@ final class ClassicGroupState {
 
     // ---- responses ----
 
-    JoinGroupResult joinResult(ClassicGroupMember member, boolean withMembers, boolean skipAssignment) {
-        return joinResult(
-                member.id(), members.leaderId().orElse(""), withMembers, skipAssignment);
+    JoinGroupResult joinResult(
+            ClassicGroupMember member, boolean withMembers, boolean skipAssignment) {
+        return joinResult(member.id(), members.leaderId().orElse(""), withMembers, skipAssignment);
     }
 
     JoinGroupResult joinResult(
@@ -364,17 +373,24 @@ final class ClassicGroupState {
                 generation);
         int size = members.size();
         switch (phase) {
-            case ClassicGroupPhase.Empty() -> check(size == 0, "an empty group has %s members", size);
+            case ClassicGroupPhase.Empty() ->
+                    check(size == 0, "an empty group has %s members", size);
             case ClassicGroupPhase.CompletingRebalance _ -> checkGenerationFormed();
             case ClassicGroupPhase.Stable() -> checkGenerationFormed();
-            case ClassicGroupPhase.InitialRebalanceDelay _, ClassicGroupPhase.PreparingRebalance _, ClassicGroupPhase.Dead() -> {}
+            case ClassicGroupPhase.InitialRebalanceDelay _,
+                    ClassicGroupPhase.PreparingRebalance _,
+                    ClassicGroupPhase.Dead() -> {}
         }
     }
 
     private void checkGenerationFormed() {
         check(members.hasLeader(), "generation %s has no leader", generation);
         int awaitingJoin = members.rejoinedCount();
-        check(awaitingJoin == 0, "%s members still await a join response although generation %s is formed", awaitingJoin, generation);
+        check(
+                awaitingJoin == 0,
+                "%s members still await a join response although generation %s is formed",
+                awaitingJoin,
+                generation);
     }
 
     List<GroupEffect> takeEffects() {
@@ -427,7 +443,8 @@ final class ClassicGroupState {
         return switch (phase) {
             case ClassicGroupPhase.InitialRebalanceDelay initialDelay -> initialDelay.sinceMs();
             case ClassicGroupPhase.PreparingRebalance preparing -> preparing.sinceMs();
-            case ClassicGroupPhase.Empty(), ClassicGroupPhase.Stable(), ClassicGroupPhase.Dead() -> nowMs;
+            case ClassicGroupPhase.Empty(), ClassicGroupPhase.Stable(), ClassicGroupPhase.Dead() ->
+                    nowMs;
             case ClassicGroupPhase.CompletingRebalance _ -> nowMs;
         };
     }

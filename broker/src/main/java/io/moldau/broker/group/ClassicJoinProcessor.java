@@ -81,10 +81,13 @@ final class ClassicJoinProcessor {
         var member = members.get(join.memberId());
         return switch (group.phase()) {
             case ClassicGroupPhase.Empty(), ClassicGroupPhase.Dead() -> false;
-            case ClassicGroupPhase.InitialRebalanceDelay _, ClassicGroupPhase.PreparingRebalance _ ->
+            case ClassicGroupPhase.InitialRebalanceDelay _,
+                    ClassicGroupPhase.PreparingRebalance _ ->
                     (member == null || !member.hasRejoined()) && members.rejoinedCount() >= max;
-            case ClassicGroupPhase.CompletingRebalance _ -> member == null && !replacesStaticMember(join) && members.size() >= max;
-            case ClassicGroupPhase.Stable() -> member == null && !replacesStaticMember(join) && members.size() >= max;
+            case ClassicGroupPhase.CompletingRebalance _ ->
+                    member == null && !replacesStaticMember(join) && members.size() >= max;
+            case ClassicGroupPhase.Stable() ->
+                    member == null && !replacesStaticMember(join) && members.size() >= max;
         };
     }
 
@@ -110,7 +113,8 @@ final class ClassicJoinProcessor {
             members.pending().put(join.newMemberId(), deadlineMs);
             group.wakeBy(deadlineMs);
             group.respond(
-                    join.caller(), JoinGroupResult.rejected(Errors.MEMBER_ID_REQUIRED, join.newMemberId()));
+                    join.caller(),
+                    JoinGroupResult.rejected(Errors.MEMBER_ID_REQUIRED, join.newMemberId()));
         }
     }
 
@@ -120,7 +124,10 @@ final class ClassicJoinProcessor {
         }
         var member = new ClassicGroupMember(memberId, join);
         group.addAndRebalance(
-                member, join.caller(), rebalanceReason(member, Kind.JOINED, "joined", join.reason()), nowMs);
+                member,
+                join.caller(),
+                rebalanceReason(member, Kind.JOINED, "joined", join.reason()),
+                nowMs);
     }
 
     private void onKnownMember(Join join, long nowMs) {
@@ -140,20 +147,31 @@ final class ClassicJoinProcessor {
         }
         var member = members.get(join.memberId());
         switch (group.phase()) {
-            case ClassicGroupPhase.InitialRebalanceDelay _, ClassicGroupPhase.PreparingRebalance _ ->
+            case ClassicGroupPhase.InitialRebalanceDelay _,
+                    ClassicGroupPhase.PreparingRebalance _ ->
                     rejoin(join, member, Kind.CALLED_BACK, "rejoined", nowMs);
             case ClassicGroupPhase.CompletingRebalance _ -> {
                 if (member.protocols().equals(join.protocols())) {
                     resendJoinResult(join, member, nowMs); // Its join response was lost.
                 } else {
-                    rejoin(join, member, Kind.SUBSCRIPTION, "rejoined with different protocols", nowMs);
+                    rejoin(
+                            join,
+                            member,
+                            Kind.SUBSCRIPTION,
+                            "rejoined with different protocols",
+                            nowMs);
                 }
             }
             case ClassicGroupPhase.Stable() -> {
                 if (members.isLeader(member)) {
                     // The leader has seen a change that needs a new assignment, such as added
                     // partitions.
-                    rejoin(join, member, Kind.TOPICS, "rejoined as the leader to compute a new assignment", nowMs);
+                    rejoin(
+                            join,
+                            member,
+                            Kind.TOPICS,
+                            "rejoined as the leader to compute a new assignment",
+                            nowMs);
                 } else if (!member.protocols().equals(join.protocols())) {
                     rejoin(
                             join,
@@ -165,18 +183,23 @@ final class ClassicJoinProcessor {
                     resendJoinResult(join, member, nowMs);
                 }
             }
-            case ClassicGroupPhase.Empty(), ClassicGroupPhase.Dead() -> reject(join, Errors.UNKNOWN_MEMBER_ID);
+            case ClassicGroupPhase.Empty(), ClassicGroupPhase.Dead() ->
+                    reject(join, Errors.UNKNOWN_MEMBER_ID);
         }
     }
 
-    private void rejoin(Join join, ClassicGroupMember member, Kind kind, String action, long nowMs) {
+    private void rejoin(
+            Join join, ClassicGroupMember member, Kind kind, String action, long nowMs) {
         members.update(member, join);
         group.deferJoin(member, join.caller(), nowMs);
-        group.startOrContinueRebalance(List.of(rebalanceReason(member, kind, action, join.reason())), nowMs);
+        group.startOrContinueRebalance(
+                List.of(rebalanceReason(member, kind, action, join.reason())), nowMs);
     }
 
     private void resendJoinResult(Join join, ClassicGroupMember member, long nowMs) {
-        boolean withMembers = group.phase() instanceof ClassicGroupPhase.CompletingRebalance && members.isLeader(member);
+        boolean withMembers =
+                group.phase() instanceof ClassicGroupPhase.CompletingRebalance
+                        && members.isLeader(member);
         group.renewSession(member, nowMs);
         group.respond(join.caller(), group.joinResult(member, withMembers, false));
     }
@@ -187,7 +210,9 @@ final class ClassicJoinProcessor {
         var previousLeaderId = members.leaderId().orElse("");
         var replacement = new ClassicGroupMember(join.newMemberId(), join);
         group.replaceStaticMember(old, replacement);
-        var joinReason = rebalanceReason(replacement, Kind.CAME_BACK, "rejoined after a restart", join.reason());
+        var joinReason =
+                rebalanceReason(
+                        replacement, Kind.CAME_BACK, "rejoined after a restart", join.reason());
         switch (group.phase()) {
             case ClassicGroupPhase.Stable() -> {
                 if (isSubscriptionUnchanged(old, replacement)) {
@@ -199,15 +224,19 @@ final class ClassicJoinProcessor {
             }
             // The leader may be assigning partitions to the old member id, so the join phase must
             // run again.
-            case ClassicGroupPhase.CompletingRebalance _, ClassicGroupPhase.InitialRebalanceDelay _, ClassicGroupPhase.PreparingRebalance _ -> {
+            case ClassicGroupPhase.CompletingRebalance _,
+                    ClassicGroupPhase.InitialRebalanceDelay _,
+                    ClassicGroupPhase.PreparingRebalance _ -> {
                 group.deferJoin(replacement, join.caller(), nowMs);
                 group.startOrContinueRebalance(List.of(joinReason), nowMs);
             }
-            case ClassicGroupPhase.Empty(), ClassicGroupPhase.Dead() -> reject(join, Errors.UNKNOWN_MEMBER_ID);
+            case ClassicGroupPhase.Empty(), ClassicGroupPhase.Dead() ->
+                    reject(join, Errors.UNKNOWN_MEMBER_ID);
         }
     }
 
-    private void replaceWithoutRebalance(Join join, ClassicGroupMember replacement, String previousLeaderId, long nowMs) {
+    private void replaceWithoutRebalance(
+            Join join, ClassicGroupMember replacement, String previousLeaderId, long nowMs) {
         group.renewSession(replacement, nowMs);
         boolean isLeader = members.isLeader(replacement);
         // A client without `skipAssignment` would compute a new assignment if it were the leader.
@@ -219,7 +248,8 @@ final class ClassicJoinProcessor {
         group.respondOnceSaved(join.caller(), response);
     }
 
-    private boolean isSubscriptionUnchanged(ClassicGroupMember old, ClassicGroupMember replacement) {
+    private boolean isSubscriptionUnchanged(
+            ClassicGroupMember old, ClassicGroupMember replacement) {
         var protocol = group.protocolName().orElse("");
         return protocol.equals(members.selectProtocol())
                 && topicsOf(old, protocol).equals(topicsOf(replacement, protocol));
@@ -239,9 +269,12 @@ final class ClassicJoinProcessor {
 
     /// Omits a client's reason that only says that it rejoins with the member id that it has just
     /// received.
-    private static RebalanceReason rebalanceReason(ClassicGroupMember member, Kind kind, String action, String clientReason) {
+    private static RebalanceReason rebalanceReason(
+            ClassicGroupMember member, Kind kind, String action, String clientReason) {
         return member.rebalanceReason(
                 kind,
-                clientReason.isEmpty() || clientReason.endsWith(member.id()) ? action : action + ": " + clientReason);
+                clientReason.isEmpty() || clientReason.endsWith(member.id())
+                        ? action
+                        : action + ": " + clientReason);
     }
 }

@@ -43,7 +43,9 @@ final class ClassicLeaveProcessor {
         if (leaving.memberId().isEmpty()) {
             // An admin client identifies a static member by its instance id alone.
             var member = members.byInstanceId(leaving.instanceId());
-            return member == null ? Errors.UNKNOWN_MEMBER_ID : removeMember(member, leaving, reasons);
+            return member == null
+                    ? Errors.UNKNOWN_MEMBER_ID
+                    : removeMember(member, leaving, reasons);
         }
         if (members.pending().containsKey(leaving.memberId()) && leaving.instanceId().isEmpty()) {
             members.pending().remove(leaving.memberId());
@@ -55,7 +57,8 @@ final class ClassicLeaveProcessor {
                 : error;
     }
 
-    private Errors removeMember(ClassicGroupMember member, LeavingMember leaving, List<RebalanceReason> reasons) {
+    private Errors removeMember(
+            ClassicGroupMember member, LeavingMember leaving, List<RebalanceReason> reasons) {
         group.remove(member, Errors.UNKNOWN_MEMBER_ID);
         reasons.add(member.rebalanceReason(kindOf(leaving), describeLeave(leaving)));
         return Errors.NONE;
@@ -75,18 +78,25 @@ final class ClassicLeaveProcessor {
         expireSessions(nowMs);
         expireSyncs(nowMs);
         switch (group.phase()) {
-            case ClassicGroupPhase.InitialRebalanceDelay initialDelay when initialDelay.deadlineMs() <= nowMs ->
+            case ClassicGroupPhase.InitialRebalanceDelay initialDelay
+                    when initialDelay.deadlineMs() <= nowMs ->
                     onInitialDelayElapsed(initialDelay, nowMs);
-            case ClassicGroupPhase.PreparingRebalance preparing when preparing.deadlineMs() <= nowMs ->
+            case ClassicGroupPhase.PreparingRebalance preparing
+                    when preparing.deadlineMs() <= nowMs ->
                     group.completeJoin(nowMs);
-            case ClassicGroupPhase.InitialRebalanceDelay initialDelay -> group.wakeBy(initialDelay.deadlineMs());
-            case ClassicGroupPhase.PreparingRebalance preparing -> group.wakeBy(preparing.deadlineMs());
-            case ClassicGroupPhase.Empty(), ClassicGroupPhase.Stable(), ClassicGroupPhase.Dead() -> {}
+            case ClassicGroupPhase.InitialRebalanceDelay initialDelay ->
+                    group.wakeBy(initialDelay.deadlineMs());
+            case ClassicGroupPhase.PreparingRebalance preparing ->
+                    group.wakeBy(preparing.deadlineMs());
+            case ClassicGroupPhase.Empty(),
+                    ClassicGroupPhase.Stable(),
+                    ClassicGroupPhase.Dead() -> {}
             case ClassicGroupPhase.CompletingRebalance _ -> {}
         }
     }
 
-    private void onInitialDelayElapsed(ClassicGroupPhase.InitialRebalanceDelay initialDelay, long nowMs) {
+    private void onInitialDelayElapsed(
+            ClassicGroupPhase.InitialRebalanceDelay initialDelay, long nowMs) {
         if (initialDelay.shouldExtend()) {
             var extended = initialDelay.extended(nowMs, group.settings().initialRebalanceDelayMs());
             group.phase(extended);
@@ -115,7 +125,8 @@ final class ClassicLeaveProcessor {
                 reasons.add(
                         member.rebalanceReason(
                                 Kind.SILENT,
-                                "timed out: no heartbeat for %s ms".formatted(member.sessionTimeoutMs())));
+                                "timed out: no heartbeat for %s ms"
+                                        .formatted(member.sessionTimeoutMs())));
             }
         }
         afterRemovals(reasons, nowMs);
@@ -133,7 +144,9 @@ final class ClassicLeaveProcessor {
         for (var member : members.snapshot()) {
             if (member.syncPending()) {
                 group.remove(member, Errors.UNKNOWN_MEMBER_ID);
-                reasons.add(member.rebalanceReason(Kind.OTHER, "did not send SyncGroup within the rebalance timeout"));
+                reasons.add(
+                        member.rebalanceReason(
+                                Kind.OTHER, "did not send SyncGroup within the rebalance timeout"));
             }
         }
         afterRemovals(reasons, nowMs);

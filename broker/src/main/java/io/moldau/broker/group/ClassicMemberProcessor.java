@@ -28,7 +28,10 @@ final class ClassicMemberProcessor {
     private final ConsumerGroupProcessor consumerGroups;
     private final Supplier<TopicsSnapshot> topics;
 
-    ClassicMemberProcessor(GroupCoordinatorShard groupShard, ConsumerGroupProcessor consumerGroups, Supplier<TopicsSnapshot> topics) {
+    ClassicMemberProcessor(
+            GroupCoordinatorShard groupShard,
+            ConsumerGroupProcessor consumerGroups,
+            Supplier<TopicsSnapshot> topics) {
         this.groupShard = groupShard;
         this.consumerGroups = consumerGroups;
         this.topics = topics;
@@ -47,8 +50,8 @@ final class ClassicMemberProcessor {
         consumerGroups.afterStep(entry, adapter);
     }
 
-    /// Sends the response once the members in `memberIds` are saved, so that it remains valid after a
-    /// coordinator failover.
+    /// Sends the response once the members in `memberIds` are saved, so that it remains valid after
+    /// a coordinator failover.
     private void respond(
             GroupEntry entry,
             ConsumerGroupAdapter adapter,
@@ -76,7 +79,12 @@ final class ClassicMemberProcessor {
                         : ClassicSubscriptions.read(join.protocols().getFirst().metadata());
         var error = validateJoin(adapter, join, subscription);
         if (error != Errors.NONE) {
-            respond(entry, adapter, join.caller(), Set.of(), JoinGroupResult.rejected(error, join.memberId()));
+            respond(
+                    entry,
+                    adapter,
+                    join.caller(),
+                    Set.of(),
+                    JoinGroupResult.rejected(error, join.memberId()));
             return;
         }
         boolean isNew = join.memberId().isEmpty();
@@ -126,7 +134,9 @@ final class ClassicMemberProcessor {
             return Errors.NONE;
         }
         var owned = GroupMigration.owned(subscription.get(), topics.get());
-        return adapter.group.classicMembers().validateJoin(join.memberId(), join.instanceId(), owned);
+        return adapter.group
+                .classicMembers()
+                .validateJoin(join.memberId(), join.instanceId(), owned);
     }
 
     /// Converts a JoinGroup request to a joining heartbeat with all fields set.
@@ -147,7 +157,8 @@ final class ClassicMemberProcessor {
                 Optional.of(GroupMigration.classic(join.sessionTimeoutMs(), join.protocols())));
     }
 
-    private static JoinGroupResult joinResult(GroupEvent.Join join, String memberId, int generation) {
+    private static JoinGroupResult joinResult(
+            GroupEvent.Join join, String memberId, int generation) {
         return new JoinGroupResult(
                 Errors.NONE,
                 memberId,
@@ -162,9 +173,11 @@ final class ClassicMemberProcessor {
     // ---- SyncGroup, Heartbeat and LeaveGroup ----
 
     private void onSync(GroupEntry entry, ConsumerGroupAdapter adapter, GroupEvent.Sync sync) {
-        var identity = new ClassicMemberIdentity(sync.memberId(), sync.instanceId(), sync.generation());
+        var identity =
+                new ClassicMemberIdentity(sync.memberId(), sync.instanceId(), sync.generation());
         var error =
-                adapter.group.classicMembers().validate(identity) == Errors.NONE && !matchesJoinProtocol(adapter, sync)
+                adapter.group.classicMembers().validate(identity) == Errors.NONE
+                                && !matchesJoinProtocol(adapter, sync)
                         ? Errors.INCONSISTENT_GROUP_PROTOCOL
                         : adapter.group.classicSync(identity, groupShard.nowMs());
         respond(
@@ -192,20 +205,32 @@ final class ClassicMemberProcessor {
                 Errors.NONE,
                 Optional.of(ClassicSubscriptions.CONSUMER),
                 sync.protocolName(),
-                ClassicAssignments.write(adapter.group.assigned(sync.memberId()), metadata, topics.get()));
+                ClassicAssignments.write(
+                        adapter.group.assigned(sync.memberId()), metadata, topics.get()));
     }
 
-    private void onHeartbeat(GroupEntry entry, ConsumerGroupAdapter adapter, GroupEvent.Heartbeat heartbeat) {
-        var identity = new ClassicMemberIdentity(heartbeat.memberId(), heartbeat.instanceId(), heartbeat.generation());
+    private void onHeartbeat(
+            GroupEntry entry, ConsumerGroupAdapter adapter, GroupEvent.Heartbeat heartbeat) {
+        var identity =
+                new ClassicMemberIdentity(
+                        heartbeat.memberId(), heartbeat.instanceId(), heartbeat.generation());
         var error =
                 adapter.group.classicHeartbeat(
-                        identity, topics.get(), groupShard.consumerSettings(entry.id()), groupShard.nowMs());
+                        identity,
+                        topics.get(),
+                        groupShard.consumerSettings(entry.id()),
+                        groupShard.nowMs());
         respond(entry, adapter, heartbeat.caller(), Set.of(), new HeartbeatResult(error));
     }
 
     private void onLeave(GroupEntry entry, ConsumerGroupAdapter adapter, GroupEvent.Leave leave) {
         var results = adapter.group.inOneEpoch(topics.get(), () -> remove(adapter, leave));
-        respond(entry, adapter, leave.caller(), adapter.group.unsaved(), new LeaveGroupResult(results));
+        respond(
+                entry,
+                adapter,
+                leave.caller(),
+                adapter.group.unsaved(),
+                new LeaveGroupResult(results));
     }
 
     private List<MemberLeaveResult> remove(ConsumerGroupAdapter adapter, GroupEvent.Leave leave) {

@@ -21,7 +21,9 @@ final class ClassicSubscriptions {
     /// Returns the union of the members' subscriptions, or empty if the members are not consumers
     /// or a subscription is malformed.
     static Optional<Set<String>> ofAll(
-            Optional<String> protocolType, Optional<String> protocolName, ClassicGroupMembers members) {
+            Optional<String> protocolType,
+            Optional<String> protocolName,
+            ClassicGroupMembers members) {
         if (protocolName.isEmpty() || !protocolType.equals(Optional.of(CONSUMER))) {
             return Optional.empty();
         }

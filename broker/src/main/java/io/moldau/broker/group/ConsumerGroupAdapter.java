@@ -49,8 +49,10 @@ final class ConsumerGroupAdapter implements Group {
     /// @param exists if false, the error is `GROUP_ID_NOT_FOUND`, which clients treat as fatal
     static ConsumerHeartbeatResult unknownMemberOrGroup(String groupId, boolean exists) {
         return exists
-                ? rejected(Errors.UNKNOWN_MEMBER_ID, "The member is not in the group and must rejoin.")
-                : rejected(Errors.GROUP_ID_NOT_FOUND, "Group %s does not exist.".formatted(groupId));
+                ? rejected(
+                        Errors.UNKNOWN_MEMBER_ID, "The member is not in the group and must rejoin.")
+                : rejected(
+                        Errors.GROUP_ID_NOT_FOUND, "Group %s does not exist.".formatted(groupId));
     }
 
     private static ConsumerHeartbeatResult rejected(Errors error, String message) {

@@ -74,12 +74,15 @@ final class ConsumerGroupProcessor {
                 view.members().stream()
                         .map(ConsumerGroupView.Member::image)
                         .collect(Collectors.toMap(m -> m.memberId(), m -> m.epoch()));
-        var classic = ClassicGroup.downgraded(image, generations, groupShard.settings(), groupShard.nowMs());
+        var classic =
+                ClassicGroup.downgraded(
+                        image, generations, groupShard.settings(), groupShard.nowMs());
         var successor = groupShard.replace(entry, classic);
         var deferred = adapter.deferredResponses().take();
         CommandWriter.logFailure(
                 successor,
-                stateWriter.save(successor, image)
+                stateWriter
+                        .save(successor, image)
                         .thenAccept(outcome -> {
                             switch (outcome) {
                                 case Outcome.Accepted _ -> deferred.completeSaved(_ -> true);
@@ -102,18 +105,22 @@ final class ConsumerGroupProcessor {
             @Nullable ResolvedRegex resolved) {
         var groupId = entry.id();
         if (classic.isDead()) {
-            return CompletableFuture.completedFuture(ConsumerGroupAdapter.deletionInProgress(groupId));
+            return CompletableFuture.completedFuture(
+                    ConsumerGroupAdapter.deletionInProgress(groupId));
         }
         var settings = groupShard.consumerSettings(groupId);
         if (heartbeat.memberEpoch() != ConsumerHeartbeat.JOINING) {
             boolean isUpgradable = GroupMigration.mayUpgrade(classic, settings);
-            var response = ConsumerGroupAdapter.unknownMemberOrGroup(groupId, isUpgradable && groupShard.exists(entry));
+            var response =
+                    ConsumerGroupAdapter.unknownMemberOrGroup(
+                            groupId, isUpgradable && groupShard.exists(entry));
             runtime.unloadOrSchedule(entry);
             return runtime.ifStillCoordinator(entry, response);
         }
         var obstacle = GroupMigration.upgradeObstacle(classic, settings);
         if (obstacle.isPresent()) {
-            return runtime.ifStillCoordinator(entry, ConsumerGroupAdapter.cannotUpgrade(groupId, obstacle.get()));
+            return runtime.ifStillCoordinator(
+                    entry, ConsumerGroupAdapter.cannotUpgrade(groupId, obstacle.get()));
         }
         return upgrade(entry, classic, heartbeat, resolved);
     }
@@ -129,7 +136,9 @@ final class ConsumerGroupProcessor {
         var upgraded = GroupMigration.upgraded(classic, topics.get(), groupShard.nowMs());
         var settings = groupShard.consumerSettings(entry.id());
         var group = ConsumerGroup.newOrUpgraded(upgraded, settings, groupShard.nowMs());
-        var response = group.heartbeat(joinHeartbeat, resolved, topics.get(), settings, groupShard.nowMs());
+        var response =
+                group.heartbeat(
+                        joinHeartbeat, resolved, topics.get(), settings, groupShard.nowMs());
         if (response.error() != Errors.NONE) {
             runtime.unloadOrSchedule(entry);
             return CompletableFuture.completedFuture(response); // A rejected join upgrades nothing.
@@ -146,7 +155,8 @@ final class ConsumerGroupProcessor {
 
     /// The query to resolve before `heartbeat` is processed; empty if the member has no regular
     /// expression or its last result still applies.
-    Optional<RegexQuery> regexQuery(String groupId, ConsumerHeartbeat heartbeat, TopicAuthorizer authorizer) {
+    Optional<RegexQuery> regexQuery(
+            String groupId, ConsumerHeartbeat heartbeat, TopicAuthorizer authorizer) {
         if (heartbeat.memberEpoch() < ConsumerHeartbeat.JOINING) {
             return Optional.empty();
         }
@@ -165,7 +175,8 @@ final class ConsumerGroupProcessor {
                                             authorizer.aclVersion()))
                             .filter(query ->
                                     !(entry.group instanceof ConsumerGroupAdapter adapter
-                                            && adapter.group.hasResolved(heartbeat.memberId(), query)));
+                                            && adapter.group.hasResolved(
+                                                    heartbeat.memberId(), query)));
                 });
     }
 
@@ -178,7 +189,8 @@ final class ConsumerGroupProcessor {
         }
         var adapter = (ConsumerGroupAdapter) entry.group;
         if (adapter.isDead()) {
-            return CompletableFuture.completedFuture(ConsumerGroupAdapter.deletionInProgress(groupId));
+            return CompletableFuture.completedFuture(
+                    ConsumerGroupAdapter.deletionInProgress(groupId));
         }
         var response =
                 adapter.group.heartbeat(
@@ -189,7 +201,9 @@ final class ConsumerGroupProcessor {
                         groupShard.nowMs());
         // The quorum rejects the saves of a deposed coordinator. A response that assigns partitions
         // without a save needs an explicit ownership check instead.
-        boolean assignsWithoutSave = assignsNewPartitions(response, heartbeat) && adapter.group.isSaved(heartbeat.memberId());
+        boolean assignsWithoutSave =
+                assignsNewPartitions(response, heartbeat)
+                        && adapter.group.isSaved(heartbeat.memberId());
         var future =
                 GroupResponse.fencesMember(response.error()) || assignsWithoutSave
                         ? runtime.ifStillCoordinator(entry, response)
@@ -200,7 +214,8 @@ final class ConsumerGroupProcessor {
 
     /// Returns true if the response assigns a partition that is not among the owned partitions in
     /// the heartbeat.
-    private static boolean assignsNewPartitions(ConsumerHeartbeatResult response, ConsumerHeartbeat heartbeat) {
+    private static boolean assignsNewPartitions(
+            ConsumerHeartbeatResult response, ConsumerHeartbeat heartbeat) {
         var assigned = response.assignment().orElse(Set.of());
         return !heartbeat.owned().orElse(assigned).containsAll(assigned);
     }

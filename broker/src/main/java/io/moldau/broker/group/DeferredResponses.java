@@ -13,7 +13,8 @@ final class DeferredResponses {
     private List<Deferred<?>> responses = new ArrayList<>();
 
     /// @param memberIds the members whose addition, change or removal must be saved first
-    private record Deferred<T>(Collection<String> memberIds, T response, CompletableFuture<T> future) {
+    private record Deferred<T>(
+            Collection<String> memberIds, T response, CompletableFuture<T> future) {
         void complete() {
             future.complete(response);
         }
@@ -27,7 +28,10 @@ final class DeferredResponses {
 
     /// Completes the responses whose members are all saved.
     void completeSaved(Predicate<String> isSaved) {
-        var saved = responses.stream().filter(deferred -> deferred.memberIds().stream().allMatch(isSaved)).toList();
+        var saved =
+                responses.stream()
+                        .filter(deferred -> deferred.memberIds().stream().allMatch(isSaved))
+                        .toList();
         responses.removeAll(saved);
         saved.forEach(Deferred::complete);
     }

@@ -38,11 +38,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs the groups that this node coordinates, schedules their timers and saves their state.
 ///
-/// A group belongs to the [GroupCoordinatorShard] that its id hashes to. The tasks of one coordinator shard
-/// run serially: on the calling thread if the shard is idle, otherwise on the thread that is
-/// already running its tasks. State is made durable through [MetadataStore] before a response
-/// depends on it. Methods may be called from any thread, futures complete on any thread, and no
-/// task blocks.
+/// A group belongs to the [GroupCoordinatorShard] that its id hashes to. The tasks of one
+/// coordinator shard run serially: on the calling thread if the shard is idle, otherwise on the
+/// thread that is already running its tasks. State is made durable through [MetadataStore] before a
+/// response depends on it. Methods may be called from any thread, futures complete on any thread,
+/// and no task blocks.
 ///
 /// A request for a group that another node coordinates fails with [NotCoordinatorException]. A node
 /// becomes the coordinator as soon as it applies the metadata that makes it the leader of the
@@ -62,7 +62,11 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
     /// @param nodeId this node's id
     /// @param shards may be shared; this class does not close them
     public GroupCoordinator(
-            int nodeId, Shards shards, MetadataStore store, GroupCoordinatorSettings settings, Clock clock) {
+            int nodeId,
+            Shards shards,
+            MetadataStore store,
+            GroupCoordinatorSettings settings,
+            Clock clock) {
         this.shards = shards;
         this.store = store;
         this.settings = settings;
@@ -98,14 +102,19 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
         ownership.open();
         updateOwnership();
         for (var groupShard : groupShards) {
-            groupShard.executor().repeat(settings::offsetsRetentionCheckIntervalMs, () -> checkOffsetExpiry(groupShard));
+            groupShard
+                    .executor()
+                    .repeat(
+                            settings::offsetsRetentionCheckIntervalMs,
+                            () -> checkOffsetExpiry(groupShard));
         }
     }
 
     /// Applies new settings to existing and future groups.
     public void reconfigure(GroupCoordinatorSettings changed) {
         settings = changed;
-        groupShards.forEach(groupShard -> groupShard.executor().executeLater(() -> groupShard.reconfigure(changed)));
+        groupShards.forEach(groupShard ->
+                groupShard.executor().executeLater(() -> groupShard.reconfigure(changed)));
     }
 
     /// Must be called for every image. Loads and unloads groups when the leadership of
@@ -123,7 +132,8 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
         var byGroupShard = new HashMap<GroupCoordinatorShard, List<String>>();
         Consumer<String> add =
                 groupId ->
-                        byGroupShard.computeIfAbsent(groupShardOf(groupId), _ -> new ArrayList<>())
+                        byGroupShard
+                                .computeIfAbsent(groupShardOf(groupId), _ -> new ArrayList<>())
                                 .add(groupId);
         for (var groupId : image.groupIds()) {
             var group = image.group(groupId);
@@ -138,7 +148,9 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
         }
         for (var groupShard : groupShards) {
             var withMembers = byGroupShard.getOrDefault(groupShard, List.of());
-            groupShard.executor().executeLater(() -> groupShard.runtime().onOwnershipChanged(withMembers));
+            groupShard
+                    .executor()
+                    .executeLater(() -> groupShard.runtime().onOwnershipChanged(withMembers));
         }
     }
 
@@ -155,7 +167,8 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
         groupIds.addAll(expiryWarnings.groups()); // Some of these may have been deleted.
         for (var groupId : groupIds) {
             if (groupShard.equals(groupShardOf(groupId))) {
-                groupShard.executor()
+                groupShard
+                        .executor()
                         .executeLater(() -> {
                             groupShard.offsetProcessor().expire(groupId, wallMs);
                             var _ = upcomingExpiry(groupShard, groupId, wallMs);
@@ -164,7 +177,8 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
         }
     }
 
-    private Optional<UpcomingOffsetExpiry> upcomingExpiry(GroupCoordinatorShard groupShard, String groupId, long wallMs) {
+    private Optional<UpcomingOffsetExpiry> upcomingExpiry(
+            GroupCoordinatorShard groupShard, String groupId, long wallMs) {
         var committed = store.offsets().all(groupId);
         long retentionMs = settings.offsetsRetentionMs();
         var upcoming =
@@ -188,16 +202,19 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
                         .map(groupId -> {
                             var groupShard = groupShardOf(groupId);
                             return CompletableFuture.supplyAsync(
-                                    () -> upcomingExpiry(groupShard, groupId, wallMs), groupShard.executor());
+                                    () -> upcomingExpiry(groupShard, groupId, wallMs),
+                                    groupShard.executor());
                         })
                         .toList();
         return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
-                .thenApply(_ -> futures.stream().flatMap(future -> future.join().stream()).toList());
+                .thenApply(
+                        _ -> futures.stream().flatMap(future -> future.join().stream()).toList());
     }
 
     /// Starts an offset expiry check immediately.
     void expireOffsets() {
-        groupShards.forEach(groupShard -> groupShard.executor().executeLater(() -> checkOffsetExpiry(groupShard)));
+        groupShards.forEach(groupShard ->
+                groupShard.executor().executeLater(() -> checkOffsetExpiry(groupShard)));
     }
 
     /// Passes a classic protocol request to its group.
@@ -225,7 +242,8 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
     }
 
     /// Processes a ConsumerGroupHeartbeat on a node without an authorizer.
-    public CompletableFuture<ConsumerHeartbeatResult> heartbeat(String groupId, ConsumerHeartbeat heartbeat) {
+    public CompletableFuture<ConsumerHeartbeatResult> heartbeat(
+            String groupId, ConsumerHeartbeat heartbeat) {
         return heartbeat(groupId, heartbeat, TopicAuthorizer.ALLOW_ALL);
     }
 
@@ -236,14 +254,22 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
         return runForGroup(
                 groupId,
                 groupShard ->
-                        groupShard.consumerGroups()
+                        groupShard
+                                .consumerGroups()
                                 .regexQuery(groupId, heartbeat, authorizer)
-                                .map(query -> resolveAndHeartbeat(groupId, heartbeat, query, authorizer))
-                                .orElseGet(() -> groupShard.consumerGroups().heartbeat(groupId, heartbeat, null)));
+                                .map(query ->
+                                        resolveAndHeartbeat(groupId, heartbeat, query, authorizer))
+                                .orElseGet(() ->
+                                        groupShard
+                                                .consumerGroups()
+                                                .heartbeat(groupId, heartbeat, null)));
     }
 
     private CompletableFuture<ConsumerHeartbeatResult> resolveAndHeartbeat(
-            String groupId, ConsumerHeartbeat heartbeat, RegexQuery query, TopicAuthorizer authorizer) {
+            String groupId,
+            ConsumerHeartbeat heartbeat,
+            RegexQuery query,
+            TopicAuthorizer authorizer) {
         return authorizer
                 .describable(query.matches())
                 .handle((allowed, failure) ->
@@ -251,14 +277,19 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
                 .thenCompose(resolved ->
                         runForGroup(
                                 groupId,
-                                groupShard -> groupShard.consumerGroups().heartbeat(groupId, heartbeat, resolved)));
+                                groupShard ->
+                                        groupShard
+                                                .consumerGroups()
+                                                .heartbeat(groupId, heartbeat, resolved)));
     }
 
     /// @return empty if the group does not exist or is a classic group
     public CompletableFuture<Optional<ConsumerGroupView>> describeConsumerGroup(String groupId) {
         return runForGroup(
                 groupId,
-                groupShard -> CompletableFuture.completedFuture(groupShard.consumerGroups().describe(groupId)));
+                groupShard ->
+                        CompletableFuture.completedFuture(
+                                groupShard.consumerGroups().describe(groupId)));
     }
 
     /// Validates the member id and epoch of an OffsetFetch request.
@@ -268,14 +299,16 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
                 groupId,
                 groupShard ->
                         CompletableFuture.completedFuture(
-                                groupShard.consumerGroups().validateOffsetFetch(groupId, memberId, memberEpoch)));
+                                groupShard
+                                        .consumerGroups()
+                                        .validateOffsetFetch(groupId, memberId, memberEpoch)));
     }
 
     /// Commits offsets for a member, or with generation -1 for a client that is not a member.
     ///
     /// @param supportsMemberEpochs whether the request version is that of KIP-848 or later
     /// @return completes once the commit is durable, or with a rejection if the member may not
-    ///     commit
+    ///   commit
     public CompletableFuture<Outcome> commit(
             CommitOffsets commit,
             String memberId,
@@ -285,7 +318,8 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
         return runForGroup(
                 commit.group(),
                 groupShard ->
-                        groupShard.offsetProcessor()
+                        groupShard
+                                .offsetProcessor()
                                 .commit(
                                         commit,
                                         memberId,
@@ -298,7 +332,7 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
     /// fences the commit.
     ///
     /// @param toCommand wraps the commit, which by then carries the coordinator epoch, in the
-    ///     transaction's command
+    ///   transaction's command
     public CompletableFuture<Outcome> commitInTransaction(
             CommitOffsets commit,
             String memberId,
@@ -308,7 +342,8 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
         return runForGroup(
                 commit.group(),
                 groupShard ->
-                        groupShard.offsetProcessor()
+                        groupShard
+                                .offsetProcessor()
                                 .commitInTransaction(
                                         commit, memberId, instanceId, generation, toCommand));
     }
@@ -316,7 +351,8 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
     /// @return the errors by topic, or a top-level error under the key `""`
     public CompletableFuture<Map<String, Errors>> deleteOffsets(
             String groupId, List<TopicPartitions> topics) {
-        return runForGroup(groupId, groupShard -> groupShard.offsetProcessor().delete(groupId, topics));
+        return runForGroup(
+                groupId, groupShard -> groupShard.offsetProcessor().delete(groupId, topics));
     }
 
     public CompletableFuture<Errors> delete(String groupId) {
@@ -326,14 +362,16 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
     /// @return empty if the group does not exist
     public CompletableFuture<Optional<GroupView>> describe(String groupId) {
         return runForGroup(
-                groupId, groupShard -> CompletableFuture.completedFuture(groupShard.describe(groupId)));
+                groupId,
+                groupShard -> CompletableFuture.completedFuture(groupShard.describe(groupId)));
     }
 
     /// Returns the most recent rebalances of the group while this node was its coordinator, oldest
     /// first.
     public CompletableFuture<List<RebalanceEvent>> rebalanceHistory(String groupId) {
         var groupShard = groupShardOf(groupId);
-        return CompletableFuture.supplyAsync(() -> groupShard.rebalanceHistory(groupId), groupShard.executor());
+        return CompletableFuture.supplyAsync(
+                () -> groupShard.rebalanceHistory(groupId), groupShard.executor());
     }
 
     /// Lists the groups of this coordinator that have members, saved state or offsets.
@@ -382,7 +420,8 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
     /// Describes a group that is not loaded, and therefore has no members.
     private GroupView storedView(String groupId) {
         if (store.image().consumerGroup(groupId) != null) {
-            return GroupView.stored(groupId, ConsumerGroupAdapter.TYPE, ClassicSubscriptions.CONSUMER);
+            return GroupView.stored(
+                    groupId, ConsumerGroupAdapter.TYPE, ClassicSubscriptions.CONSUMER);
         }
         var saved = store.image().group(groupId);
         return GroupView.stored(
@@ -399,7 +438,10 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
         var done = CompletableFuture.<Void>completedFuture(null);
         try {
             return done.thenComposeAsync(
-                    _ -> closing ? CompletableFuture.failedFuture(shuttingDown()) : task.apply(groupShard),
+                    _ ->
+                            closing
+                                    ? CompletableFuture.failedFuture(shuttingDown())
+                                    : task.apply(groupShard),
                     groupShard.executor());
         } catch (RejectedExecutionException shardClosed) {
             return CompletableFuture.failedFuture(shuttingDown());
@@ -414,6 +456,7 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
     @Override
     public void close() {
         closing = true;
-        groupShards.forEach(groupShard -> groupShard.executor().execute(groupShard.runtime()::resign));
+        groupShards.forEach(
+                groupShard -> groupShard.executor().execute(groupShard.runtime()::resign));
     }
 }

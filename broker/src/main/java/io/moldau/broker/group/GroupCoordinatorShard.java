@@ -26,8 +26,8 @@ import org.apache.kafka.common.protocol.Errors;
 /// The groups that share one serial executor. It passes events to the groups and performs their
 /// effects.
 ///
-/// Must be called on [#executor()]. A group stays loaded while it has members or commands in flight.
-/// Other groups exist only in the store and are loaded on demand.
+/// Must be called on [#executor()]. A group stays loaded while it has members or commands in
+/// flight. Other groups exist only in the store and are loaded on demand.
 final class GroupCoordinatorShard implements CoordinatorStateMachine<GroupEntry> {
     private final SerialExecutor executor;
     private final MetadataStore store;
@@ -54,8 +54,10 @@ final class GroupCoordinatorShard implements CoordinatorStateMachine<GroupEntry>
         this.runtime = new CoordinatorRuntime<>(this, ownership, executor, nowMs);
         var commandWriter = new CommandWriter<>(runtime, executor, store);
         this.stateWriter = new GroupStateWriter(runtime, commandWriter);
-        this.offsetProcessor = new GroupOffsetProcessor(this, runtime, commandWriter, ownership, store);
-        this.consumerGroups = new ConsumerGroupProcessor(this, runtime, stateWriter, recorder, topics);
+        this.offsetProcessor =
+                new GroupOffsetProcessor(this, runtime, commandWriter, ownership, store);
+        this.consumerGroups =
+                new ConsumerGroupProcessor(this, runtime, stateWriter, recorder, topics);
         this.classicMembers = new ClassicMemberProcessor(this, consumerGroups, topics);
     }
 
@@ -122,8 +124,10 @@ final class GroupCoordinatorShard implements CoordinatorStateMachine<GroupEntry>
         recorder.onAssigned(before, save.group(), nowMs.getAsLong());
         CommandWriter.logFailure(
                 entry,
-                stateWriter.save(entry, save.group())
-                        .thenAccept(outcome -> step(entry, group, toSaveEvent(save.saveId(), outcome))));
+                stateWriter
+                        .save(entry, save.group())
+                        .thenAccept(outcome ->
+                                step(entry, group, toSaveEvent(save.saveId(), outcome))));
     }
 
     private static GroupEvent toSaveEvent(long saveId, Outcome outcome) {
@@ -150,8 +154,11 @@ final class GroupCoordinatorShard implements CoordinatorStateMachine<GroupEntry>
     }
 
     ConsumerGroupSettings consumerSettings(String groupId) {
-        var groupConfigs = store.image().configs(new ConfigResource(ConfigResource.Type.GROUP, groupId));
-        return groupConfigs.isEmpty() ? settings.consumers() : settings.consumers().withOverrides(groupConfigs);
+        var groupConfigs =
+                store.image().configs(new ConfigResource(ConfigResource.Type.GROUP, groupId));
+        return groupConfigs.isEmpty()
+                ? settings.consumers()
+                : settings.consumers().withOverrides(groupConfigs);
     }
 
     // ---- administration ----
@@ -175,14 +182,18 @@ final class GroupCoordinatorShard implements CoordinatorStateMachine<GroupEntry>
             runtime.unloadOrSchedule(entry);
             return CompletableFuture.completedFuture(error);
         }
-        return stateWriter.delete(entry)
+        return stateWriter
+                .delete(entry)
                 .thenApply(outcome ->
-                        outcome instanceof Outcome.Rejected(var rejection, _) ? rejection : Errors.NONE);
+                        outcome instanceof Outcome.Rejected(var rejection, _)
+                                ? rejection
+                                : Errors.NONE);
     }
 
     Optional<GroupView> describe(String groupId) {
         return read(
-                groupId, entry -> exists(entry) ? Optional.of(entry.group.view()) : Optional.empty());
+                groupId,
+                entry -> exists(entry) ? Optional.of(entry.group.view()) : Optional.empty());
     }
 
     <T> T read(String groupId, Function<GroupEntry, T> reader) {
@@ -225,7 +236,8 @@ final class GroupCoordinatorShard implements CoordinatorStateMachine<GroupEntry>
     public void onResigned(GroupEntry entry) {
         switch (entry.group) {
             case ClassicGroup group -> step(entry, group, new GroupEvent.Resign());
-            case ConsumerGroupAdapter adapter -> adapter.deferredResponses().fail(notCoordinator(entry.id()));
+            case ConsumerGroupAdapter adapter ->
+                    adapter.deferredResponses().fail(notCoordinator(entry.id()));
         }
     }
 
@@ -241,7 +253,9 @@ final class GroupCoordinatorShard implements CoordinatorStateMachine<GroupEntry>
     /// the members that have left.
     private GroupEntry entryToJoin(String groupId) {
         var entry = runtime.get(groupId);
-        return entry.group instanceof ConsumerGroupAdapter adapter && adapter.isEmpty() && entry.isSaved()
+        return entry.group instanceof ConsumerGroupAdapter adapter
+                        && adapter.isEmpty()
+                        && entry.isSaved()
                 ? replace(entry, classicSuccessor(adapter))
                 : entry;
     }

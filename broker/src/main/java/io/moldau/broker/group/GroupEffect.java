@@ -15,8 +15,8 @@ public sealed interface GroupEffect {
     /// Reports that a rebalance has completed its join phase, for the log and the rebalance
     /// history.
     ///
-    /// @param reasons the members that joined, left or timed out, oldest first; limited to the first
-    ///     few
+    /// @param reasons the members that joined, left or timed out, oldest first; limited to the
+    ///   first few
     /// @param leaderId empty if the group has no members
     record Rebalanced(
             int generation,

@@ -40,6 +40,8 @@ final class GroupEntry extends CoordinatorEntry {
 
     @Override
     protected boolean hasUnsavedChanges() {
-        return !group.isDead() && group instanceof ConsumerGroupAdapter adapter && !adapter.group.isSaved();
+        return !group.isDead()
+                && group instanceof ConsumerGroupAdapter adapter
+                && !adapter.group.isSaved();
     }
 }

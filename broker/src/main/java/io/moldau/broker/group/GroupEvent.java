@@ -13,10 +13,10 @@ public sealed interface GroupEvent {
     ///
     /// @param memberId empty if the member has no id yet
     /// @param newMemberId the id to assign in that case; the caller generates it, so that the group
-    ///     stays deterministic
-    /// @param requiresKnownMemberId the client supports `MEMBER_ID_REQUIRED` (v4+): a dynamic member first
-    ///     receives its id and joins with a second request, so that a lost response leaves no
-    ///     orphaned member (KIP-394)
+    ///   stays deterministic
+    /// @param requiresKnownMemberId the client supports `MEMBER_ID_REQUIRED` (v4+): a dynamic
+    ///   member first receives its id and joins with a second request, so that a lost response
+    ///   leaves no orphaned member (KIP-394)
     /// @param supportsSkipAssignment the client supports `skipAssignment` (v9+, KIP-814)
     /// @param reason the client's reason for joining, or empty (KIP-800)
     record Join(
@@ -52,7 +52,7 @@ public sealed interface GroupEvent {
     record Leave(Caller caller, List<LeavingMember> members) implements GroupEvent {}
 
     /// @param memberId may be empty for a static member, which an admin client removes by its
-    ///     instance id
+    ///   instance id
     record LeavingMember(String memberId, Optional<String> instanceId, String reason) {}
 
     /// A timer event, due no later than [ClassicGroup#wakeAtMs()].

@@ -74,7 +74,8 @@ final class GroupMigration {
     static ConsumerGroupImage upgraded(ClassicGroup group, TopicsSnapshot topics, long nowMs) {
         var subscriptions = new LinkedHashMap<ClassicGroupMember, ConsumerProtocolSubscription>();
         for (var member : group.currentMembers()) {
-            subscriptions.put(member, ClassicSubscriptions.read(metadata(group, member)).orElseThrow());
+            subscriptions.put(
+                    member, ClassicSubscriptions.read(metadata(group, member)).orElseThrow());
         }
         var owners = owners(group, subscriptions, topics);
         var members = HashTreePMap.<String, ConsumerGroupImage.Member>empty();
@@ -144,7 +145,8 @@ final class GroupMigration {
     }
 
     /// Returns the owned partitions that a member reported in its JoinGroup request.
-    static Set<PartitionId> owned(ConsumerProtocolSubscription subscription, TopicsSnapshot topics) {
+    static Set<PartitionId> owned(
+            ConsumerProtocolSubscription subscription, TopicsSnapshot topics) {
         var partitions = new HashSet<PartitionId>();
         for (var topic : subscription.ownedPartitions()) {
             add(topic.topic(), topic.partitions(), topics, partitions);
@@ -153,7 +155,10 @@ final class GroupMigration {
     }
 
     private static void add(
-            String topic, List<Integer> numbers, TopicsSnapshot topics, Set<PartitionId> partitions) {
+            String topic,
+            List<Integer> numbers,
+            TopicsSnapshot topics,
+            Set<PartitionId> partitions) {
         var topicId = topics.idOf(topic);
         if (topicId != null) {
             numbers.forEach(number -> partitions.add(new PartitionId(topicId, number)));

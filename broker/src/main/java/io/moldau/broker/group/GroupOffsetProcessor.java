@@ -63,7 +63,9 @@ final class GroupOffsetProcessor {
                 && adapter.group.offsetFencing().usesMemberEpochs(memberId)) {
             error = Errors.UNSUPPORTED_VERSION;
         } else {
-            error = entry.group.validateCommit(commit, memberId, instanceId, generation, groupShard.nowMs());
+            error =
+                    entry.group.validateCommit(
+                            commit, memberId, instanceId, generation, groupShard.nowMs());
         }
         if (error != Errors.NONE) {
             runtime.unloadOrSchedule(entry);
@@ -93,7 +95,8 @@ final class GroupOffsetProcessor {
             runtime.unloadOrSchedule(entry);
             return reject(entry, error);
         }
-        return commandWriter.submitWithoutHandoff(entry, toCommand.apply(withCoordinatorEpoch(entry, commit)));
+        return commandWriter.submitWithoutHandoff(
+                entry, toCommand.apply(withCoordinatorEpoch(entry, commit)));
     }
 
     private static CommitOffsets withCoordinatorEpoch(GroupEntry entry, CommitOffsets commit) {
@@ -110,7 +113,10 @@ final class GroupOffsetProcessor {
     /// @return the errors by topic, or a top-level error under the key `""`
     CompletableFuture<Map<String, Errors>> delete(String groupId, List<TopicPartitions> topics) {
         var entry = runtime.get(groupId);
-        var error = groupShard.exists(entry) ? entry.group.validateOffsetDelete() : Errors.GROUP_ID_NOT_FOUND;
+        var error =
+                groupShard.exists(entry)
+                        ? entry.group.validateOffsetDelete()
+                        : Errors.GROUP_ID_NOT_FOUND;
         if (error != Errors.NONE) {
             runtime.unloadOrSchedule(entry);
             return CompletableFuture.completedFuture(Map.of("", error));
@@ -129,7 +135,8 @@ final class GroupOffsetProcessor {
             runtime.unloadOrSchedule(entry);
             return CompletableFuture.completedFuture(errors);
         }
-        return commandWriter.submit(entry, new DeleteOffsets(groupId, allowed, entry.coordinatorEpoch()))
+        return commandWriter
+                .submit(entry, new DeleteOffsets(groupId, allowed, entry.coordinatorEpoch()))
                 .thenApply(outcome ->
                         outcome instanceof Outcome.Rejected(var rejection, _)
                                 ? Map.of("", rejection)

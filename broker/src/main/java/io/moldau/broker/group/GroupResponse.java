@@ -28,7 +28,7 @@ public sealed interface GroupResponse {
     }
 
     /// @param members all members with their metadata if the response is for the leader; otherwise
-    ///     empty
+    ///   empty
     record JoinGroupResult(
             Errors error,
             String memberId,

@@ -15,7 +15,8 @@ final class GroupStateWriter {
     private final CoordinatorRuntime<GroupEntry> runtime;
     private final CommandWriter<GroupEntry> commandWriter;
 
-    GroupStateWriter(CoordinatorRuntime<GroupEntry> runtime, CommandWriter<GroupEntry> commandWriter) {
+    GroupStateWriter(
+            CoordinatorRuntime<GroupEntry> runtime, CommandWriter<GroupEntry> commandWriter) {
         this.runtime = runtime;
         this.commandWriter = commandWriter;
     }
@@ -51,7 +52,8 @@ final class GroupStateWriter {
             var change = adapter.group.beginSave(entry.coordinatorEpoch());
             CommandWriter.logFailure(
                     entry,
-                    commandWriter.submit(entry, change)
+                    commandWriter
+                            .submit(entry, change)
                             .thenAccept(outcome -> onMembersSaved(entry, adapter, outcome)));
         }
     }
@@ -69,7 +71,8 @@ final class GroupStateWriter {
                     commandWriter.afterBackoff(() -> saveMembers(entry, adapter));
                 }
             }
-            case Outcome.Rejected _ -> adapter.deferredResponses().fail(GroupEntry.notCoordinator(entry.id()));
+            case Outcome.Rejected _ ->
+                    adapter.deferredResponses().fail(GroupEntry.notCoordinator(entry.id()));
         }
         runtime.unloadOrSchedule(entry);
     }

@@ -51,11 +51,16 @@ final class OffsetExpiry {
             Map<TopicPartition, OffsetAndMetadata> committed,
             long retentionMs,
             long nowMs) {
-        long untilMs = nowMs + Math.min(WARNING_PERIOD_MS_MAX, retentionMs / WARNING_PERIOD_DIVISOR);
+        long untilMs =
+                nowMs + Math.min(WARNING_PERIOD_MS_MAX, retentionMs / WARNING_PERIOD_DIVISOR);
         var expiryTimes =
                 committed.entrySet().stream()
                         .mapToLong(entry ->
-                                expiresAtMs(group, entry.getKey().topic(), entry.getValue(), retentionMs))
+                                expiresAtMs(
+                                        group,
+                                        entry.getKey().topic(),
+                                        entry.getValue(),
+                                        retentionMs))
                         .filter(expiresAtMs -> expiresAtMs <= untilMs)
                         .summaryStatistics();
         return expiryTimes.getCount() == 0

@@ -18,7 +18,9 @@ final class OffsetExpiryWarnings {
                     .addKeyValue("group", expiry.groupId())
                     .addKeyValue("offsets", expiry.offsets())
                     .addKeyValue("inHours", TimeUnit.MILLISECONDS.toHours(expiry.expiresInMs()))
-                    .log("offsets are about to expire: no member of the group consumes their topics");
+                    .log(
+                            "offsets are about to expire: no member of the group consumes their"
+                                    + " topics");
         }
     }
 

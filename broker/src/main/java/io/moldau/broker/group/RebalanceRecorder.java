@@ -38,7 +38,8 @@ final class RebalanceRecorder {
                 .addKeyValue("protocol", rebalanced.protocolName())
                 .addKeyValue("leader", rebalanced.leaderId())
                 .addKeyValue("tookMs", rebalanced.tookMs())
-                .addKeyValue("why", describeReasons(rebalanced.reasons(), rebalanced.omittedReasons()))
+                .addKeyValue(
+                        "why", describeReasons(rebalanced.reasons(), rebalanced.omittedReasons()))
                 .log(rebalanced.memberCount() == 0 ? "group is empty" : "group rebalanced");
         if (rebalanced.memberCount() == 0) {
             history.add(groupId, toEvent(rebalanced, nowMs, 0, MovedPartitions.NONE));
@@ -52,7 +53,10 @@ final class RebalanceRecorder {
         var generation = awaitingAssignment.remove(after.groupId());
         if (generation != null) {
             long pausedMs = generation.rebalanced().tookMs() + nowMs - generation.atMs();
-            var moved = before == null ? MovedPartitions.NONE : ClassicAssignments.movedPartitions(before, after);
+            var moved =
+                    before == null
+                            ? MovedPartitions.NONE
+                            : ClassicAssignments.movedPartitions(before, after);
             history.add(after.groupId(), toEvent(generation.rebalanced(), nowMs, pausedMs, moved));
         }
     }
@@ -87,9 +91,13 @@ final class RebalanceRecorder {
     /// own restart.
     void onLoaded(String groupId, int epoch, int memberCount, long nowMs) {
         var reason =
-                RebalanceReason.of(Kind.COORDINATOR, "this node became the coordinator and restored the group's members");
+                RebalanceReason.of(
+                        Kind.COORDINATOR,
+                        "this node became the coordinator and restored the group's members");
         history.add(
-                groupId, new RebalanceEvent(nowMs, epoch, memberCount, 0, MovedPartitions.NONE, List.of(reason), 0));
+                groupId,
+                new RebalanceEvent(
+                        nowMs, epoch, memberCount, 0, MovedPartitions.NONE, List.of(reason), 0));
     }
 
     private static String describeReasons(List<RebalanceReason> reasons, int omitted) {

@@ -123,7 +123,9 @@ final class ListenerSslEngineFactory implements PeerSslEngineFactory, AutoClosea
             } catch (InvalidSettingException unusable) {
                 LOGGER.atWarn()
                         .addKeyValue("reason", unusable.getMessage())
-                        .log("failed to reload the certificates of the port between nodes; keeping the previous ones");
+                        .log(
+                                "failed to reload the certificates of the port between nodes;"
+                                        + " keeping the previous ones");
             }
         }
         return loaded.factory();

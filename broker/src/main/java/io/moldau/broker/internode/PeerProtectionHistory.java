@@ -35,7 +35,9 @@ public enum PeerProtectionHistory {
     /// @throws UncheckedIOException if a file cannot be read
     /// @throws IllegalStateException if a file is corrupt
     public static PeerProtectionHistory read(Path quorumDirectory) {
-        if (StoredMembership.read(quorumDirectory).flatMap(StoredMembership::membership).isEmpty()) {
+        if (StoredMembership.read(quorumDirectory)
+                .flatMap(StoredMembership::membership)
+                .isEmpty()) {
             boolean bootstrapped =
                     text(quorumDirectory.resolve("quorum.properties")).stream()
                             .flatMap(String::lines)

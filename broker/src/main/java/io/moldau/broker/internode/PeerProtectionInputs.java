@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /// @param loopback whether the port is bound to a loopback address
 /// @param needsPeers whether the node cannot operate without other nodes
 /// @param controllersMayBeOpen whether this is a broker-only node with a plaintext controller
-///     listener, whose controllers may lack the inter-broker listener's settings
+///   listener, whose controllers may lack the inter-broker listener's settings
 public record PeerProtectionInputs(
         ClusterConfig cluster,
         Mode mode,
@@ -35,7 +35,8 @@ public record PeerProtectionInputs(
         NONE
     }
 
-    public static PeerProtectionInputs of(BrokerConfig config, PeerProtectionHistory history, boolean loopback) {
+    public static PeerProtectionInputs of(
+            BrokerConfig config, PeerProtectionHistory history, boolean loopback) {
         var cluster = config.cluster();
         var listener = NodeListener.protecting(config);
         var roles =

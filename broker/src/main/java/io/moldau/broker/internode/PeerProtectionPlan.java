@@ -28,7 +28,8 @@ public final class PeerProtectionPlan {
     private PeerProtectionPlan(BrokerConfig config) {
         this.config = config;
         var history = PeerProtectionHistory.read(quorumDirectory());
-        this.inputs = PeerProtectionInputs.of(config, history, isLoopback(config.cluster().listen()));
+        this.inputs =
+                PeerProtectionInputs.of(config, history, isLoopback(config.cluster().listen()));
         this.policy = PeerProtectionPolicy.decide(inputs, this::credentialError);
     }
 

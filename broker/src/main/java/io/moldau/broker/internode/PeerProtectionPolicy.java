@@ -13,7 +13,7 @@ import java.util.function.Function;
 /// @param description states which peers can use the port, and how to change that
 /// @param severity the level at which the description is logged
 /// @param expectsAuthentication whether to raise the alert while the port accepts unauthenticated
-///     connections
+///   connections
 /// @param history the value to store for the next start
 public record PeerProtectionPolicy(
         Kind kind,
@@ -50,8 +50,8 @@ public record PeerProtectionPolicy(
         ERROR
     }
 
-    /// @param credentialError returns why a listener's credentials cannot be used; called only if they are
-    ///     needed
+    /// @param credentialError returns why a listener's credentials cannot be used; called only if
+    ///   they are needed
     /// @throws InvalidSettingException if the node needs other nodes and cannot protect the port
     public static PeerProtectionPolicy decide(
             PeerProtectionInputs inputs, Function<NodeListener, Optional<String>> credentialError) {
@@ -68,9 +68,9 @@ public record PeerProtectionPolicy(
             return withoutCredentials(inputs);
         }
         var listener = inputs.listener().get();
-        return credentialError.apply(listener)
-                .map(error ->
-                        closed(inputs, "%s cannot protect it: %s".formatted(listener, error)))
+        return credentialError
+                .apply(listener)
+                .map(error -> closed(inputs, "%s cannot protect it: %s".formatted(listener, error)))
                 .orElseGet(() -> byListener(inputs, listener));
     }
 
@@ -113,7 +113,9 @@ public record PeerProtectionPolicy(
                                 "to protect it with %s, restart each node with cluster.protection=optional, then each with cluster.protection=required"
                                         .formatted(listener))
                         .orElse(
-                                "restart each node with the same cluster.secret and cluster.secret.required=false, then each without the latter");
+                                "restart each node with the same cluster.secret and"
+                                        + " cluster.secret.required=false, then each without the"
+                                        + " latter");
         return open(
                 inputs,
                 "%s, because this cluster was bootstrapped without protection: %s"
@@ -121,7 +123,8 @@ public record PeerProtectionPolicy(
                 Severity.ERROR);
     }
 
-    private static PeerProtectionPolicy byListener(PeerProtectionInputs inputs, NodeListener listener) {
+    private static PeerProtectionPolicy byListener(
+            PeerProtectionInputs inputs, NodeListener listener) {
         var requirements = new ArrayList<String>();
         if (inputs.requiresCertificate(listener)) {
             requirements.add(NodePrincipals.describe(listener));
@@ -150,7 +153,9 @@ public record PeerProtectionPolicy(
                 description,
                 authenticates && inputs.mode() != Mode.OPTIONAL ? Severity.INFO : Severity.WARNING,
                 authenticates,
-                authenticates ? PeerProtectionHistory.AUTHENTICATED : PeerProtectionHistory.ENCRYPTED);
+                authenticates
+                        ? PeerProtectionHistory.AUTHENTICATED
+                        : PeerProtectionHistory.ENCRYPTED);
     }
 
     private static PeerProtectionPolicy withoutCredentials(PeerProtectionInputs inputs) {
@@ -167,7 +172,8 @@ public record PeerProtectionPolicy(
         }
         var local = "any process on this machine can join the cluster through the loopback port";
         if (inputs.loopback()) {
-            return new PeerProtectionPolicy(Kind.OPEN, local, Severity.NONE, false, PeerProtectionHistory.CONFINED);
+            return new PeerProtectionPolicy(
+                    Kind.OPEN, local, Severity.NONE, false, PeerProtectionHistory.CONFINED);
         }
         var cause = "clients must authenticate, but no setting makes other nodes authenticate";
         if (inputs.needsPeers() || inputs.cluster().listenRequired()) {
@@ -184,14 +190,20 @@ public record PeerProtectionPolicy(
         return inputs.loopback()
                 ? open(
                         inputs,
-                        "any process on this machine can join the cluster through the loopback port",
+                        "any process on this machine can join the cluster through the loopback"
+                                + " port",
                         Severity.NONE)
-                : open(inputs, ANYONE + ": set the same cluster.secret on all nodes", Severity.WARNING);
+                : open(
+                        inputs,
+                        ANYONE + ": set the same cluster.secret on all nodes",
+                        Severity.WARNING);
     }
 
-    private static PeerProtectionPolicy open(PeerProtectionInputs inputs, String description, Severity severity) {
+    private static PeerProtectionPolicy open(
+            PeerProtectionInputs inputs, String description, Severity severity) {
         boolean expected = inputs.expectsAuthentication() || inputs.listener().isPresent();
-        return new PeerProtectionPolicy(Kind.OPEN, description, severity, expected, PeerProtectionHistory.OPEN);
+        return new PeerProtectionPolicy(
+                Kind.OPEN, description, severity, expected, PeerProtectionHistory.OPEN);
     }
 
     private static PeerProtectionPolicy closed(PeerProtectionInputs inputs, String cause) {

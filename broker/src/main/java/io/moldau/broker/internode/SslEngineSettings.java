@@ -27,8 +27,9 @@ final class SslEngineSettings {
     private final boolean requiresCertificate;
 
     /// @param interBroker provides the key store if `listener` has none: in Kafka a broker only
-    ///     connects to the controller listener, whereas here it also accepts connections
-    SslEngineSettings(NodeListener listener, NodeListener interBroker, boolean requiresCertificate) {
+    ///   connects to the controller listener, whereas here it also accepts connections
+    SslEngineSettings(
+            NodeListener listener, NodeListener interBroker, boolean requiresCertificate) {
         this.requiresCertificate = requiresCertificate;
         this.text = new HashMap<>(listener.settings());
         if (!hasKeyStore(listener)) {

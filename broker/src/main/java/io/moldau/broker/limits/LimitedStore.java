@@ -61,7 +61,9 @@ public final class LimitedStore implements MetadataStore {
                         image.topics().stream()
                                 .mapToLong(topic -> topic.partitions().size())
                                 .sum()));
-        usage.put(ResourceLimit.TRANSACTIONAL_IDS, new Usage(image -> image.transactions().all().size()));
+        usage.put(
+                ResourceLimit.TRANSACTIONAL_IDS,
+                new Usage(image -> image.transactions().all().size()));
         usage.put(ResourceLimit.ACLS, new Usage(image -> image.acls().size()));
         usage.put(ResourceLimit.USERS, new Usage(image -> image.users().size()));
         usage.put(ResourceLimit.TOKENS, new Usage(image -> image.tokens().size()));
@@ -86,11 +88,13 @@ public final class LimitedStore implements MetadataStore {
             return CompletableFuture.completedFuture(exceeded.reject(config));
         }
         return store.submit(command)
-                .whenComplete((outcome, _) -> release(created, outcome instanceof Outcome.Rejected));
+                .whenComplete(
+                        (outcome, _) -> release(created, outcome instanceof Outcome.Rejected));
     }
 
     /// Returns the limit that would be exceeded, or null if the amounts were reserved.
-    private synchronized @Nullable ResourceLimit reserve(Map<ResourceLimit, Integer> created, BrokerConfig config) {
+    private synchronized @Nullable ResourceLimit reserve(
+            Map<ResourceLimit, Integer> created, BrokerConfig config) {
         var image = store.image();
         for (var entry : usage.entrySet()) {
             var amount = created.get(entry.getKey());
@@ -114,7 +118,8 @@ public final class LimitedStore implements MetadataStore {
     }
 
     /// Internal topics are exempt: groups and transactions depend on them.
-    private static Map<ResourceLimit, Integer> createdBy(MetadataCommand command, ClusterImage image) {
+    private static Map<ResourceLimit, Integer> createdBy(
+            MetadataCommand command, ClusterImage image) {
         return switch (command) {
             case CreateTopic create
                     when image.topic(create.name()) == null && !Topic.isInternal(create.name()) ->

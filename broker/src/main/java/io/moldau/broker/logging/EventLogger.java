@@ -79,7 +79,8 @@ final class EventLogger extends LegacyAbstractLogger implements LoggingEventAwar
         return EventLogger.class.getName();
     }
 
-    private void write(Level level, String message, List<KeyValuePair> keyValues, Throwable failure) {
+    private void write(
+            Level level, String message, List<KeyValuePair> keyValues, Throwable failure) {
         output.write(
                 new LogEvent(
                         System.currentTimeMillis(),

@@ -26,7 +26,8 @@ public final class JdkLogForwarding extends Handler {
         public Setup() throws IOException {
             LogManager.getLogManager()
                     .readConfiguration(
-                            new ByteArrayInputStream(CONFIGURATION.getBytes(StandardCharsets.UTF_8)));
+                            new ByteArrayInputStream(
+                                    CONFIGURATION.getBytes(StandardCharsets.UTF_8)));
         }
     }
 

@@ -16,7 +16,8 @@ final class TextFormat implements EventFormat {
     private static final String DIM = "\033[2m";
     private static final String PLAIN = "\033[0m";
 
-    private static final Pattern CONTROL_EXCEPT_NEWLINE_AND_TAB = Pattern.compile("[\\p{Cc}&&[^\\n\\t]]");
+    private static final Pattern CONTROL_EXCEPT_NEWLINE_AND_TAB =
+            Pattern.compile("[\\p{Cc}&&[^\\n\\t]]");
 
     private final boolean colour;
 

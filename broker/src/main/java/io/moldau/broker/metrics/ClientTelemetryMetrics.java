@@ -20,7 +20,8 @@ final class ClientTelemetryMetrics {
             var family = families.computeIfAbsent(sample.getKey().name(), _ -> new ArrayList<>());
             // A family has one type. Clients that disagree on it would make the whole scrape
             // invalid.
-            if (family.isEmpty() || family.getFirst().getKey().isCounter() == sample.getKey().isCounter()) {
+            if (family.isEmpty()
+                    || family.getFirst().getKey().isCounter() == sample.getKey().isCounter()) {
                 family.add(sample);
             }
         }

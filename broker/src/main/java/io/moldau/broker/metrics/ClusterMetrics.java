@@ -55,7 +55,10 @@ final class ClusterMetrics {
     }
 
     private void count(String name, String help, long value) {
-        sink.gauge(CONTROLLER + name, help + "; 0 on nodes other than the controller", isController ? value : 0);
+        sink.gauge(
+                CONTROLLER + name,
+                help + "; 0 on nodes other than the controller",
+                isController ? value : 0);
     }
 
     private long partitions(Predicate<PartitionImage> condition) {

@@ -22,8 +22,13 @@ final class GroupMetrics {
     private GroupMetrics() {}
 
     static void add(
-            List<GroupLag> lags, Map<String, Integer> members, MetricSink sink, SeriesLimit seriesLimit) {
-        partitions(seriesLimit.limit("lags", MetricRows.of(lags, GroupMetrics::labels), ROWS_MAX), sink);
+            List<GroupLag> lags,
+            Map<String, Integer> members,
+            MetricSink sink,
+            SeriesLimit seriesLimit) {
+        partitions(
+                seriesLimit.limit("lags", MetricRows.of(lags, GroupMetrics::labels), ROWS_MAX),
+                sink);
         var sums = new HashMap<GroupTopic, Sum>();
         for (var lag : lags) {
             sums.merge(
@@ -42,7 +47,8 @@ final class GroupMetrics {
         sink.gauges(
                 "kafka_consumergroup_members",
                 "Members of the group",
-                MetricRows.of(members.entrySet(), group -> List.of("consumergroup", group.getKey())),
+                MetricRows.of(
+                        members.entrySet(), group -> List.of("consumergroup", group.getKey())),
                 Map.Entry::getValue);
     }
 

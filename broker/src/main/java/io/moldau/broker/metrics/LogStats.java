@@ -7,7 +7,7 @@ import java.util.List;
 /// Statistics of a node's log recovery, compaction and scrubbing.
 ///
 /// @param recovery the progress of the recovery after an unclean shutdown; empty once it is
-///     complete
+///   complete
 /// @param maxDirtyPercent the highest dirty ratio of all compacted logs
 /// @param sinceLastRunMs the time since the cleaner last checked the logs
 /// @param cleanSeconds the duration of the last compaction
@@ -49,7 +49,9 @@ public record LogStats(
         var cleaning = logManager.cleanerStats();
         return new LogStats(
                 logManager.recovery().progressMessage(),
-                logManager.directories().stream().map(d -> DirectoryStats.of(d, logManager)).toList(),
+                logManager.directories().stream()
+                        .map(d -> DirectoryStats.of(d, logManager))
+                        .toList(),
                 cleaning.maxDirtyPercent(),
                 cleaning.sinceLastScanMs(nowNanos),
                 cleaning.lastSeconds(),

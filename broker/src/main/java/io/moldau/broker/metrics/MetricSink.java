@@ -19,12 +19,14 @@ import java.util.function.ToDoubleFunction;
 /// library's snapshots. All others are passed as snapshots.
 abstract class MetricSink {
     /// Adds a gauge with one series per row. Rows whose value is NaN are omitted.
-    abstract <T> void gauges(String name, String help, MetricRows<T> rows, ToDoubleFunction<T> value);
+    abstract <T> void gauges(
+            String name, String help, MetricRows<T> rows, ToDoubleFunction<T> value);
 
     /// Adds a counter with one series per row.
     ///
     /// @param name without the `_total` suffix
-    abstract <T> void counters(String name, String help, MetricRows<T> rows, ToDoubleFunction<T> value);
+    abstract <T> void counters(
+            String name, String help, MetricRows<T> rows, ToDoubleFunction<T> value);
 
     abstract void add(MetricSnapshot family);
 

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Collects a node's metrics on demand and renders them for Prometheus. Not thread-safe.
 ///
-/// Metrics with few series are meters in a Micrometer registry. [NodeMetricsCollector] creates those with
-/// many series for each scrape.
+/// Metrics with few series are meters in a Micrometer registry. [NodeMetricsCollector] creates
+/// those with many series for each scrape.
 public final class NodeMetrics {
     private static final ExpositionFormatWriter TEXT = PrometheusTextFormatWriter.create();
     private static final ExpositionFormatWriter OPEN_METRICS = OpenMetricsTextFormatWriter.create();
@@ -46,7 +46,7 @@ public final class NodeMetrics {
     public record ScrapeResponse(String contentType, byte[] body, int length) {}
 
     /// @param acceptHeader the `Accept` header, which selects OpenMetrics or, by default, the
-    ///     Prometheus text format
+    ///   Prometheus text format
     public ScrapeResponse scrape(@Nullable String acceptHeader) {
         boolean openMetrics = OPEN_METRICS.accepts(acceptHeader);
         var writer = openMetrics ? OPEN_METRICS : TEXT;
@@ -190,7 +190,8 @@ public final class NodeMetrics {
                 "moldau.disk.full",
                 "directory",
                 directory,
-                "0 if there is enough free space, 1 if produce requests are rejected, 2 if replication has stopped too",
+                "0 if there is enough free space, 1 if produce requests are rejected, 2 if"
+                        + " replication has stopped too",
                 disk -> disk.spaceLevel().level());
     }
 

@@ -40,16 +40,19 @@ final class NodeMetricsCollector {
                 Map.Entry::getValue);
         sink.gauge(
                 "moldau_connections_max",
-                "Maximum number of client connections: max.connections, or fewer if file descriptors limit them",
+                "Maximum number of client connections: max.connections, or fewer if file"
+                        + " descriptors limit them",
                 node.connectionsMax());
         sink.gauges(
                 "moldau_certificate_days_left",
                 "Days until the listener's certificate expires",
-                MetricRows.of(node.certificates(), validity -> List.of("listener", validity.port())),
+                MetricRows.of(
+                        node.certificates(), validity -> List.of("listener", validity.port())),
                 CertificateValidity::daysLeft);
         sink.gauge(
                 "moldau_cluster_port_unprotected",
-                "1 if the port between nodes accepts unauthenticated connections although the settings require authentication",
+                "1 if the port between nodes accepts unauthenticated connections although the"
+                        + " settings require authentication",
                 node.isPeerPortUnprotected() ? 1 : 0);
         sink.info(
                 "kafka_exporter_build",

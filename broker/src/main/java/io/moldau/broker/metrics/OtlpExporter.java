@@ -55,7 +55,11 @@ public final class OtlpExporter implements AutoCloseable {
         var exporter = new OtlpExporter(node, collector);
         var _ =
                 exporter.executor.scheduleWithFixedDelay(
-                        () -> Tasks.runSafely(exporter::export, LOGGER, "failed to collect metrics for the OTLP export"),
+                        () ->
+                                Tasks.runSafely(
+                                        exporter::export,
+                                        LOGGER,
+                                        "failed to collect metrics for the OTLP export"),
                         intervalMs,
                         intervalMs,
                         TimeUnit.MILLISECONDS);
@@ -90,8 +94,7 @@ public final class OtlpExporter implements AutoCloseable {
                                 failure instanceof UncheckedIOException
                                         ? failure.getCause()
                                         : failure)
-                        .log(
-                                "OTLP export failed; not logged again until an export succeeds");
+                        .log("OTLP export failed; not logged again until an export succeeds");
             }
             failing = true;
         }

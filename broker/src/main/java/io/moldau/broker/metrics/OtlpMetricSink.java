@@ -46,7 +46,7 @@ final class OtlpMetricSink extends MetricSink {
     private int points;
 
     /// @param startNanos the start time of the counters; like [#nowNanos], in nanoseconds since the
-    ///     epoch
+    ///   epoch
     OtlpMetricSink(
             Resource resource,
             long startNanos,
@@ -110,14 +110,20 @@ final class OtlpMetricSink extends MetricSink {
                             name,
                             help,
                             gauge.getDataPoints().stream()
-                                    .map(dataPoint -> point(attributes(dataPoint.getLabels()), dataPoint.getValue()))
+                                    .map(dataPoint ->
+                                            point(
+                                                    attributes(dataPoint.getLabels()),
+                                                    dataPoint.getValue()))
                                     .toList());
             case CounterSnapshot counter ->
                     counter(
                             name,
                             help,
                             counter.getDataPoints().stream()
-                                    .map(dataPoint -> point(attributes(dataPoint.getLabels()), dataPoint.getValue()))
+                                    .map(dataPoint ->
+                                            point(
+                                                    attributes(dataPoint.getLabels()),
+                                                    dataPoint.getValue()))
                                     .toList());
             case InfoSnapshot info ->
                     gauge(

@@ -46,7 +46,8 @@ public final class PartitionChangeCounters implements ImageListener {
                     && current.leader() != previous.leader()
                     && current.leader() != PartitionImage.NO_LEADER) {
                 leaderChanges.increment();
-                if (!previous.isr().contains(current.leader()) && !previous.elr().contains(current.leader())) {
+                if (!previous.isr().contains(current.leader())
+                        && !previous.elr().contains(current.leader())) {
                     uncleanElections.increment();
                 }
             }

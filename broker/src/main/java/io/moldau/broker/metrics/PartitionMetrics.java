@@ -17,7 +17,10 @@ final class PartitionMetrics {
     private final MetricRows<PartitionStats> led;
 
     private PartitionMetrics(
-            NodeStats node, MetricSink sink, MetricRows<PartitionStats> local, SeriesLimit seriesLimit) {
+            NodeStats node,
+            MetricSink sink,
+            MetricRows<PartitionStats> local,
+            SeriesLimit seriesLimit) {
         this.node = node;
         this.sink = sink;
         this.local = seriesLimit.limit("partitions", local, ROWS_MAX);
@@ -25,7 +28,10 @@ final class PartitionMetrics {
     }
 
     static void add(
-            NodeStats node, List<PartitionStats> partitions, MetricSink sink, SeriesLimit seriesLimit) {
+            NodeStats node,
+            List<PartitionStats> partitions,
+            MetricSink sink,
+            SeriesLimit seriesLimit) {
         new Sums(partitions, sink).add();
         var rows = MetricRows.of(partitions, p -> labels(p.topic(), p.partition()));
         var metrics = new PartitionMetrics(node, sink, rows, seriesLimit);
@@ -40,7 +46,10 @@ final class PartitionMetrics {
 
     private void replicas() {
         sink.gauges(
-                "moldau_partition_leader", "1 if this node is the leader", local, p -> flag(p.leads()));
+                "moldau_partition_leader",
+                "1 if this node is the leader",
+                local,
+                p -> flag(p.leads()));
         sink.gauges(
                 "moldau_partition_replicas", "Assigned replicas", local, PartitionStats::replicas);
         sink.gauges(
@@ -48,7 +57,10 @@ final class PartitionMetrics {
                 "In-sync replicas",
                 local,
                 PartitionStats::inSync);
-        openLogGauges("moldau_partition_log_start_offset", "Log start offset", PartitionStats::logStartOffset);
+        openLogGauges(
+                "moldau_partition_log_start_offset",
+                "Log start offset",
+                PartitionStats::logStartOffset);
         openLogGauges(
                 "moldau_partition_high_watermark",
                 "High watermark: the offset below which records are committed",
@@ -61,7 +73,10 @@ final class PartitionMetrics {
                 "moldau_partition_size_bytes",
                 "Size of the log's segments in bytes",
                 PartitionStats::sizeBytes);
-        openLogGauges("kafka_log_log_size", "Size of the log's segments in bytes", PartitionStats::sizeBytes);
+        openLogGauges(
+                "kafka_log_log_size",
+                "Size of the log's segments in bytes",
+                PartitionStats::sizeBytes);
     }
 
     private void leaders() {

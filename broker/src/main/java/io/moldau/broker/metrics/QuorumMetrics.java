@@ -35,8 +35,13 @@ final class QuorumMetrics {
                 quorum.leaderId());
         sink.gauge(RAFT + "current_epoch", "Current Raft term", quorum.leaderEpoch());
         sink.gauge(
-                RAFT + "high_watermark", "Index of the last committed entry of the metadata log", quorum.highWatermark());
-        sink.gauge(RAFT + "log_end_offset", "Index of the next entry of the metadata log", logEndOffset(node.nodeId(), quorum));
+                RAFT + "high_watermark",
+                "Index of the last committed entry of the metadata log",
+                quorum.highWatermark());
+        sink.gauge(
+                RAFT + "log_end_offset",
+                "Index of the next entry of the metadata log",
+                logEndOffset(node.nodeId(), quorum));
         double perSecond = committed.perSecond((double) quorum.highWatermark(), nowNanos);
         sink.gauge(
                 RAFT + "append_records_rate",
@@ -48,8 +53,10 @@ final class QuorumMetrics {
                 isLeader ? 0 : perSecond);
         sink.gauge(
                 RAFT + "commit_latency_avg",
-                "Average time in milliseconds to commit and apply an entry that this node submitted",
-                node.commitTimes().averageMsSince(commits.update(node.commitTimes(), nowNanos).value()));
+                "Average time in milliseconds to commit and apply an entry that this node"
+                        + " submitted",
+                node.commitTimes()
+                        .averageMsSince(commits.update(node.commitTimes(), nowNanos).value()));
     }
 
     private static String stateOf(int nodeId, QuorumStatus quorum) {

@@ -15,6 +15,8 @@ final class Rate {
     double perSecond(double current, long nowNanos) {
         var earlierSample = window.update(current, nowNanos);
         long nanos = nowNanos - earlierSample.nanos();
-        return nanos <= 0 ? 0 : (current - earlierSample.value()) * TimeUnit.SECONDS.toNanos(1) / nanos;
+        return nanos <= 0
+                ? 0
+                : (current - earlierSample.value()) * TimeUnit.SECONDS.toNanos(1) / nanos;
     }
 }

@@ -43,7 +43,8 @@ final class RequestMetrics {
                 sink);
         summary(
                 "localtimems",
-                "Milliseconds until the response was ready, including waits for the disk, other nodes and new records",
+                "Milliseconds until the response was ready, including waits for the disk, other"
+                        + " nodes and new records",
                 select(times, ApiStats::handled),
                 nowNanos,
                 sink);
@@ -80,8 +81,12 @@ final class RequestMetrics {
         var windowsByApi = windows.computeIfAbsent(name, _ -> new EnumMap<>(ApiKeys.class));
         times.forEach((api, current) -> {
             var earlierSample =
-                    windowsByApi.computeIfAbsent(
-                                    api, _ -> new SampleWindow<>(current.since(current), nowNanos, WINDOW_S))
+                    windowsByApi
+                            .computeIfAbsent(
+                                    api,
+                                    _ ->
+                                            new SampleWindow<>(
+                                                    current.since(current), nowNanos, WINDOW_S))
                             .update(current, nowNanos);
             var quantiles = quantiles(current.since(earlierSample.value()));
             points.add(point(api.name, current, quantiles));
@@ -109,7 +114,8 @@ final class RequestMetrics {
         return Quantiles.of(
                 DoubleStream.of(QUANTILES)
                         .mapToObj(quantile ->
-                                new Quantile(quantile, times.quantileSeconds(quantile) * MS_PER_SECOND))
+                                new Quantile(
+                                        quantile, times.quantileSeconds(quantile) * MS_PER_SECOND))
                         .toList());
     }
 
@@ -131,7 +137,8 @@ final class RequestMetrics {
         return new HistogramSnapshot(
                 new MetricMetadata(
                         "moldau_request_seconds",
-                        "Seconds from the last byte of a request to the first byte of its response"),
+                        "Seconds from the last byte of a request to the first byte of its"
+                                + " response"),
                 points);
     }
 

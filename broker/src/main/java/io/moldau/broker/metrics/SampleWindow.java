@@ -22,7 +22,7 @@ final class SampleWindow<T> {
     /// Records the current value.
     ///
     /// @return a sample that is between one and two windows old, or the previous sample if that is
-    ///     older
+    ///   older
     Sample<T> update(T current, long nowNanos) {
         if (nowNanos - newer.nanos >= windowNanos) {
             older = newer;

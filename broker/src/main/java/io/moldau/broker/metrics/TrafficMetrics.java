@@ -42,14 +42,16 @@ final class TrafficMetrics {
                 TrafficStats::appends);
         count(
                 "failedproducerequests",
-                "Failed produce requests, excluding those sent to a node that is not the leader", TrafficStats::failedAppends);
+                "Failed produce requests, excluding those sent to a node that is not the leader",
+                TrafficStats::failedAppends);
         count(
                 "totalfetchrequests",
                 "Fetch requests, counted once per partition",
                 TrafficStats::reads);
         count(
                 "failedfetchrequests",
-                "Failed fetch requests, excluding those sent to a node that is not the leader", TrafficStats::failedReads);
+                "Failed fetch requests, excluding those sent to a node that is not the leader",
+                TrafficStats::failedReads);
     }
 
     private void count(String name, String help, ToLongFunction<TrafficStats> value) {

@@ -15,7 +15,8 @@ import org.slf4j.event.Level;
 /// [ConnectionQuotas] or the `connection_creation_rate` of their IP address.
 final class AcceptHandler extends ChannelInboundHandlerAdapter {
     private static final Logger LOGGER = LoggerFactory.getLogger(AcceptHandler.class);
-    private static final RateLimitedLogger RATE_EXCEEDED = new RateLimitedLogger(LOGGER, Level.WARN);
+    private static final RateLimitedLogger RATE_EXCEEDED =
+            new RateLimitedLogger(LOGGER, Level.WARN);
 
     private static final long CLOSE_DELAY_MS_MAX = 1_000;
     private static final int DELAYED_CLOSES_MAX = 1_000;

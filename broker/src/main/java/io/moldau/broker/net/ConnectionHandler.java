@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /// Handles the Netty events of one client connection. [FrameReader] splits the input into frames,
-/// [RequestPipeline] processes them in order, [ResponseWriter] writes the responses, and [ConnectionShutdown]
-/// closes the connection.
+/// [RequestPipeline] processes them in order, [ResponseWriter] writes the responses, and
+/// [ConnectionShutdown] closes the connection.
 ///
 /// Every request that arrived completely is processed, in order, even if the client has
 /// disconnected: a producer with `acks=0` may send its records and close the connection, and could
@@ -163,7 +163,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
                         channel,
                         client,
                         local,
-                        security.newAuthenticator(client.getAddress(), local.getAddress(), this::onAuthenticated),
+                        security.newAuthenticator(
+                                client.getAddress(), local.getAddress(), this::onAuthenticated),
                         () -> shutdown.endInput());
         shutdown =
                 new ConnectionShutdown(
@@ -254,7 +255,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
         shutdown.stop();
     }
 
-    /// Called while other connections are waiting for memory; see [ConnectionShutdown#closeIfStalled].
+    /// Called while other connections are waiting for memory; see
+    /// [ConnectionShutdown#closeIfStalled].
     void closeIfStalled(long idleMsMax) {
         requests.onMemoryPressure();
         shutdown.closeIfStalled(idleTracker, idleMsMax);

@@ -28,7 +28,8 @@ final class ConnectionQuotas {
     private static final RateLimitedLogger REJECTIONS = new RateLimitedLogger(LOGGER, Level.WARN);
 
     /// Completes when the connection is closed and all of its requests have completed.
-    static final AttributeKey<CompletableFuture<Void>> CONNECTION_FINISHED = AttributeKey.valueOf("connectionFinished");
+    static final AttributeKey<CompletableFuture<Void>> CONNECTION_FINISHED =
+            AttributeKey.valueOf("connectionFinished");
 
     private final NetConfig config;
     private final Map<InetAddress, Integer> overrides = new HashMap<>();
@@ -133,7 +134,8 @@ final class ConnectionQuotas {
                         .event()
                         .addKeyValue("connections", total.get())
                         .log(
-                                "stopped accepting connections until some close: reached max.connections or the file descriptor limit");
+                                "stopped accepting connections until some close: reached"
+                                        + " max.connections or the file descriptor limit");
             }
         }
     }
@@ -165,7 +167,8 @@ final class ConnectionQuotas {
 
     Map<String, Integer> connectionsByListener() {
         var counts = new HashMap<String, Integer>();
-        listenerQuotas.forEach(quota -> counts.merge(quota.listener.name(), quota.connectionCount.get(), Integer::sum));
+        listenerQuotas.forEach(quota ->
+                counts.merge(quota.listener.name(), quota.connectionCount.get(), Integer::sum));
         return counts;
     }
 

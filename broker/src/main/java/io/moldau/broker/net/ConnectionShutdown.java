@@ -116,7 +116,8 @@ final class ConnectionShutdown {
     /// Rejects a frame that is malformed, not allowed or too large to buffer. It and all later
     /// input are discarded.
     void reject(String reason) {
-        REJECTIONS.event()
+        REJECTIONS
+                .event()
                 .addKeyValue("client", ctx.channel().remoteAddress())
                 .addKeyValue("listener", connection.listener())
                 .addKeyValue("reason", reason)
@@ -146,10 +147,13 @@ final class ConnectionShutdown {
     /// @param idleMsMax how long the connection may be idle
     void closeIfStalled(IdleTracker idleTracker, long idleMsMax) {
         if (frames.hasPartialFrame() && gate.isOpen() && idleTracker.idleMs() >= idleMsMax) {
-            REJECTIONS.event()
+            REJECTIONS
+                    .event()
                     .addKeyValue("client", ctx.channel().remoteAddress())
                     .addKeyValue("silentMs", idleTracker.idleMs())
-                    .log("closing the connection: its incomplete request holds memory that other connections are waiting for");
+                    .log(
+                            "closing the connection: its incomplete request holds memory that other"
+                                    + " connections are waiting for");
             ctx.close();
         }
     }

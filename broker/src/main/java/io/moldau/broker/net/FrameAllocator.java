@@ -19,8 +19,8 @@ final class FrameAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
     private int guessBytes = 2048;
     private boolean readWasSmall;
 
-    /// @param partialFrame supplies the partial frame's buffer if it is writable, otherwise null; the
-    ///     buffer must have no space for bytes of the next frame
+    /// @param partialFrame supplies the partial frame's buffer if it is writable, otherwise null;
+    ///   the buffer must have no space for bytes of the next frame
     FrameAllocator(Supplier<@Nullable ByteBuf> partialFrame) {
         this.partialFrame = partialFrame;
     }
@@ -57,7 +57,9 @@ final class FrameAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
             var partial = partialFrame.get();
             intoPartialFrame = partial != null;
             // The channel releases the buffer if it reads nothing, so it needs its own reference.
-            return intoPartialFrame ? partial.retain() : allocator.directBuffer(guessBytes, guessBytes);
+            return intoPartialFrame
+                    ? partial.retain()
+                    : allocator.directBuffer(guessBytes, guessBytes);
         }
 
         @Override

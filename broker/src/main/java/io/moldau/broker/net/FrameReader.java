@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// A frame that arrives in one read is a slice of the read buffer. Any other frame gets its own
 /// buffer once its length is known and the memory budget allows it, and [FrameAllocator] makes the
 /// socket read directly into that buffer. The declared length is not trusted: the buffer starts at
-/// [#INITIAL_BUFFER_BYTES_MAX] at most and doubles as bytes arrive. After a connection has delivered a large
-/// frame, frames of up to twice that size are allocated in full, so only a producer's first
-/// requests are copied.
+/// [#INITIAL_BUFFER_BYTES_MAX] at most and doubles as bytes arrive. After a connection has
+/// delivered a large frame, frames of up to twice that size are allocated in full, so only a
+/// producer's first requests are copied.
 ///
 /// Bytes that arrive while the [ReadGate] is closed are queued and parsed later, even after the end
 /// of the stream.
@@ -177,7 +177,8 @@ final class FrameReader {
             fillPartial(ctx, bytes);
         } else if (frameBytes == LENGTH_UNKNOWN) {
             readLength(bytes);
-        } else if (reserve(ctx, Math.min(frameBytes, Math.max(trustedBytes, bytes.readableBytes())))) {
+        } else if (reserve(
+                ctx, Math.min(frameBytes, Math.max(trustedBytes, bytes.readableBytes())))) {
             startFrame(ctx.alloc(), bytes);
         }
     }
@@ -250,7 +251,8 @@ final class FrameReader {
         }
         gate.close(ReadGate.NO_MEMORY);
         requestedBytes = bytes;
-        pendingReservation = budget.enqueue(missing, reservedBytes, ctx.executor(), () -> onGranted(ctx));
+        pendingReservation =
+                budget.enqueue(missing, reservedBytes, ctx.executor(), () -> onGranted(ctx));
         return false;
     }
 

@@ -39,7 +39,7 @@ final class InFlightRequest {
 
     /// @param requestBytes the size of the request on the wire
     /// @param frame the buffer that backs the request's records, retained until the handler
-    ///     completes; null if the request does not refer to it
+    ///   completes; null if the request does not refer to it
     InFlightRequest(
             RequestContext context,
             RequestHandler<ApiMessage, ApiMessage> handler,

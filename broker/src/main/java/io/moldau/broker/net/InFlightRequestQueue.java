@@ -25,7 +25,9 @@ final class InFlightRequestQueue {
     /// Returns true if a request for `handler` may start now.
     boolean canStart(RequestHandler<?, ?> handler) {
         return queue.isEmpty()
-                || (handler.pipelines() && handler.key() == runningApiKey && queue.size() < LENGTH_MAX);
+                || (handler.pipelines()
+                        && handler.key() == runningApiKey
+                        && queue.size() < LENGTH_MAX);
     }
 
     void add(InFlightRequest inFlight) {

@@ -56,8 +56,8 @@ final class MemoryBudget {
         return reserve(bytes, 0);
     }
 
-    /// @param blockedBytes the bytes that waiters hold; the limit may be exceeded if no other bytes are
-    ///     reserved
+    /// @param blockedBytes the bytes that waiters hold; the limit may be exceeded if no other bytes
+    ///   are reserved
     private boolean reserve(long bytes, long blockedBytes) {
         while (true) {
             long before = used.get();
@@ -73,7 +73,7 @@ final class MemoryBudget {
     /// Queues a reservation of `bytes`, and runs `granted` on `loop` once they are reserved.
     ///
     /// @param held the bytes that the frame already holds; if positive, it goes to the head of the
-    ///     queue
+    ///   queue
     /// @return a handle that cancels the reservation
     PendingReservation enqueue(long bytes, long held, Executor loop, Runnable granted) {
         var waiter = new Waiter(bytes, held, loop, granted);

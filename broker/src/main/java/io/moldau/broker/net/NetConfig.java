@@ -4,12 +4,13 @@ import io.netty.util.internal.PlatformDependent;
 import java.util.List;
 import java.util.Map;
 
-/// The configuration of the [SocketServer]. Values use the units of the corresponding Kafka settings.
+/// The configuration of the [SocketServer]. Values use the units of the corresponding Kafka
+/// settings.
 ///
 /// @param networkThreads `num.network.threads`: the number of event loops
 /// @param requestBytesMax `socket.request.max.bytes`: a larger frame closes its connection
 /// @param queuedRequestBytesMax `queued.max.request.bytes`: the total memory of request frames; see
-///     [MemoryBudget]
+///   [MemoryBudget]
 /// @param connectionsMax `max.connections`: further connections wait in the listen backlog
 /// @param connectionsPerIpMax `max.connections.per.ip`: further connections are closed immediately
 /// @param connectionsPerIpOverrides `max.connections.per.ip.overrides`: by address or host name

@@ -19,8 +19,8 @@ final class PayloadChunks implements ChunkedInput<ByteBuf> {
     private final Runnable onReadFailure;
     private long sent;
 
-    /// @param onReadFailure runs if the file cannot be read; it must close the connection, because the
-    ///     client would interpret later bytes as the missing records
+    /// @param onReadFailure runs if the file cannot be read; it must close the connection, because
+    ///   the client would interpret later bytes as the missing records
     PayloadChunks(PayloadRegion region, Runnable onReadFailure) {
         this.region = region;
         this.onReadFailure = onReadFailure;
@@ -33,7 +33,9 @@ final class PayloadChunks implements ChunkedInput<ByteBuf> {
         try {
             while (chunk.isWritable()) {
                 long filePosition = region.position() + sent + chunk.writerIndex();
-                if (chunk.writeBytes(region.payload().channel(), filePosition, chunk.writableBytes()) < 0) {
+                if (chunk.writeBytes(
+                                region.payload().channel(), filePosition, chunk.writableBytes())
+                        < 0) {
                     throw new EOFException("unexpected end of file at position " + filePosition);
                 }
             }

@@ -74,7 +74,10 @@ final class RequestDecoder {
             return decodeRawToken(frame, connection);
         }
         if (frame.readableBytes() < KEY_AND_VERSION_BYTES) {
-            return new Decoded.Rejected("frame of " + frame.readableBytes() + " bytes is too short for a request header");
+            return new Decoded.Rejected(
+                    "frame of "
+                            + frame.readableBytes()
+                            + " bytes is too short for a request header");
         }
         short apiKey = frame.getShort(frame.readerIndex());
         short version = frame.getShort(frame.readerIndex() + Short.BYTES);
@@ -83,11 +86,13 @@ final class RequestDecoder {
             return new Decoded.Rejected("API key " + apiKey + " is not supported");
         }
         if (authenticator.isPresent() && !authenticator.get().accepts(handler.key())) {
-            return new Decoded.Rejected(handler.key() + " request requires SASL authentication or re-authentication");
+            return new Decoded.Rejected(
+                    handler.key() + " request requires SASL authentication or re-authentication");
         }
         boolean supported = version >= handler.minVersion() && version <= handler.maxVersion();
         if (!supported && handler.key() != ApiKeys.API_VERSIONS) {
-            return new Decoded.Rejected(handler.key() + " version " + version + " is not supported");
+            return new Decoded.Rejected(
+                    handler.key() + " version " + version + " is not supported");
         }
         try {
             var bytes = frame.nioBuffer();
@@ -110,7 +115,8 @@ final class RequestDecoder {
         var key = ApiKeys.SASL_AUTHENTICATE;
         var handler = Objects.requireNonNull(handler(key.id));
         var context =
-                new RequestContext(key, SaslAuthenticateHandler.RAW_TOKEN_VERSION, 0, "", connection);
+                new RequestContext(
+                        key, SaslAuthenticateHandler.RAW_TOKEN_VERSION, 0, "", connection);
         var token = ByteBufUtil.getBytes(frame);
         return new Decoded.Request(
                 handler, context, new SaslAuthenticateRequestData().setAuthBytes(token));

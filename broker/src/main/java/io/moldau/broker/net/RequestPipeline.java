@@ -180,11 +180,13 @@ final class RequestPipeline {
             release(frame);
         }
         if (future.isDone()) {
-            var _ = future.whenComplete((response, failure) -> complete(inFlight, response, failure));
-        } else {
             var _ =
                     future.whenComplete(
-                            (response, failure) -> completeOnEventLoop(inFlight, response, failure));
+                            (response, failure) -> complete(inFlight, response, failure));
+        } else {
+            var _ =
+                    future.whenComplete((response, failure) ->
+                            completeOnEventLoop(inFlight, response, failure));
         }
     }
 
@@ -200,14 +202,19 @@ final class RequestPipeline {
     private void rejectApiVersions(RequestDecoder.Decoded.UnsupportedApiVersions unsupported) {
         var request = RequestDecoder.emptyApiVersionsRequest();
         var inFlight =
-                new InFlightRequest(unsupported.context(), unsupported.handler(), request, (short) 0, 0, null);
+                new InFlightRequest(
+                        unsupported.context(), unsupported.handler(), request, (short) 0, 0, null);
         inFlight.markStarted(arrivedNanos, System.nanoTime());
         inFlightRequests.add(inFlight);
         var error = Errors.UNSUPPORTED_VERSION;
-        complete(inFlight, unsupported.handler().errorResponse(request, error, error.message()), null);
+        complete(
+                inFlight,
+                unsupported.handler().errorResponse(request, error, error.message()),
+                null);
     }
 
-    private void completeOnEventLoop(InFlightRequest inFlight, ApiMessage response, Throwable failure) {
+    private void completeOnEventLoop(
+            InFlightRequest inFlight, ApiMessage response, Throwable failure) {
         try {
             ctx.executor()
                     .execute(() -> {
@@ -224,7 +231,8 @@ final class RequestPipeline {
         }
     }
 
-    private void complete(InFlightRequest inFlight, ApiMessage response, @Nullable Throwable failure) {
+    private void complete(
+            InFlightRequest inFlight, ApiMessage response, @Nullable Throwable failure) {
         release(inFlight.takeFrame());
         throttle.onRequestCompleted(inFlight, response);
         inFlight.markCompleted(System.nanoTime());

@@ -67,7 +67,9 @@ final class ResponseBuffer implements Writable {
         return switch (records) {
             case RecordPayload payload -> new PayloadRegion(payload);
             case MemoryRecords memory -> Unpooled.wrappedBuffer(memory.buffer());
-            default -> throw new IllegalStateException("unsupported records type: " + records.getClass());
+            default ->
+                    throw new IllegalStateException(
+                            "unsupported records type: " + records.getClass());
         };
     }
 
@@ -82,7 +84,9 @@ final class ResponseBuffer implements Writable {
                 splits.add(new Split(out.writerIndex(), records));
                 bytesOutOfLine += size;
             }
-            default -> throw new IllegalArgumentException("unsupported records type: " + records.getClass());
+            default ->
+                    throw new IllegalArgumentException(
+                            "unsupported records type: " + records.getClass());
         }
     }
 
@@ -92,7 +96,11 @@ final class ResponseBuffer implements Writable {
         payload.readFully(target);
         if (target.hasRemaining()) {
             throw new IllegalStateException(
-                    "short read of " + size + " bytes of records: " + target.remaining() + " bytes are missing");
+                    "short read of "
+                            + size
+                            + " bytes of records: "
+                            + target.remaining()
+                            + " bytes are missing");
         }
         out.writerIndex(out.writerIndex() + size);
         copied.add(payload);

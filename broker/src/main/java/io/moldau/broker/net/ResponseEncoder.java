@@ -18,11 +18,14 @@ final class ResponseEncoder {
     private ResponseEncoder() {}
 
     /// @param version the version of the body: that of the request, except for an unsupported
-    ///     ApiVersions request
+    ///   ApiVersions request
     /// @return the messages to write to the channel, in order. They take ownership of the
-    ///     response's records; if this method throws, the caller still owns them.
+    ///   response's records; if this method throws, the caller still owns them.
     static List<Object> encode(
-            ByteBufAllocator allocator, RequestContext context, short version, ApiMessage response) {
+            ByteBufAllocator allocator,
+            RequestContext context,
+            short version,
+            ApiMessage response) {
         if (version == SaslAuthenticateHandler.RAW_TOKEN_VERSION) {
             return List.of(encodeRawToken(allocator, (SaslAuthenticateResponseData) response));
         }

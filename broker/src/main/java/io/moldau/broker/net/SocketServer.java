@@ -89,7 +89,8 @@ public final class SocketServer implements AutoCloseable {
     private final List<Channel> servers = new ArrayList<>();
     private final List<BoundListener> listeners = new ArrayList<>();
 
-    private SocketServer(NetConfig config, RequestRouter router, ClientQuotas quotas, boolean epoll) {
+    private SocketServer(
+            NetConfig config, RequestRouter router, ClientQuotas quotas, boolean epoll) {
         this.quotas = quotas;
         this.config = config;
         this.epoll = epoll;
@@ -205,7 +206,8 @@ public final class SocketServer implements AutoCloseable {
                     cause);
         }
         return new BindFailedException(
-                prefix + ": " + cause.getMessage() + "; correct the address in 'listeners'.", cause);
+                prefix + ": " + cause.getMessage() + "; correct the address in 'listeners'.",
+                cause);
     }
 
     private static boolean isInUse(Throwable cause) {
@@ -231,7 +233,8 @@ public final class SocketServer implements AutoCloseable {
                 channel.attr(ConnectionQuotas.CONNECTION_FINISHED).set(handler.finished());
                 handler.finished().thenRun(() -> connections.remove(channel));
                 channel.pipeline().addLast(handler);
-                security.tls().ifPresent(tls -> TlsSetup.begin(channel, tls, handler, handshakeExecutor));
+                security.tls()
+                        .ifPresent(tls -> TlsSetup.begin(channel, tls, handler, handshakeExecutor));
             }
         };
     }

@@ -55,7 +55,8 @@ final class TlsEvents extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        if (cause instanceof DecoderException && cause.getCause() instanceof SSLException sslException) {
+        if (cause instanceof DecoderException
+                && cause.getCause() instanceof SSLException sslException) {
             onFailure(ctx, sslException);
         } else {
             ctx.fireExceptionCaught(cause);

@@ -37,8 +37,12 @@ final class TlsSetup extends ChannelInboundHandlerAdapter {
     ///
     /// @param handshakeExecutor runs the tasks of handshakes that involve no plug-in
     static void begin(
-            Channel channel, ListenerTls tls, ConnectionHandler handler, Executor handshakeExecutor) {
-        var setup = new TlsSetup(channel, handler, tls.handshakeExecutor().orElse(handshakeExecutor));
+            Channel channel,
+            ListenerTls tls,
+            ConnectionHandler handler,
+            Executor handshakeExecutor) {
+        var setup =
+                new TlsSetup(channel, handler, tls.handshakeExecutor().orElse(handshakeExecutor));
         channel.pipeline().addFirst(setup);
         channel.config().setAutoRead(false);
         var _ =

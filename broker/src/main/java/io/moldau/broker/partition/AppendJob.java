@@ -21,7 +21,9 @@ public final class AppendJob {
 
     /// The result of an unexpected exception. The details are logged.
     private static final AppendResult FAILED =
-            LeaderAppender.rejected(Errors.UNKNOWN_SERVER_ERROR, "the append failed unexpectedly; see the broker log for details");
+            LeaderAppender.rejected(
+                    Errors.UNKNOWN_SERVER_ERROR,
+                    "the append failed unexpectedly; see the broker log for details");
 
     private final List<Item> items;
     private final AppendOptions options;
@@ -41,7 +43,7 @@ public final class AppendJob {
         private boolean completed;
 
         /// @param records a slice of the request's frame, which must not be released until the job
-        ///     completes
+        ///   completes
         public Item(PartitionLookup lookup, ByteBuffer records) {
             this.lookup = lookup;
             this.records = records;
@@ -84,7 +86,8 @@ public final class AppendJob {
         this.pendingItems = new AtomicInteger(items.size() + 1);
     }
 
-    /// Adds the time that the shard threads spend on this job to `requestWorkTime`, if it is not null.
+    /// Adds the time that the shard threads spend on this job to `requestWorkTime`, if it is not
+    /// null.
     public AppendJob withWorkTime(@Nullable WorkTime requestWorkTime) {
         workTime = requestWorkTime;
         return this;
@@ -123,7 +126,8 @@ public final class AppendJob {
                                     partition.append(
                                             item.records,
                                             options,
-                                            appendResult -> completeItem(item, partition, appendResult)),
+                                            appendResult ->
+                                                    completeItem(item, partition, appendResult)),
                             LOGGER,
                             "append failed");
             if (!succeeded) {

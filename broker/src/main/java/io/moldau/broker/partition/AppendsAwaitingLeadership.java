@@ -28,7 +28,8 @@ final class AppendsAwaitingLeadership {
     private boolean wasLeader;
     private long resignedAtNanos;
 
-    private record HeldAppend(ByteBuffer records, AppendOptions options, Consumer<AppendResult> callback) {}
+    private record HeldAppend(
+            ByteBuffer records, AppendOptions options, Consumer<AppendResult> callback) {}
 
     /// Performs the appends that were held.
     interface Target {
@@ -36,7 +37,8 @@ final class AppendsAwaitingLeadership {
     }
 
     /// @param errorResult supplies the result for appends that time out
-    AppendsAwaitingLeadership(ReplicaContext context, Replica replica, Supplier<AppendResult> errorResult) {
+    AppendsAwaitingLeadership(
+            ReplicaContext context, Replica replica, Supplier<AppendResult> errorResult) {
         this.context = context;
         this.replica = replica;
         this.errorResult = errorResult;
@@ -45,7 +47,7 @@ final class AppendsAwaitingLeadership {
     /// Holds the append until this node becomes the leader or the wait times out.
     ///
     /// @return false if the append was not held, because this node is not expected to become the
-    ///     leader
+    ///   leader
     boolean tryHold(ByteBuffer records, AppendOptions options, Consumer<AppendResult> callback) {
         if (!replica.mayBecomeLeader() || wasLeaderRecently()) {
             return false;

@@ -45,9 +45,9 @@ public final class FetchItem {
     private @Nullable FileSlice slice;
 
     /// @param bytesMax the maximum record bytes from this partition; only the first batch of the
-    ///     whole response may exceed it
+    ///   whole response may exceed it
     /// @param lastFetchedEpoch the epoch of the record before `fetchOffset`, used to detect
-    ///     truncation, or -1 if absent
+    ///   truncation, or -1 if absent
     public FetchItem(
             @Nullable Partition partition, long fetchOffset, int bytesMax, int lastFetchedEpoch) {
         this.partition = partition;
@@ -68,7 +68,8 @@ public final class FetchItem {
 
     /// Returns a failed item for a topic that the client is not authorized to read.
     public static FetchItem unauthorized() {
-        return unavailable(PartitionLookup.Unavailable.withError(Errors.TOPIC_AUTHORIZATION_FAILED));
+        return unavailable(
+                PartitionLookup.Unavailable.withError(Errors.TOPIC_AUTHORIZATION_FAILED));
     }
 
     Partition partition() {
@@ -319,7 +320,8 @@ public final class FetchItem {
             aborted = List.of();
             return null;
         }
-        var taken = records.length() <= limitBytes ? records : new ShortenedSlice(records, limitBytes);
+        var taken =
+                records.length() <= limitBytes ? records : new ShortenedSlice(records, limitBytes);
         partition.traffic().sent(taken.length());
         return taken;
     }

@@ -55,7 +55,11 @@ public final class FetchJob implements FetchWaiter {
     /// @param maxWaitMs the maximum delay, or 0 to respond immediately
     /// @param owner the connection or session; its next fetch replaces this one
     public FetchJob(
-            List<FetchItem> items, int minBytes, long maxWaitMs, Object owner, Scheduler scheduler) {
+            List<FetchItem> items,
+            int minBytes,
+            long maxWaitMs,
+            Object owner,
+            Scheduler scheduler) {
         this.items = items;
         this.minBytes = minBytes;
         this.maxWaitMs = maxWaitMs;
@@ -66,7 +70,8 @@ public final class FetchJob implements FetchWaiter {
         }
     }
 
-    /// Adds the time that the shard threads spend on this job to `requestWorkTime`, if it is not null.
+    /// Adds the time that the shard threads spend on this job to `requestWorkTime`, if it is not
+    /// null.
     public FetchJob withWorkTime(@Nullable WorkTime requestWorkTime) {
         workTime = requestWorkTime;
         return this;

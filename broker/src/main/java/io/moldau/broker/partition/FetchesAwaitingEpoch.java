@@ -12,15 +12,16 @@ import org.apache.kafka.common.TopicPartition;
 final class FetchesAwaitingEpoch {
     private final Queue<HeldFetch> waiting = new ConcurrentLinkedQueue<>();
 
-    private record HeldFetch(TopicPartition name, int leaderEpoch, CompletableFuture<Boolean> known) {
+    private record HeldFetch(
+            TopicPartition name, int leaderEpoch, CompletableFuture<Boolean> known) {
         boolean isKnownIn(ClusterImage image) {
             var partition = image.partition(name.topic(), name.partition());
             return partition == null || partition.leaderEpoch() >= leaderEpoch;
         }
     }
 
-    /// Returns a future that completes with true once an image passed to [#onImage] has the epoch, or
-    /// with false on timeout.
+    /// Returns a future that completes with true once an image passed to [#onImage] has the epoch,
+    /// or with false on timeout.
     ///
     /// @param shard the shard that runs the timer
     CompletableFuture<Boolean> await(

@@ -41,9 +41,10 @@ public final class GroupLagCalculator {
         this(replicaManager, offsets, FIRST_LOOKUP_BUDGET_MS);
     }
 
-    /// @param firstLookupBudgetMs the time after which a shard skips first lookups; it always performs
-    ///     [#LOOKUPS_PER_TASK] of them
-    GroupLagCalculator(ReplicaManager replicaManager, CommittedOffsets offsets, long firstLookupBudgetMs) {
+    /// @param firstLookupBudgetMs the time after which a shard skips first lookups; it always
+    ///   performs [#LOOKUPS_PER_TASK] of them
+    GroupLagCalculator(
+            ReplicaManager replicaManager, CommittedOffsets offsets, long firstLookupBudgetMs) {
         this.replicaManager = replicaManager;
         this.offsets = offsets;
         this.firstLookupBudgetNanos = TimeUnit.MILLISECONDS.toNanos(firstLookupBudgetMs);
@@ -87,7 +88,8 @@ public final class GroupLagCalculator {
 
         private boolean hasTimeForAnother() {
             return firstLookups++ < LOOKUPS_PER_TASK
-                    || replicaManager.clock().monotonicNanos() - startNanos < firstLookupBudgetNanos;
+                    || replicaManager.clock().monotonicNanos() - startNanos
+                            < firstLookupBudgetNanos;
         }
     }
 
@@ -114,7 +116,8 @@ public final class GroupLagCalculator {
                             var previous = cached.get(name);
                             byShard.add(
                                     partition.shard(),
-                                    new GroupPosition(group, partition, committed.offset(), previous));
+                                    new GroupPosition(
+                                            group, partition, committed.offset(), previous));
                         }
                     });
         }
@@ -138,7 +141,8 @@ public final class GroupLagCalculator {
                 : null;
     }
 
-    private static GroupLag lagOf(GroupPosition position, PartitionLog log, long highWatermark, long nowMs) {
+    private static GroupLag lagOf(
+            GroupPosition position, PartitionLog log, long highWatermark, long nowMs) {
         if (isCacheValid(position, log, highWatermark)) {
             return position.previous.at(highWatermark, nowMs);
         }
@@ -156,7 +160,8 @@ public final class GroupLagCalculator {
 
     /// Returns true if the cached first unread record is still the first. Compaction can remove any
     /// record, so this is false for compacted topics.
-    private static boolean isCacheValid(GroupPosition position, PartitionLog log, long highWatermark) {
+    private static boolean isCacheValid(
+            GroupPosition position, PartitionLog log, long highWatermark) {
         var previous = position.previous;
         return previous != null
                 && previous.committed() == position.committed

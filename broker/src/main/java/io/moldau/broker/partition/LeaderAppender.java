@@ -21,7 +21,8 @@ final class LeaderAppender {
     private static final AppendResult TIMED_OUT =
             rejected(
                     Errors.REQUEST_TIMED_OUT,
-                    "the records were appended, but the in-sync replicas did not acknowledge them before the timeout");
+                    "the records were appended, but the in-sync replicas did not acknowledge them"
+                            + " before the timeout");
 
     private final ReplicaContext context;
     private final Replica replica;
@@ -60,7 +61,11 @@ final class LeaderAppender {
 
     /// See [Partition#writeMarker]. This node must be the leader.
     void writeMarker(DecidedTransaction decided, Consumer<AppendResult> callback) {
-        respond(catchStorageErrors(() -> transactions.writeMarker(decided)), true, DelayedAcks.NO_TIMEOUT, callback);
+        respond(
+                catchStorageErrors(() -> transactions.writeMarker(decided)),
+                true,
+                DelayedAcks.NO_TIMEOUT,
+                callback);
     }
 
     private void respond(
@@ -83,7 +88,8 @@ final class LeaderAppender {
         } catch (RuntimeException | Error e) {
             return storageFailure(
                     logHandle.handleAppendFailure(Tasks.asException(e))
-                            ? "the write to disk failed (%s); retry the request".formatted(e.getMessage())
+                            ? "the write to disk failed (%s); retry the request"
+                                    .formatted(e.getMessage())
                             : e.getMessage());
         }
     }
@@ -115,7 +121,10 @@ final class LeaderAppender {
     long commitBytes(long highWatermark, long offset) {
         long uncommittedRecords = logHandle.log().logEndOffset() - highWatermark;
         long committedRecords = offset - highWatermark;
-        long bytes = committedRecords >= uncommittedRecords ? uncommittedBytes : uncommittedBytes * committedRecords / uncommittedRecords;
+        long bytes =
+                committedRecords >= uncommittedRecords
+                        ? uncommittedBytes
+                        : uncommittedBytes * committedRecords / uncommittedRecords;
         uncommittedBytes -= bytes;
         return bytes;
     }

@@ -153,9 +153,9 @@ public final class Partition implements ManagedLog {
         return replica.isHighWatermarkCurrent();
     }
 
-    /// Appends a producer's batch and passes the result to `callback`. The result is delayed until the
-    /// flush that `flush.messages` requires and, if `acksAll` is set, until the records are committed.
-    /// Must run on the shard thread.
+    /// Appends a producer's batch and passes the result to `callback`. The result is delayed until
+    /// the flush that `flush.messages` requires and, if `acksAll` is set, until the records are
+    /// committed. Must run on the shard thread.
     ///
     /// @param records one record batch; its base offset and leader epoch are overwritten in place
     /// @param acksAll whether to wait until the records are committed
@@ -208,7 +208,7 @@ public final class Partition implements ManagedLog {
     /// Reads one item of a fetch and stores the result in the item. Must run on the shard thread.
     ///
     /// @param waiter if not null, is notified of new records when the item has less data than
-    ///     requested
+    ///   requested
     void read(FetchItem item, @Nullable FetchWaiter waiter) {
         boolean canServe = replica.isLeader() || (item.anyReplica() && replica.isFollower());
         if (!canServe) {
@@ -219,7 +219,10 @@ public final class Partition implements ManagedLog {
             item.readFrom(
                     log(), highWatermark(), leadership(), !replica.isLeader(), replica::mayReadAt);
         } catch (KafkaStorageException e) {
-            LOGGER.atDebug().addKeyValue("partition", this).setCause(e).log("fetch failed: log is unavailable");
+            LOGGER.atDebug()
+                    .addKeyValue("partition", this)
+                    .setCause(e)
+                    .log("fetch failed: log is unavailable");
             item.fail(Errors.KAFKA_STORAGE_ERROR, leadership());
         } catch (RuntimeException e) {
             replica.logHandle().handleQueryFailure(e);
@@ -227,7 +230,8 @@ public final class Partition implements ManagedLog {
             // help.
             boolean isPermanent = e instanceof CorruptLogException && replica.isLeader();
             item.fail(
-                    isPermanent ? Errors.CORRUPT_MESSAGE : Errors.KAFKA_STORAGE_ERROR, leadership());
+                    isPermanent ? Errors.CORRUPT_MESSAGE : Errors.KAFKA_STORAGE_ERROR,
+                    leadership());
         }
         if (waiter != null && waiter.wantsMore(item)) {
             delayedFetches.add(waiter, item);
@@ -244,7 +248,10 @@ public final class Partition implements ManagedLog {
         try {
             return query.apply(log());
         } catch (KafkaStorageException e) {
-            LOGGER.atDebug().addKeyValue("partition", this).setCause(e).log("log query failed: log is unavailable");
+            LOGGER.atDebug()
+                    .addKeyValue("partition", this)
+                    .setCause(e)
+                    .log("log query failed: log is unavailable");
             return onFailure;
         } catch (RuntimeException e) {
             replica.logHandle().handleQueryFailure(e);
@@ -327,7 +334,8 @@ public final class Partition implements ManagedLog {
     /// its log is unusable.
     private AppendResult notLeader() {
         return replica.isOfflineLeader()
-                ? LeaderAppender.storageFailure("the log of %s is currently unavailable".formatted(name()))
+                ? LeaderAppender.storageFailure(
+                        "the log of %s is currently unavailable".formatted(name()))
                 : LeaderAppender.rejected(
                         Errors.NOT_LEADER_OR_FOLLOWER,
                         "node %s is not the leader of %s".formatted(context.nodeId(), name()));

@@ -35,7 +35,8 @@ public record PartitionReport(
                                 .toList());
     }
 
-    private static PartitionReport of(ReplicaManager replicaManager, Partition partition, long checkIntervalMs) {
+    private static PartitionReport of(
+            ReplicaManager replicaManager, Partition partition, long checkIntervalMs) {
         long nowMs = replicaManager.clock().wallMs();
         var segments =
                 partition.query(

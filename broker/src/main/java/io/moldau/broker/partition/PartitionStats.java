@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 /// @param minInSync `min.insync.replicas`, capped by the number of replicas
 /// @param isLeaderPreferred whether the preferred replica is the leader
 /// @param logStartOffset -1 while the log is not open, as are the other offsets and the size; an
-///     idle log is not opened to collect metrics
+///   idle log is not opened to collect metrics
 public record PartitionStats(
         String topic,
         int partition,

@@ -29,8 +29,8 @@ public final class RecordDeleter {
     }
 
     /// Deletes the records below `offset`, or below the high watermark if `offset` is -1. Calls
-    /// `callback` once the low watermark has reached the new log start offset. Must run on the shard
-    /// thread.
+    /// `callback` once the low watermark has reached the new log start offset. Must run on the
+    /// shard thread.
     public void delete(long offset, int timeoutMs, Consumer<RecordDeletionResult> callback) {
         var result = deleteLocally(offset);
         if (result.error() != Errors.NONE || replica.lowWatermark() >= result.logStartOffset()) {
@@ -56,7 +56,10 @@ public final class RecordDeleter {
             replica.onLogStartAdvanced();
             return new RecordDeletionResult(log.logStartOffset(), Errors.NONE);
         } catch (KafkaStorageException e) {
-            LOGGER.atDebug().addKeyValue("partition", replica).setCause(e).log("record deletion failed");
+            LOGGER.atDebug()
+                    .addKeyValue("partition", replica)
+                    .setCause(e)
+                    .log("record deletion failed");
             return RecordDeletionResult.failed(Errors.KAFKA_STORAGE_ERROR);
         } catch (RuntimeException | Error e) {
             replica.logHandle().fail(Tasks.asException(e));

@@ -52,7 +52,7 @@ public final class ReplicaManager {
 
     /// @param configOf returns the log config for a topic name
     /// @param minInsyncReplicasIn returns a topic's `min.insync.replicas` from the same image that
-    ///     names the leader, because a stale leader must not use a newer value
+    ///   names the leader, because a stale leader must not use a newer value
     public ReplicaManager(
             int nodeId,
             Shards shards,
@@ -129,7 +129,8 @@ public final class ReplicaManager {
         peers = newPeers;
         partitions
                 .values()
-                .forEach(partition -> partition.shard().execute(partition.replica()::onPeersAvailable));
+                .forEach(partition ->
+                        partition.shard().execute(partition.replica()::onPeersAvailable));
     }
 
     /// Applies a metadata change. Runs on the thread that applies metadata, and does not block.
@@ -179,7 +180,8 @@ public final class ReplicaManager {
         }
     }
 
-    private PartitionView viewOf(TopicPartition name, PartitionImage assigned, ClusterImage source) {
+    private PartitionView viewOf(
+            TopicPartition name, PartitionImage assigned, ClusterImage source) {
         return new PartitionView(
                 assigned, epochsIn(source), minInsyncReplicasIn.applyAsInt(name.topic(), source));
     }

@@ -50,12 +50,20 @@ public final class ReplicationService implements AutoCloseable {
         this.cluster = cluster;
         this.settings = settings;
         this.quotas = replicaManager.quotas();
-        this.leaderThrottle = new ReplicationThrottle(quotas.leaderRate(), replicaManager.clock().monotonicNanos());
-        this.followerThrottle = new ReplicationThrottle(quotas.followerRate(), replicaManager.clock().monotonicNanos());
+        this.leaderThrottle =
+                new ReplicationThrottle(
+                        quotas.leaderRate(), replicaManager.clock().monotonicNanos());
+        this.followerThrottle =
+                new ReplicationThrottle(
+                        quotas.followerRate(), replicaManager.clock().monotonicNanos());
         int nodeId = replicaManager.nodeId();
         var clusterId = replicaManager.image().clusterId();
         this.sender =
-                new ReplicationSender(nodeId, clusterId, replicaManager::findForReplication, ReplicationSender.WINDOW_BYTES);
+                new ReplicationSender(
+                        nodeId,
+                        clusterId,
+                        replicaManager::findForReplication,
+                        ReplicationSender.WINDOW_BYTES);
         this.receiver =
                 new ReplicationReceiver(
                         nodeId,
@@ -118,7 +126,8 @@ public final class ReplicationService implements AutoCloseable {
         }
 
         @Override
-        public void leaveIsr(Uuid topicId, int index, boolean mayHaveLostRecords, boolean needsNewEpoch) {
+        public void leaveIsr(
+                Uuid topicId, int index, boolean mayHaveLostRecords, boolean needsNewEpoch) {
             var image = replicaManager.image();
             var current = partitionIn(image, topicId, index);
             if (current == null) {
@@ -127,9 +136,16 @@ public final class ReplicationService implements AutoCloseable {
             int self = replicaManager.nodeId();
             var command =
                     new LeaveIsr(
-                            self, cluster.nodeEpoch(), topicId, index, current.leaderEpoch(), mayHaveLostRecords);
-            var predicted = partitionIn(MetadataMachine.decide(command, image).image(), topicId, index);
-            boolean isEffective = !current.equals(predicted) && (needsNewEpoch || predicted.leader() != self);
+                            self,
+                            cluster.nodeEpoch(),
+                            topicId,
+                            index,
+                            current.leaderEpoch(),
+                            mayHaveLostRecords);
+            var predicted =
+                    partitionIn(MetadataMachine.decide(command, image).image(), topicId, index);
+            boolean isEffective =
+                    !current.equals(predicted) && (needsNewEpoch || predicted.leader() != self);
             if (!isEffective) {
                 return;
             }
@@ -141,7 +157,9 @@ public final class ReplicationService implements AutoCloseable {
             var _ =
                     metadata.submit(command)
                             .exceptionally(failure -> {
-                                LOGGER.atInfo().setCause(failure).log("request to leave the ISR failed; will retry");
+                                LOGGER.atInfo()
+                                        .setCause(failure)
+                                        .log("request to leave the ISR failed; will retry");
                                 return null;
                             });
         }

@@ -39,7 +39,7 @@ final class TransactionAppender {
     private final PartitionId partition;
 
     /// @param image supplies an image that is at least as new as any response that this node has
-    ///     sent
+    ///   sent
     TransactionAppender(ReplicaContext context, Replica replica, Supplier<ClusterImage> image) {
         this.context = context;
         this.replica = replica;
@@ -57,7 +57,8 @@ final class TransactionAppender {
     static ProducerEpoch producerOf(ByteBuffer records) {
         int position = records.position();
         return new ProducerEpoch(
-                BatchLayout.producerId(records, position), BatchLayout.producerEpoch(records, position));
+                BatchLayout.producerId(records, position),
+                BatchLayout.producerEpoch(records, position));
     }
 
     /// Appends a transactional batch.
@@ -158,14 +159,17 @@ final class TransactionAppender {
         // All markers had been written, so this one was lost in a disk failure or an unclean
         // election.
         var current = transactions.byProducerId(previous.producerId());
-        boolean isCommit = current != null && new LastOperation(previous, OperationType.COMMITTED).equals(current.past());
+        boolean isCommit =
+                current != null
+                        && new LastOperation(previous, OperationType.COMMITTED)
+                                .equals(current.past());
         var _ = replica.appendMarker(marker(previous, previous.epoch(), isCommit));
     }
 
     /// Writes the marker of an ended transaction if the transaction is still open in this log.
     ///
     /// @return a rejection if the marker cannot be written; any other result means that the log
-    ///     needs no further marker
+    ///   needs no further marker
     /// @throws KafkaStorageException see [Replica#append]
     AppendResult writeMarker(DecidedTransaction decided) {
         var producer = decided.producer();

@@ -53,14 +53,20 @@ public final class ClientQuotaUsage {
     ///
     /// @return 0, or the milliseconds after which this must be called again for the same request
     public long begin(String user, String clientId, ApiMessage request, short version) {
-        resolve(quotas.isEmpty() ? EffectiveQuotas.NONE : quotas.effectiveQuotas(effectiveQuotas, user, clientId));
-        mutationQuota = MutationQuota.of(effectiveQuotas.mutationRate(), quotas.clock(), request, version);
+        resolve(
+                quotas.isEmpty()
+                        ? EffectiveQuotas.NONE
+                        : quotas.effectiveQuotas(effectiveQuotas, user, clientId));
+        mutationQuota =
+                MutationQuota.of(effectiveQuotas.mutationRate(), quotas.clock(), request, version);
 
         long delayMs = 0;
         if (!timeChecked && effectiveQuotas.requestPercentage() != null) {
             timeChecked = true;
             delayMs =
-                    Math.min(effectiveQuotas.requestPercentage().throttleMs(quotas.nowNanos()), quotas.windowMs());
+                    Math.min(
+                            effectiveQuotas.requestPercentage().throttleMs(quotas.nowNanos()),
+                            quotas.windowMs());
         }
         if (!produceChecked
                 && effectiveQuotas.producerByteRate() != null
@@ -75,7 +81,8 @@ public final class ClientQuotaUsage {
     @SuppressWarnings("ReferenceEquality") // Clients that share a quota share its instance.
     private void resolve(EffectiveQuotas current) {
         if (current.consumerByteRate() != effectiveQuotas.consumerByteRate()) {
-            fetchQuota = new FetchQuota(current.consumerByteRate(), quotas.clock(), quotas.windowMs());
+            fetchQuota =
+                    new FetchQuota(current.consumerByteRate(), quotas.clock(), quotas.windowMs());
         }
         timeChecked &= current.requestPercentage() == effectiveQuotas.requestPercentage();
         produceChecked &= current.producerByteRate() == effectiveQuotas.producerByteRate();
@@ -85,7 +92,8 @@ public final class ClientQuotaUsage {
     /// Returns true if `producer_byte_rate` covers the given bytes without throttling.
     public boolean coversProduce(long bytes) {
         return effectiveQuotas.producerByteRate() == null
-                || effectiveQuotas.producerByteRate().available(quotas.nowNanos()) >= (double) bytes;
+                || effectiveQuotas.producerByteRate().available(quotas.nowNanos())
+                        >= (double) bytes;
     }
 
     /// Records a completed request.
@@ -109,7 +117,8 @@ public final class ClientQuotaUsage {
                     default -> mutationQuota.throttleMs();
                 };
         if (effective.requestPercentage() != null) {
-            long quotaThrottleMs = effective.requestPercentage().record(time.takeNanos() / NANOS_PER_PERCENT, now);
+            long quotaThrottleMs =
+                    effective.requestPercentage().record(time.takeNanos() / NANOS_PER_PERCENT, now);
             throttleMs = Math.max(throttleMs, Math.min(quotaThrottleMs, quotas.windowMs()));
         }
         return throttleMs;

@@ -79,7 +79,7 @@ public final class ClientQuotas implements ImageListener {
     /// Returns the quotas that apply to a client.
     ///
     /// @param last the previous result for the same connection, which is reused if it is still
-    ///     valid
+    ///   valid
     EffectiveQuotas effectiveQuotas(EffectiveQuotas last, String user, String clientId) {
         var current = resolver;
         return last.matches(current, user, clientId)
@@ -125,7 +125,9 @@ public final class ClientQuotas implements ImageListener {
     ///
     /// @return the time in milliseconds for which the listener should stop accepting connections
     public long recordAcceptedConnection(String listener) {
-        return Math.max(recordConnection(brokerConnectionRate), recordConnection(connectionRateByListener.get(listener)));
+        return Math.max(
+                recordConnection(brokerConnectionRate),
+                recordConnection(connectionRateByListener.get(listener)));
     }
 
     private long recordConnection(@Nullable RateLimit limit) {

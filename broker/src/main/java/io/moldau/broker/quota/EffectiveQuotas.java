@@ -12,10 +12,13 @@ record EffectiveQuotas(
         @Nullable RateLimit consumerByteRate,
         @Nullable RateLimit requestPercentage,
         @Nullable RateLimit mutationRate) {
-    static final EffectiveQuotas NONE = new EffectiveQuotas(QuotaResolver.NONE, "", "", null, null, null, null);
+    static final EffectiveQuotas NONE =
+            new EffectiveQuotas(QuotaResolver.NONE, "", "", null, null, null, null);
 
     @SuppressWarnings("ReferenceEquality") // A quota change creates a new instance.
     boolean matches(QuotaResolver currentResolver, String requestUser, String requestClientId) {
-        return resolver == currentResolver && clientId.equals(requestClientId) && user.equals(requestUser);
+        return resolver == currentResolver
+                && clientId.equals(requestClientId)
+                && user.equals(requestUser);
     }
 }

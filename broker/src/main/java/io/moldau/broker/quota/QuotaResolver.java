@@ -44,11 +44,27 @@ final class QuotaResolver {
         var clientName = new Name(clientId);
         var userAndClientId = new ClientKey(user, clientId);
         var userOnly = new ClientKey(user, null);
-        var scope = scopeOf(key, QuotaEntity.ofUserAndClient(userName, clientName), userAndClientId);
-        scope = orElse(scope, key, QuotaEntity.ofUserAndClient(userName, Name.DEFAULT), userAndClientId);
+        var scope =
+                scopeOf(key, QuotaEntity.ofUserAndClient(userName, clientName), userAndClientId);
+        scope =
+                orElse(
+                        scope,
+                        key,
+                        QuotaEntity.ofUserAndClient(userName, Name.DEFAULT),
+                        userAndClientId);
         scope = orElse(scope, key, QuotaEntity.ofUser(userName), userOnly);
-        scope = orElse(scope, key, QuotaEntity.ofUserAndClient(Name.DEFAULT, clientName), userAndClientId);
-        scope = orElse(scope, key, QuotaEntity.ofUserAndClient(Name.DEFAULT, Name.DEFAULT), userAndClientId);
+        scope =
+                orElse(
+                        scope,
+                        key,
+                        QuotaEntity.ofUserAndClient(Name.DEFAULT, clientName),
+                        userAndClientId);
+        scope =
+                orElse(
+                        scope,
+                        key,
+                        QuotaEntity.ofUserAndClient(Name.DEFAULT, Name.DEFAULT),
+                        userAndClientId);
         scope = orElse(scope, key, QuotaEntity.ofUser(Name.DEFAULT), userOnly);
         var clientIdOnly = new ClientKey(null, clientId);
         scope = orElse(scope, key, QuotaEntity.ofClient(clientName), clientIdOnly);
@@ -71,9 +87,7 @@ final class QuotaResolver {
         var rate = byAddress.get(address);
         return rate == null
                 ? scopeOf(
-                        QuotaKey.CONNECTION_CREATION_RATE,
-                        QuotaEntity.ofIp(Name.DEFAULT),
-                        address)
+                        QuotaKey.CONNECTION_CREATION_RATE, QuotaEntity.ofIp(Name.DEFAULT), address)
                 : new Scope(QuotaKey.CONNECTION_CREATION_RATE, rate, address);
     }
 }

@@ -16,7 +16,10 @@ final class AsyncLogOpener {
 
     /// @param onFinished runs when the open has succeeded or failed
     AsyncLogOpener(
-            ReplicaContext context, LogProvider logProvider, Supplier<LogConfig> config, Runnable onFinished) {
+            ReplicaContext context,
+            LogProvider logProvider,
+            Supplier<LogConfig> config,
+            Runnable onFinished) {
         this.context = context;
         this.logProvider = logProvider;
         this.config = config;

@@ -30,7 +30,8 @@ final class FollowerRequestDispatcher implements LeaderPartition {
             FollowerCursor follower, int leaderEpoch, long fetchOffset, int lastFetchedEpoch) {}
 
     /// @param role supplies the replica's current role
-    FollowerRequestDispatcher(ReplicaContext context, ReplicaLogHandle logHandle, Supplier<ReplicaRole> role) {
+    FollowerRequestDispatcher(
+            ReplicaContext context, ReplicaLogHandle logHandle, Supplier<ReplicaRole> role) {
         this.context = context;
         this.logHandle = logHandle;
         this.role = role;
@@ -42,7 +43,8 @@ final class FollowerRequestDispatcher implements LeaderPartition {
     }
 
     @Override
-    public void onOpened(FollowerCursor follower, int leaderEpoch, long fetchOffset, int lastFetchedEpoch) {
+    public void onOpened(
+            FollowerCursor follower, int leaderEpoch, long fetchOffset, int lastFetchedEpoch) {
         removeHeld(open -> open.follower().nodeId() == follower.nodeId());
         if (leaderEpoch > role.get().leaderEpoch()) {
             if (heldOpens.isEmpty()) {
@@ -116,7 +118,10 @@ final class FollowerRequestDispatcher implements LeaderPartition {
             follower.reject(Errors.KAFKA_STORAGE_ERROR, leader.leaderEpoch());
             logHandle.handleQueryFailure(e);
         } catch (RuntimeException | Error e) {
-            LOGGER.atError().addKeyValue("partition", context).setCause(e).log("failed to send records to a follower");
+            LOGGER.atError()
+                    .addKeyValue("partition", context)
+                    .setCause(e)
+                    .log("failed to send records to a follower");
             follower.reject(Errors.UNKNOWN_SERVER_ERROR, leader.leaderEpoch());
         }
     }

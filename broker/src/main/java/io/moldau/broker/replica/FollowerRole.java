@@ -60,7 +60,11 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
         var peers = context.peers();
         this.stateMachine =
                 peers.stateMachineFactory()
-                        .follower(image, new ReplicaLogView(logHandle), peers.settings(), context.nowMs());
+                        .follower(
+                                image,
+                                new ReplicaLogView(logHandle),
+                                peers.settings(),
+                                context.nowMs());
     }
 
     @Override
@@ -248,7 +252,8 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
                         .log("truncating log to match the leader");
                 logHandle.truncateTo(offset);
             }
-            case FollowerEffect.TruncateFullyAndStartAt(var offset) -> logHandle.truncateFullyAndStartAt(offset);
+            case FollowerEffect.TruncateFullyAndStartAt(var offset) ->
+                    logHandle.truncateFullyAndStartAt(offset);
             case FollowerEffect.Acknowledge(var session, var logEndOffset) -> {
                 if (stream != null && session == stream.session() && handle != NO_HANDLE) {
                     acknowledgedOffset = logEndOffset;
@@ -316,7 +321,8 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
         AppendResult result;
         try {
             result =
-                    logHandle.log()
+                    logHandle
+                            .log()
                             .append(
                                     records,
                                     AppendMode.REPLICA,

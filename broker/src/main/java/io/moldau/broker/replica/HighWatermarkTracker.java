@@ -21,14 +21,15 @@ final class HighWatermarkTracker {
 
     /// Initializes the high watermark from the checkpoint of a log that was just opened.
     ///
-    /// @param isOnlyReplica whether this is the only replica, in which case every record below the ackable
-    ///     end offset is committed
+    /// @param isOnlyReplica whether this is the only replica, in which case every record below the
+    ///   ackable end offset is committed
     void onOpened(PartitionLog log, boolean isOnlyReplica) {
         if (isOnlyReplica) {
             log.updateHighWatermark(Long.MAX_VALUE);
         }
         long checkpointed = log.highWatermark();
-        long committed = isOnlyReplica ? Math.min(checkpointed, logHandle.ackableEndOffset()) : checkpointed;
+        long committed =
+                isOnlyReplica ? Math.min(checkpointed, logHandle.ackableEndOffset()) : checkpointed;
         offset = Math.max(committed, log.logStartOffset()); // Deleted records were committed.
     }
 

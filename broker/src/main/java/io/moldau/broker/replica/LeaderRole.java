@@ -38,7 +38,8 @@ final class LeaderRole implements ReplicaRole {
     private final ReplicaListener listener;
     private final LeaderReplica stateMachine;
     private final List<FollowerCursor> followers = new ArrayList<>(4);
-    private final Map<FollowerCursor, SalvageReader> salvageReaders = new HashMap<>(); // Only for a corrupt log.
+    private final Map<FollowerCursor, SalvageReader> salvageReaders =
+            new HashMap<>(); // Only for a corrupt log.
     private final long startedAtMs;
     private long verifiedAtMs;
     private boolean throttled;
@@ -140,7 +141,8 @@ final class LeaderRole implements ReplicaRole {
         run(LeaderEvent.Tick.EVENT);
     }
 
-    void onOpened(FollowerCursor follower, int leaderEpoch, long fetchOffset, int lastFetchedEpoch) {
+    void onOpened(
+            FollowerCursor follower, int leaderEpoch, long fetchOffset, int lastFetchedEpoch) {
         followers.removeIf(other -> other.nodeId() == follower.nodeId());
         followers.add(follower);
         run(
@@ -287,7 +289,8 @@ final class LeaderRole implements ReplicaRole {
                 context.peers()
                         .alterPartition(command)
                         .whenComplete((outcome, failure) ->
-                                context.shard().offer(() -> onProposalResult(id, outcome, failure)));
+                                context.shard()
+                                        .offer(() -> onProposalResult(id, outcome, failure)));
     }
 
     /// Handles the result of an ISR proposal. For an accepted proposal, the updated metadata
@@ -316,7 +319,9 @@ final class LeaderRole implements ReplicaRole {
             // Retention has deleted the follower's next offset, so the follower must truncate fully
             // and restart.
             follower.reject(Errors.OFFSET_OUT_OF_RANGE, leaderEpoch());
-        } else if (follower.isAccepted() && follower.nextOffset() < end && checkThrottle(follower)) {
+        } else if (follower.isAccepted()
+                && follower.nextOffset() < end
+                && checkThrottle(follower)) {
             if (logHandle.corruption() == null
                     ? fill(follower, frame, log)
                     : fillFromCorruptLog(follower, frame, log)) {
@@ -369,10 +374,12 @@ final class LeaderRole implements ReplicaRole {
     /// Sends the intact records of a corrupt log. This node leads despite the corruption because no
     /// other replica could, and resigns once another replica is in sync. Returns false if there was
     /// nothing to send.
-    private boolean fillFromCorruptLog(FollowerCursor follower, FrameBuilder frame, PartitionLog log) {
+    private boolean fillFromCorruptLog(
+            FollowerCursor follower, FrameBuilder frame, PartitionLog log) {
         long from = follower.nextOffset();
         var chunk =
-                salvageReaders.computeIfAbsent(follower, _ -> log.salvageReader())
+                salvageReaders
+                        .computeIfAbsent(follower, _ -> log.salvageReader())
                         .read(from, bytesFor(follower, frame));
         var intact = chunk.whole();
         if (intact != null) {
@@ -421,7 +428,9 @@ final class LeaderRole implements ReplicaRole {
     /// attempt for when it does.
     private boolean checkThrottle(FollowerCursor follower) {
         long delayMs =
-                isThrottled(follower) ? context.peers().leaderThrottle().delayMs(context.nowNanos()) : 0;
+                isThrottled(follower)
+                        ? context.peers().leaderThrottle().delayMs(context.nowNanos())
+                        : 0;
         if (delayMs > 0) {
             context.shard().schedule(delayMs, follower::scheduleSend);
         }

@@ -23,7 +23,7 @@ public interface LogProvider {
     /// are left for [#open] to report.
     ///
     /// @param isAssigned checked just before opening: whether the replica is still assigned to this
-    ///     node
+    ///   node
     /// @param done runs afterwards, normally on the background thread
     void openAsync(
             TopicPartition name,
@@ -45,7 +45,7 @@ public interface LogProvider {
     /// Checkpoints the log start offset. One write serves all logs that request it concurrently.
     ///
     /// @param done runs afterwards, on a background thread; [PartitionLog#durableStartOffset()]
-    ///     shows whether the write succeeded
+    ///   shows whether the write succeeded
     void storeLogStart(TopicPartition name, Runnable done);
 
     /// Called after a flush of the log has completed.

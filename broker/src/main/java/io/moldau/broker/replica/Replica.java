@@ -80,7 +80,8 @@ public final class Replica {
     /// Returns true if the high watermark may be reported to consumers. A new leader must first
     /// catch up with what earlier leaders committed.
     public boolean isHighWatermarkCurrent() {
-        return !(roleManager.role() instanceof LeaderRole leader) || leader.isHighWatermarkCurrent();
+        return !(roleManager.role() instanceof LeaderRole leader)
+                || leader.isHighWatermarkCurrent();
     }
 
     /// Appends a client's records. This replica must be the leader.

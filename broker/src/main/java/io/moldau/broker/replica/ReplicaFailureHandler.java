@@ -28,7 +28,8 @@ final class ReplicaFailureHandler {
     private int diskFullEpoch = NONE;
 
     /// @param view supplies the latest metadata
-    ReplicaFailureHandler(ReplicaContext context, ReplicaLogHandle logHandle, Supplier<PartitionView> view) {
+    ReplicaFailureHandler(
+            ReplicaContext context, ReplicaLogHandle logHandle, Supplier<PartitionView> view) {
         this.context = context;
         this.logHandle = logHandle;
         this.view = view;
@@ -127,7 +128,8 @@ final class ReplicaFailureHandler {
         }
         boolean needsNewEpoch = isLeader && image.leaderEpoch() == failedEpoch;
         context.peers()
-                .leaveIsr(context.topicId(), context.name().partition(), isSuspect(), needsNewEpoch);
+                .leaveIsr(
+                        context.topicId(), context.name().partition(), isSuspect(), needsNewEpoch);
     }
 
     /// Returns true if this replica is the leader again after it tried to resign because of a full

@@ -32,8 +32,8 @@ public final class ReplicaLogHandle {
 
     /// Receives the events of the log.
     interface Listener {
-        /// Called when the [asynchronous open][ReplicaLogHandle#isOpeningAsync()] has finished. The log is now
-        /// usable unless the disk has failed.
+        /// Called when the [asynchronous open][ReplicaLogHandle#isOpeningAsync()] has finished. The
+        /// log is now usable unless the disk has failed.
         void onAsyncOpenFinished();
 
         /// Called after the log was opened and recovered.
@@ -52,8 +52,8 @@ public final class ReplicaLogHandle {
 
         /// Called when corruption is detected in the log.
         ///
-        /// @param truncated true if the corrupt records were already truncated, false if they are still
-        ///     in the log
+        /// @param truncated true if the corrupt records were already truncated, false if they are
+        ///   still in the log
         void onCorrupted(LogCorruption corruption, boolean truncated);
     }
 
@@ -80,7 +80,11 @@ public final class ReplicaLogHandle {
     private volatile @Nullable Throwable failure;
     private volatile @Nullable LogCorruption corruption;
 
-    ReplicaLogHandle(ReplicaContext context, LogProvider logProvider, Supplier<LogConfig> config, Listener listener) {
+    ReplicaLogHandle(
+            ReplicaContext context,
+            LogProvider logProvider,
+            Supplier<LogConfig> config,
+            Listener listener) {
         this.name = context.name();
         this.topicId = context.topicId();
         this.shard = context.shard();
@@ -88,7 +92,8 @@ public final class ReplicaLogHandle {
         this.logProvider = logProvider;
         this.config = config;
         this.listener = listener;
-        this.asyncOpener = new AsyncLogOpener(context, logProvider, config, listener::onAsyncOpenFinished);
+        this.asyncOpener =
+                new AsyncLogOpener(context, logProvider, config, listener::onAsyncOpenFinished);
     }
 
     /// Returns true while the log is being opened on another thread. The first call starts the
@@ -120,7 +125,8 @@ public final class ReplicaLogHandle {
         try {
             var currentConfig = config.get();
             log = logProvider.open(name, topicId, currentConfig);
-            if (!log.config().equals(currentConfig)) { // The config changed after the asynchronous open.
+            if (!log.config()
+                    .equals(currentConfig)) { // The config changed after the asynchronous open.
                 log.reconfigure(currentConfig);
             }
             directory = logProvider.directoryOf(name);
@@ -179,7 +185,8 @@ public final class ReplicaLogHandle {
         if (!storingLogStart && durableStartOffset() < logStartOffset()) {
             storingLogStart = true;
             long requestedOffset = logStartOffset();
-            logProvider.storeLogStart(name, () -> shard.execute(() -> onLogStartStored(requestedOffset)));
+            logProvider.storeLogStart(
+                    name, () -> shard.execute(() -> onLogStartStored(requestedOffset)));
         }
     }
 
@@ -255,8 +262,8 @@ public final class ReplicaLogHandle {
         }
     }
 
-    /// Repairs the leader epoch cache. No leader has had an epoch later than `latestEpoch`, so a later
-    /// epoch in the log is corruption.
+    /// Repairs the leader epoch cache. No leader has had an epoch later than `latestEpoch`, so a
+    /// later epoch in the log is corruption.
     void repairEpochCache(int latestEpoch) {
         var detected = log().repairEpochCache(latestEpoch);
         if (detected != null) {
@@ -353,7 +360,8 @@ public final class ReplicaLogHandle {
         }
         flushing = true;
         var flushedLog = log;
-        logProvider.flusher(name)
+        logProvider
+                .flusher(name)
                 .execute(() -> {
                     RuntimeException error = null;
                     try {
@@ -467,7 +475,9 @@ public final class ReplicaLogHandle {
     private void logFailure(RuntimeException cause) {
         var directory = logProvider.directoryOf(name);
         if (directory != null && !directory.isOnline()) {
-            LOGGER.atDebug().addKeyValue("partition", name).log("log failed: data directory is offline");
+            LOGGER.atDebug()
+                    .addKeyValue("partition", name)
+                    .log("log failed: data directory is offline");
         } else {
             LOGGER.atError().addKeyValue("partition", name).setCause(cause).log("log failed");
         }

@@ -2,7 +2,8 @@ package io.moldau.broker.replica;
 
 /// The current role of this node's replica of a partition. Confined to the partition's shard
 /// thread.
-sealed interface ReplicaRole permits ReplicaRole.Offline, ReplicaRole.SoleReplica, LeaderRole, FollowerRole {
+sealed interface ReplicaRole
+        permits ReplicaRole.Offline, ReplicaRole.SoleReplica, LeaderRole, FollowerRole {
     /// Returns the partition's leader epoch, whichever node is the leader.
     int leaderEpoch();
 
@@ -59,7 +60,9 @@ sealed interface ReplicaRole permits ReplicaRole.Offline, ReplicaRole.SoleReplic
 
     /// The role of the only replica of a partition. Its records are committed as soon as they are
     /// ackable.
-    record SoleReplica(int leaderEpoch, ReplicaLogHandle logHandle, HighWatermarkTracker highWatermark) implements ReplicaRole {
+    record SoleReplica(
+            int leaderEpoch, ReplicaLogHandle logHandle, HighWatermarkTracker highWatermark)
+            implements ReplicaRole {
         @Override
         public boolean isLeader() {
             return true;

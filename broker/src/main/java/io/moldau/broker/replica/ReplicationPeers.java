@@ -83,7 +83,11 @@ public interface ReplicationPeers {
                 }
 
                 @Override
-                public void leaveIsr(Uuid topicId, int partition, boolean mayHaveLostRecords, boolean needsNewEpoch) {
+                public void leaveIsr(
+                        Uuid topicId,
+                        int partition,
+                        boolean mayHaveLostRecords,
+                        boolean needsNewEpoch) {
                     // No other node could lead. The request is repeated once peers are available.
                 }
 

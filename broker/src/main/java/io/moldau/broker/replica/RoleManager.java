@@ -40,7 +40,10 @@ final class RoleManager implements RoleOwner {
         this.view = view;
         this.followerRequests = new FollowerRequestDispatcher(context, logHandle, this::role);
         this.failureHandler = new ReplicaFailureHandler(context, logHandle, this::view);
-        this.role = isSoleReplica(view.image()) ? soleReplica(view.image()) : new ReplicaRole.Offline(NO_EPOCH);
+        this.role =
+                isSoleReplica(view.image())
+                        ? soleReplica(view.image())
+                        : new ReplicaRole.Offline(NO_EPOCH);
     }
 
     private ReplicaRole soleReplica(PartitionImage image) {
@@ -124,13 +127,15 @@ final class RoleManager implements RoleOwner {
     /// Returns true if no other replica can lead: this is the only replica, or it leads despite
     /// corruption.
     boolean isLastCopy() {
-        return role instanceof ReplicaRole.SoleReplica || (role.isLeader() && logHandle.corruption() != null);
+        return role instanceof ReplicaRole.SoleReplica
+                || (role.isLeader() && logHandle.corruption() != null);
     }
 
     private boolean continuesIn(ReplicaRole previous, PartitionImage image) {
         return switch (previous) {
             case ReplicaRole.Offline _ -> false;
-            case ReplicaRole.SoleReplica(var epoch, _, _) -> isSoleReplica(image) && image.leaderEpoch() == epoch;
+            case ReplicaRole.SoleReplica(var epoch, _, _) ->
+                    isSoleReplica(image) && image.leaderEpoch() == epoch;
             case LeaderRole leader ->
                     image.leader() == context.nodeId()
                             && image.leaderEpoch() == leader.leaderEpoch()
@@ -166,7 +171,10 @@ final class RoleManager implements RoleOwner {
             }
             return new FollowerRole(context, logHandle, highWatermark, this, listener, image);
         } catch (KafkaStorageException e) {
-            LOGGER.atWarn().addKeyValue("partition", context).setCause(e).log("replica is offline: log is unavailable");
+            LOGGER.atWarn()
+                    .addKeyValue("partition", context)
+                    .setCause(e)
+                    .log("replica is offline: log is unavailable");
             return new ReplicaRole.Offline(image.leaderEpoch());
         }
     }
@@ -180,7 +188,8 @@ final class RoleManager implements RoleOwner {
     /// Called when the asynchronous open has finished. A role transition may have been waiting for
     /// it.
     void onAsyncOpenFinished() {
-        logHandle.runGuarded(role instanceof ReplicaRole.Offline ? this::applyMetadata : logHandle::log);
+        logHandle.runGuarded(
+                role instanceof ReplicaRole.Offline ? this::applyMetadata : logHandle::log);
     }
 
     /// Called when the other nodes have become available, so that this replica can lead or follow.

@@ -6,9 +6,9 @@
 /// the high watermark.
 ///
 /// It uses the log, the replication state machines and streams, and shards. Everything else is
-/// behind four types: [LogProvider] for log storage, [ReplicationPeers] for the other nodes and metadata
-/// commands, [PartitionView] for the metadata, and [ReplicaListener] for delayed client requests.
-/// `broker.partition` calls it on the partition's shard thread.
+/// behind four types: [LogProvider] for log storage, [ReplicationPeers] for the other nodes and
+/// metadata commands, [PartitionView] for the metadata, and [ReplicaListener] for delayed client
+/// requests. `broker.partition` calls it on the partition's shard thread.
 @NullMarked
 package io.moldau.broker.replica;
 

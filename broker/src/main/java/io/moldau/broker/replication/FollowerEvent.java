@@ -27,7 +27,7 @@ public sealed interface FollowerEvent {
     ///
     /// @param leaderEndOffset the leader's log end offset
     /// @param records whole batches that continue the log; valid until the effects of this step
-    ///     have been performed
+    ///   have been performed
     record Received(
             long session,
             int leaderEpoch,

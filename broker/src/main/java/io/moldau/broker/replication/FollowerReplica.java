@@ -78,8 +78,10 @@ public class FollowerReplica {
             case MetadataChanged(var image) -> onMetadata(image, nowMs);
             case Connected(var newSession) -> onConnected(newSession, nowMs);
             case Disconnected(var closedSession) -> onDisconnected(closedSession, nowMs);
-            case Accepted(var eventSession, var from) when isExpectedResponse(eventSession) -> onAccepted(from, nowMs);
-            case Diverged diverged when isExpectedResponse(diverged.session()) -> onDiverged(diverged, nowMs);
+            case Accepted(var eventSession, var from) when isExpectedResponse(eventSession) ->
+                    onAccepted(from, nowMs);
+            case Diverged diverged when isExpectedResponse(diverged.session()) ->
+                    onDiverged(diverged, nowMs);
             case Accepted _, Diverged _ -> NO_EFFECTS;
             case Fenced(var eventSession, _) -> onFenced(eventSession, nowMs);
             case Tick() -> onTick(nowMs);

@@ -81,7 +81,8 @@ class IsrTracker {
     }
 
     /// Returns the ISR change to propose now, or null if none is due or a proposal is in flight.
-    @Nullable ProposeIsr maybePropose(LeaderReplica leader, FollowerProgress[] followers, long nowMs) {
+    @Nullable ProposeIsr maybePropose(
+            LeaderReplica leader, FollowerProgress[] followers, long nowMs) {
         if (pendingId != NONE && nowMs - pendingSinceMs > settings.requestTimeoutMs()) {
             abandonProposal(nowMs);
         }
@@ -92,7 +93,9 @@ class IsrTracker {
             return null;
         }
         long ownEpoch = nodes.epochOf(nodeId);
-        return ownEpoch == NodeEpochs.NOT_ELIGIBLE ? null : propose(ownEpoch, leader, followers, nowMs);
+        return ownEpoch == NodeEpochs.NOT_ELIGIBLE
+                ? null
+                : propose(ownEpoch, leader, followers, nowMs);
     }
 
     private boolean needsChange(LeaderReplica leader, FollowerProgress[] followers, long nowMs) {

@@ -155,7 +155,8 @@ public class LeaderReplica {
                 log.logEndOffset());
         follower.onAccepted(from);
         var accept = new Accept(event.node(), event.session(), from);
-        return withHighWatermark(accept, follower.isMissingCommitted(highWatermark) ? maybeProposeIsr(nowMs) : null);
+        return withHighWatermark(
+                accept, follower.isMissingCommitted(highWatermark) ? maybeProposeIsr(nowMs) : null);
     }
 
     /// Returns the base offset of the batch that contains the log start offset. Replication copies
@@ -201,7 +202,9 @@ public class LeaderReplica {
         if (start > 0 && !comparable && !mayBeElected) {
             return new EpochEnd(-1, firstBatchOffset());
         }
-        return localEnd.epoch() < lastFetchedEpoch || localEnd.endOffset() < fetchOffset ? localEnd : null;
+        return localEnd.epoch() < lastFetchedEpoch || localEnd.endOffset() < fetchOffset
+                ? localEnd
+                : null;
     }
 
     /// Checks the position of an empty follower log. If it is inside a batch, the follower could
@@ -323,7 +326,8 @@ public class LeaderReplica {
         return effects;
     }
 
-    private void addProposalAndHighWatermark(List<LeaderEffect> effects, @Nullable ProposeIsr proposal) {
+    private void addProposalAndHighWatermark(
+            List<LeaderEffect> effects, @Nullable ProposeIsr proposal) {
         if (proposal != null) {
             effects.add(proposal);
         }

@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
 /// A plug-in that blocks therefore delays only the connections that need it. Idle threads end, so
 /// an instance needs no shutdown.
 final class AuthenticationPluginExecutor implements Executor {
-    private static final Logger LOGGER = LoggerFactory.getLogger(AuthenticationPluginExecutor.class);
+    private static final Logger LOGGER =
+            LoggerFactory.getLogger(AuthenticationPluginExecutor.class);
 
     private static final int THREADS_MAX = 16;
     private static final int QUEUED_MAX = 10_000;

@@ -28,21 +28,26 @@ public final class CertificateWatcher implements AutoCloseable {
                     Thread.ofPlatform().name("certificates").daemon(true).factory());
 
     private CertificateWatcher(
-            List<DynamicListenerSecurity> listeners, Optional<InterNodeCertificate> interNodeCertificate) {
+            List<DynamicListenerSecurity> listeners,
+            Optional<InterNodeCertificate> interNodeCertificate) {
         this.listeners = listeners;
         this.interNodeCertificate = interNodeCertificate;
     }
 
     /// @param interNodeCertificateFile the PEM file of the port between nodes, if it has one
     public static CertificateWatcher start(
-            Collection<DynamicListenerSecurity> listeners, Optional<Path> interNodeCertificateFile, Clock clock) {
+            Collection<DynamicListenerSecurity> listeners,
+            Optional<Path> interNodeCertificateFile,
+            Clock clock) {
         var watcher =
                 new CertificateWatcher(
                         List.copyOf(listeners),
-                        interNodeCertificateFile.flatMap(file -> InterNodeCertificate.read(file, clock)));
+                        interNodeCertificateFile.flatMap(
+                                file -> InterNodeCertificate.read(file, clock)));
         watcher.listeners.forEach(
                 listener -> watcher.schedule(() -> listener.tls().ifPresent(ListenerTls::refresh)));
-        watcher.interNodeCertificate.ifPresent(certificate -> watcher.schedule(certificate::refresh));
+        watcher.interNodeCertificate.ifPresent(
+                certificate -> watcher.schedule(certificate::refresh));
         return watcher;
     }
 

@@ -46,7 +46,8 @@ public final class DelegationTokens {
     /// @param secret the value of `delegation.token.secret.key`; empty if tokens are disabled
     public DelegationTokens(Optional<String> secret, Supplier<ClusterImage> image, Clock clock) {
         this.secret =
-                secret.map(text -> new SecretKeySpec(text.getBytes(StandardCharsets.UTF_8), HMAC_ALGORITHM));
+                secret.map(text ->
+                        new SecretKeySpec(text.getBytes(StandardCharsets.UTF_8), HMAC_ALGORITHM));
         this.image = image;
         this.clock = clock;
     }
@@ -80,13 +81,16 @@ public final class DelegationTokens {
     }
 
     /// @throws TokenRefusal if tokens are disabled, or the token is unknown or has expired
-    TokenCredential findCredential(String mechanism, String tokenId) throws TokenAuthenticationException {
+    TokenCredential findCredential(String mechanism, String tokenId)
+            throws TokenAuthenticationException {
         if (!isEnabled()) {
-            throw new TokenAuthenticationException("delegation.token.secret.key is not set on this node");
+            throw new TokenAuthenticationException(
+                    "delegation.token.secret.key is not set on this node");
         }
         var token = image.get().tokens().get(tokenId);
         if (token == null || token.hasExpired(clock.wallMs())) {
-            throw new TokenAuthenticationException("the delegation token is unknown or has expired");
+            throw new TokenAuthenticationException(
+                    "the delegation token is unknown or has expired");
         }
         return new TokenCredential(token, credential(mechanism, token));
     }
@@ -96,14 +100,19 @@ public final class DelegationTokens {
             return new ScramFormatter(ScramMechanism.forMechanismName(mechanism))
                     .generateCredential(password, ITERATIONS);
         } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException("the JDK does not provide an algorithm that SCRAM requires", impossible);
+            throw new IllegalStateException(
+                    "the JDK does not provide an algorithm that SCRAM requires", impossible);
         }
     }
 
     private ScramCredential credential(String mechanism, TokenImage token) {
-        return credentialCache.computeIfAbsent(token, _ -> new ConcurrentHashMap<>())
+        return credentialCache
+                .computeIfAbsent(token, _ -> new ConcurrentHashMap<>())
                 .computeIfAbsent(
                         mechanism,
-                        _ -> deriveCredential(mechanism, Base64.getEncoder().encodeToString(hmac(token.id()))));
+                        _ ->
+                                deriveCredential(
+                                        mechanism,
+                                        Base64.getEncoder().encodeToString(hmac(token.id()))));
     }
 }

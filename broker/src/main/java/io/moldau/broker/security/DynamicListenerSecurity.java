@@ -43,7 +43,8 @@ public final class DynamicListenerSecurity implements Supplier<ListenerSecurity>
     public ListenerSecurity get() {
         var configured = active;
         if (configured == null) {
-            throw new IllegalStateException("listener " + listener.name() + " has not been configured");
+            throw new IllegalStateException(
+                    "listener " + listener.name() + " has not been configured");
         }
         return configured.security();
     }

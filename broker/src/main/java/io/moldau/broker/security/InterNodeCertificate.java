@@ -18,7 +18,8 @@ final class InterNodeCertificate {
 
     private final Path file;
     private final Clock clock;
-    private final CertificateExpiryWarning expiryWarning = new CertificateExpiryWarning("replace the file of cluster.tls.certificate");
+    private final CertificateExpiryWarning expiryWarning =
+            new CertificateExpiryWarning("replace the file of cluster.tls.certificate");
     private volatile long expiryMs;
 
     private InterNodeCertificate(Path file, long expiryMs, Clock clock) {

@@ -44,7 +44,8 @@ final class JaasEntries {
                                     source,
                                     message.contains(" is not allowed. Update System property")
                                             ? message
-                                            : "expected CLASS required OPTION=\"value\"; and, in a file, a KafkaServer section."));
+                                            : "expected CLASS required OPTION=\"value\"; and, in a"
+                                                    + " file, a KafkaServer section."));
         }
         for (var entry : custom(entries)) {
             if (isSet) {

@@ -42,7 +42,9 @@ final class KerberosMechanism {
 
     /// Returns the JAAS entries with which the node logs in as an acceptor.
     static List<AppConfigurationEntry> acceptorEntries(List<AppConfigurationEntry> entries) {
-        return JaasEntries.withoutKafkaModules(entries).stream().map(KerberosMechanism::toAcceptorEntry).toList();
+        return JaasEntries.withoutKafkaModules(entries).stream()
+                .map(KerberosMechanism::toAcceptorEntry)
+                .toList();
     }
 
     /// @param subject the subject that results from the JAAS login with [#acceptorEntries]
@@ -72,7 +74,9 @@ final class KerberosMechanism {
                         .addKeyValue("listener", listener)
                         .addKeyValue("principal", principal)
                         .addKeyValue(SERVICE, service)
-                        .log("Kerberos principal does not match the service name; clients that use this service name cannot authenticate");
+                        .log(
+                                "Kerberos principal does not match the service name; clients that"
+                                        + " use this service name cannot authenticate");
             }
         }
     }

@@ -8,7 +8,9 @@ import java.util.Optional;
 ///
 /// @param settings the security settings, with Kafka's names and value types
 record ListenerSasl(
-        List<ServerMechanism> mechanisms, ListenerPrincipalBuilder principals, Map<String, Object> settings) {
+        List<ServerMechanism> mechanisms,
+        ListenerPrincipalBuilder principals,
+        Map<String, Object> settings) {
     List<String> names() {
         return mechanisms.stream().map(ServerMechanism::name).toList();
     }
@@ -27,7 +29,8 @@ record ListenerSasl(
 
     /// @return 0 if sessions do not expire
     long reauthMs(String mechanism) {
-        var override = settings.get(ListenerContext.prefix(mechanism) + "connections.max.reauth.ms");
+        var override =
+                settings.get(ListenerContext.prefix(mechanism) + "connections.max.reauth.ms");
         return (Long) (override == null ? settings.get("connections.max.reauth.ms") : override);
     }
 }

@@ -89,7 +89,8 @@ public final class ListenerSecurity {
                         current.sasl
                                 .flatMap(sasl -> sasl.mechanism(mechanismConfig.name()))
                                 .filter(mechanism -> mechanism.matches(mechanismConfig))
-                                .orElseGet(() -> new ServerMechanism(mechanismConfig, users, tokens)));
+                                .orElseGet(
+                                        () -> new ServerMechanism(mechanismConfig, users, tokens)));
             }
             if (encrypts(protocol)) {
                 tls =
@@ -105,7 +106,8 @@ public final class ListenerSecurity {
         var sasl =
                 Optional.of(new ListenerSasl(mechanisms, principals, context.settings()))
                         .filter(_ -> !enabled.isEmpty());
-        sasl.filter(_ -> !hasKerberos(enabled)).ifPresent(listenerSasl -> logNoKerberos(spec, listenerSasl));
+        sasl.filter(_ -> !hasKerberos(enabled))
+                .ifPresent(listenerSasl -> logNoKerberos(spec, listenerSasl));
         return new ListenerSecurity(spec.name(), protocol, tls, sasl, principals, clock);
     }
 
@@ -114,7 +116,7 @@ public final class ListenerSecurity {
     /// no other plug-in and does not fetch signing keys.
     ///
     /// @return the enabled SASL mechanisms; OAUTHBEARER is followed by `(unsigned tokens)` where
-    ///     these are accepted
+    ///   these are accepted
     /// @throws InvalidSettingException if the broker would not start
     public static List<String> validate(ListenerSpec spec, BrokerConfig config) {
         var context = new ListenerContext(spec, config);
@@ -144,7 +146,8 @@ public final class ListenerSecurity {
     }
 
     private static boolean hasKerberos(List<MechanismConfig> enabled) {
-        return enabled.stream().anyMatch(mechanism -> mechanism.name().equals(KerberosMechanism.MECHANISM));
+        return enabled.stream()
+                .anyMatch(mechanism -> mechanism.name().equals(KerberosMechanism.MECHANISM));
     }
 
     private static void logNoKerberos(ListenerSpec spec, ListenerSasl sasl) {
@@ -153,7 +156,9 @@ public final class ListenerSecurity {
             LOGGER.atInfo()
                     .addKeyValue("listener", spec.name())
                     .addKeyValue("offered", sasl.names())
-                    .log("GSSAPI is disabled: gssapi.sasl.jaas.config defines no principal for this node");
+                    .log(
+                            "GSSAPI is disabled: gssapi.sasl.jaas.config defines no principal for"
+                                    + " this node");
         }
     }
 
@@ -191,7 +196,9 @@ public final class ListenerSecurity {
     ///
     /// @param authenticatedBytesMax the limit after authentication
     public int requestBytesMax(int authenticatedBytesMax) {
-        return sasl.map(listenerSasl -> Math.min(authenticatedBytesMax, listenerSasl.requestBytesMax())).orElse(authenticatedBytesMax);
+        return sasl.map(listenerSasl ->
+                        Math.min(authenticatedBytesMax, listenerSasl.requestBytesMax()))
+                .orElse(authenticatedBytesMax);
     }
 
     /// Creates the SASL authenticator of a new connection; empty on a listener without SASL.

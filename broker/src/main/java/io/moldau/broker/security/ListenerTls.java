@@ -43,7 +43,8 @@ public final class ListenerTls implements AutoCloseable {
     private final ListenerContext listener;
     private final AuthenticationPluginExecutor executor;
     private final Clock clock;
-    private final CertificateExpiryWarning expiryWarning = new CertificateExpiryWarning("replace the listener's key store file");
+    private final CertificateExpiryWarning expiryWarning =
+            new CertificateExpiryWarning("replace the listener's key store file");
     private Map<Path, FileTime> lastFileTimes;
     private boolean invalid;
     private boolean closed;
@@ -179,7 +180,8 @@ public final class ListenerTls implements AutoCloseable {
         return loaded.certificates().stream()
                 .map(certificate -> certificate.getNotAfter().toInstant().toEpochMilli())
                 .min(Long::compare)
-                .map(expiryMs -> Math.floorDiv(expiryMs - clock.wallMs(), TimeUnit.DAYS.toMillis(1)))
+                .map(expiryMs ->
+                        Math.floorDiv(expiryMs - clock.wallMs(), TimeUnit.DAYS.toMillis(1)))
                 .map(daysLeft -> new CertificateValidity(listener.name(), daysLeft));
     }
 
@@ -204,8 +206,7 @@ public final class ListenerTls implements AutoCloseable {
                 LOGGER.atError()
                         .addKeyValue("listener", listener.name())
                         .addKeyValue("reason", failure.getMessage())
-                        .log(
-                                "failed to reload certificates; keeping the previous ones");
+                        .log("failed to reload certificates; keeping the previous ones");
             }
         }
     }

@@ -28,7 +28,8 @@ record MechanismConfig(ListenerContext listener, String name, List<AppConfigurat
         var enabled = new ArrayList<MechanismConfig>();
         for (var name : (List<?>) listener.settings().get("sasl.enabled.mechanisms")) {
             var mechanism = read(listener, (String) name);
-            if (!name.equals(KerberosMechanism.MECHANISM) || KerberosMechanism.isConfigured(mechanism)) {
+            if (!name.equals(KerberosMechanism.MECHANISM)
+                    || KerberosMechanism.isConfigured(mechanism)) {
                 enabled.add(mechanism);
             }
         }
@@ -63,7 +64,8 @@ record MechanismConfig(ListenerContext listener, String name, List<AppConfigurat
 
     boolean isBuiltIn() {
         return ScramMechanism.isScram(name)
-                || List.of(PLAIN, OAuthTokens.MECHANISM, KerberosMechanism.MECHANISM).contains(name);
+                || List.of(PLAIN, OAuthTokens.MECHANISM, KerberosMechanism.MECHANISM)
+                        .contains(name);
     }
 
     /// The full key of a setting for this listener and mechanism.

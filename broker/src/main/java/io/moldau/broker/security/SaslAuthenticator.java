@@ -43,8 +43,8 @@ public final class SaslAuthenticator {
 
         /// The SASL exchange is in progress.
         ///
-        /// @param rawTokens whether the tokens are sent without a SaslAuthenticate request, as after
-        ///     SaslHandshake v0
+        /// @param rawTokens whether the tokens are sent without a SaslAuthenticate request, as
+        ///   after SaslHandshake v0
         record Authenticating(SaslExchange exchange, boolean rawTokens) implements State {
             @Override
             public boolean accepts(ApiKeys key, long nowNanos) {
@@ -52,8 +52,8 @@ public final class SaslAuthenticator {
             }
         }
 
-        /// @param expiryNanos the time by which the client must re-authenticate; empty if the session
-        ///     does not expire
+        /// @param expiryNanos the time by which the client must re-authenticate; empty if the
+        ///   session does not expire
         record Authenticated(KafkaPrincipal principal, String mechanism, Optional<Long> expiryNanos)
                 implements State {
             @Override
@@ -76,7 +76,7 @@ public final class SaslAuthenticator {
     public sealed interface Result {
         /// @param bytes the token for the client; null if the mechanism has none to send
         /// @param sessionMs the session lifetime; 0 if the session does not expire or the exchange
-        ///     is not complete
+        ///   is not complete
         @SuppressWarnings("ArrayRecordComponent") // Tokens are never compared.
         record Token(byte @Nullable [] bytes, long sessionMs) implements Result {}
 
@@ -84,7 +84,7 @@ public final class SaslAuthenticator {
         ///
         /// @param message the error message for the client
         /// @param reason the cause for the log, which may contain details that the client must not
-        ///     see
+        ///   see
         record Rejected(Errors error, String message, String reason) implements Result {}
     }
 
@@ -100,7 +100,7 @@ public final class SaslAuthenticator {
     private State state = new State.Initial();
 
     /// @param listener supplies the current SASL configuration, so that re-authentication fails for
-    ///     credentials that have been removed
+    ///   credentials that have been removed
     SaslAuthenticator(
             Supplier<ListenerSasl> listener,
             InetAddress local,
@@ -147,7 +147,8 @@ public final class SaslAuthenticator {
                 state instanceof State.Authenticated authenticated
                         ? Optional.of(authenticated)
                         : Optional.<State.Authenticated>empty();
-        boolean isSameMechanism = previous.isEmpty() || previous.get().mechanism().equals(mechanism);
+        boolean isSameMechanism =
+                previous.isEmpty() || previous.get().mechanism().equals(mechanism);
         var sasl = listener.get();
         var serverMechanism = sasl.mechanism(mechanism);
         if (!isSameMechanism || serverMechanism.isEmpty()) {
@@ -171,7 +172,8 @@ public final class SaslAuthenticator {
         if (!(state instanceof State.Authenticating(var exchange, _))) {
             state = state instanceof State.Authenticated ? state : new State.Failed();
             return CompletableFuture.completedFuture(
-                    new Result.Rejected(Errors.ILLEGAL_SASL_STATE, NO_EXCHANGE_MESSAGE, NO_EXCHANGE_MESSAGE));
+                    new Result.Rejected(
+                            Errors.ILLEGAL_SASL_STATE, NO_EXCHANGE_MESSAGE, NO_EXCHANGE_MESSAGE));
         }
         var evaluated = exchange.evaluate(token);
         return evaluated.handleAsync(

@@ -54,7 +54,8 @@ final class ScramServer implements SaslServer {
         try {
             this.formatter = new ScramFormatter(mechanism);
         } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("the JDK does not provide an algorithm that SCRAM requires", impossible);
+            throw new IllegalStateException(
+                    "the JDK does not provide an algorithm that SCRAM requires", impossible);
         }
     }
 
@@ -71,7 +72,8 @@ final class ScramServer implements SaslServer {
 
     private Challenge challenge(ClientFirstMessage clientFirst) throws SaslException {
         var user = ScramFormatter.username(clientFirst.saslName());
-        if (!clientFirst.authorizationId().isEmpty() && !clientFirst.authorizationId().equals(user)) {
+        if (!clientFirst.authorizationId().isEmpty()
+                && !clientFirst.authorizationId().equals(user)) {
             throw new SaslException("the authorization id does not match the user name");
         }
         var tokenCredential =
@@ -79,7 +81,9 @@ final class ScramServer implements SaslServer {
                         ? tokens.findCredential(mechanism.mechanismName(), user)
                         : null;
         var credential =
-                tokenCredential == null ? users.find(mechanism.mechanismName(), user) : tokenCredential.credential();
+                tokenCredential == null
+                        ? users.find(mechanism.mechanismName(), user)
+                        : tokenCredential.credential();
         if (credential == null) {
             throw new SaslException("unknown user");
         }
@@ -88,13 +92,19 @@ final class ScramServer implements SaslServer {
                 "r=%s,s=%s,i=%s"
                         .formatted(nonce, base64(credential.salt()), credential.iterations());
         return new Challenge(
-                clientFirst, user, tokenCredential == null ? null : tokenCredential.token(), credential, nonce, serverFirst);
+                clientFirst,
+                user,
+                tokenCredential == null ? null : tokenCredential.token(),
+                credential,
+                nonce,
+                serverFirst);
     }
 
     /// Verifies the client's proof.
     ///
     /// @return the server signature, which proves that the server has the user's credential
-    private byte[] verifyProof(Challenge sent, ClientFinalMessage clientFinal) throws SaslException {
+    private byte[] verifyProof(Challenge sent, ClientFinalMessage clientFinal)
+            throws SaslException {
         if (!clientFinal.nonce().endsWith(sent.nonce())) {
             throw new SaslException("the nonce does not match this exchange");
         }
@@ -108,12 +118,14 @@ final class ScramServer implements SaslServer {
         try {
             var clientKey =
                     ScramFormatter.xor(
-                            formatter.hmac(credential.storedKey(), authMessage), clientFinal.proof());
+                            formatter.hmac(credential.storedKey(), authMessage),
+                            clientFinal.proof());
             if (!MessageDigest.isEqual(formatter.hash(clientKey), credential.storedKey())) {
                 throw sent.token() == null
                         ? new SaslException("wrong password")
                         : new TokenAuthenticationException(
-                                "the delegation token HMAC does not match; check that delegation.token.secret.key is the same on every node");
+                                "the delegation token HMAC does not match; check that"
+                                        + " delegation.token.secret.key is the same on every node");
             }
             return formatter.hmac(credential.serverKey(), authMessage);
         } catch (InvalidKeyException invalidKey) {

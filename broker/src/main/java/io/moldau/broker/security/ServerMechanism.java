@@ -80,7 +80,8 @@ final class ServerMechanism implements AutoCloseable {
         var name = config.name();
         if (name.equals(KerberosMechanism.MECHANISM)) {
             var subject = login(KerberosMechanism.acceptorEntries(config.jaas()));
-            return KerberosMechanism.serverFactory(config, subject, customHandler().orElse(KerberosMechanism::authorize));
+            return KerberosMechanism.serverFactory(
+                    config, subject, customHandler().orElse(KerberosMechanism::authorize));
         }
         var custom = JaasEntries.custom(config.jaas());
         // A login module registers the provider of its mechanism, so it comes first.
@@ -103,7 +104,8 @@ final class ServerMechanism implements AutoCloseable {
                 : _ -> new OAuthBearerSaslServer(handler);
     }
 
-    private ServerFactory scram(ScramMechanism mechanism, ScramUsers users, DelegationTokens tokens) {
+    private ServerFactory scram(
+            ScramMechanism mechanism, ScramUsers users, DelegationTokens tokens) {
         if (config.handlerClass().isPresent()) {
             var handler = handler();
             var configs = config.configs();
@@ -120,7 +122,8 @@ final class ServerMechanism implements AutoCloseable {
                     .addKeyValue("listener", config.listener().name())
                     .addKeyValue("mechanism", config.name())
                     .log(
-                            "the user_NAME options of a SCRAM login module define no users: create them with --add-scram or moldau users add");
+                            "the user_NAME options of a SCRAM login module define no users: create"
+                                    + " them with --add-scram or moldau users add");
         }
         return _ -> new ScramServer(mechanism, users, tokens);
     }
@@ -160,7 +163,9 @@ final class ServerMechanism implements AutoCloseable {
     private CallbackHandler handler() {
         return switch (config.name()) {
             case OAuthTokens.MECHANISM ->
-                    configured(OAuthTokens.requireSignature(config, OAuthTokens.createHandler(config)));
+                    configured(
+                            OAuthTokens.requireSignature(
+                                    config, OAuthTokens.createHandler(config)));
             case MechanismConfig.PLAIN ->
                     customHandler().orElseGet(() -> configured(new PlainServerCallbackHandler()));
             default -> customHandler().orElseGet(() -> configured(new SaslServerCallbackHandler()));

@@ -141,7 +141,7 @@ public final class Shard implements Executor, AutoCloseable {
     /// see [Shards#driven]. Exceptions from tasks propagate to the caller.
     ///
     /// @return the monotonic time in nanoseconds at which the next timer is due, or
-    ///     [Long#MAX_VALUE] if there is none
+    ///   [Long#MAX_VALUE] if there is none
     public long runDue() {
         driven = true;
         boolean worked;

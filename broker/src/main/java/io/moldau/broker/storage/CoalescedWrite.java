@@ -18,7 +18,7 @@ final class CoalescedWrite {
     }
 
     /// @param done runs when a write that started after this call has finished, whether or not it
-    ///     succeeded
+    ///   succeeded
     void request(Runnable done) {
         synchronized (this) {
             waiting.add(done);

@@ -30,7 +30,8 @@ final class DirectoryMaintenance implements AutoCloseable {
     private @Nullable Thread deletionThread;
 
     /// @param checkpointIntervalMs `log.flush.offset.checkpoint.interval.ms`
-    DirectoryMaintenance(LogManager logManager, DataDir directory, Clock clock, long checkpointIntervalMs) {
+    DirectoryMaintenance(
+            LogManager logManager, DataDir directory, Clock clock, long checkpointIntervalMs) {
         this.logManager = logManager;
         this.directory = directory;
         this.clock = clock;
@@ -65,7 +66,10 @@ final class DirectoryMaintenance implements AutoCloseable {
     }
 
     private void runStep(Consumer<LogDirectory> step) {
-        Tasks.runSafely(() -> logManager.runIfOnline(directory, step), LOGGER, "data directory maintenance failed");
+        Tasks.runSafely(
+                () -> logManager.runIfOnline(directory, step),
+                LOGGER,
+                "data directory maintenance failed");
     }
 
     private long nowMs() {

@@ -103,7 +103,8 @@ public final class LogCleanerManager implements AutoCloseable {
         }
     }
 
-    private void collectIfDue(ManagedLog managed, Queue<Candidate> candidates, DoubleAccumulator maxDirtyRatio) {
+    private void collectIfDue(
+            ManagedLog managed, Queue<Candidate> candidates, DoubleAccumulator maxDirtyRatio) {
         var log = managed.openLog();
         // Compaction needs additional disk space before it frees any.
         if (log == null
@@ -215,7 +216,8 @@ public final class LogCleanerManager implements AutoCloseable {
                                 limits.get().perThread(),
                                 random.nextLong(),
                                 throttler,
-                                (group, cleaned) -> callOnShard(() -> replace(job, group, cleaned)));
+                                (group, cleaned) ->
+                                        callOnShard(() -> replace(job, group, cleaned)));
                 finish(job, cleaner.clean(), startNanos);
                 return true;
             } catch (UncheckedIOException e) {

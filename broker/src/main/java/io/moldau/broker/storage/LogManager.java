@@ -42,7 +42,8 @@ public final class LogManager implements LogProvider, AutoCloseable {
 
     private final List<ManagedDirectory> managedDirectories;
     private final AssignedReplicas assigned;
-    private final Map<TopicPartition, ManagedDirectory> directoryByPartition = new ConcurrentHashMap<>();
+    private final Map<TopicPartition, ManagedDirectory> directoryByPartition =
+            new ConcurrentHashMap<>();
     private final AtomicLong corruptions = new AtomicLong();
     private final AtomicLong repairs = new AtomicLong();
     private final AtomicLong scrubbedBytes = new AtomicLong();
@@ -61,7 +62,8 @@ public final class LogManager implements LogProvider, AutoCloseable {
             this.flusher = flusher;
             this.openExecutor = new ConcurrencyLimitedExecutor(flusher, CONCURRENT_OPENS_MAX);
             this.logStartCheckpoint =
-                    new CoalescedWrite(flusher, () -> runIfOnline(dir, LogDirectory::checkpointLogStarts));
+                    new CoalescedWrite(
+                            flusher, () -> runIfOnline(dir, LogDirectory::checkpointLogStarts));
             var logs = dir.logs();
             if (logs != null) {
                 logs.setBackgroundExecutor(flusher);
@@ -108,7 +110,10 @@ public final class LogManager implements LogProvider, AutoCloseable {
             AssignedReplicas assigned,
             Function<DataDir, DiskExecutor> executorFactory) {
         this.assigned = assigned;
-        managedDirectories = directories.stream().map(dir -> new ManagedDirectory(dir, executorFactory.apply(dir))).toList();
+        managedDirectories =
+                directories.stream()
+                        .map(dir -> new ManagedDirectory(dir, executorFactory.apply(dir)))
+                        .toList();
     }
 
     /// Compares the directories on disk with the metadata that the node starts with; see
@@ -128,7 +133,8 @@ public final class LogManager implements LogProvider, AutoCloseable {
                     log.managed().dir.isOutdated()
                             ? log.logs().latestEpoch(log.name().partition())
                             : -1;
-            applyDisposition(log, DirectoryDisposition.of(log.name(), latestEpoch, nodeId, image, assigned));
+            applyDisposition(
+                    log, DirectoryDisposition.of(log.name(), latestEpoch, nodeId, image, assigned));
         }
         registerAssigned(nodeId, image);
     }
@@ -153,7 +159,8 @@ public final class LogManager implements LogProvider, AutoCloseable {
                     log.logs().markAsStray(partition, "the partition is also in " + first.dir);
                 }
             }
-            case DirectoryDisposition.MarkAsStray(var reason) -> log.logs().markAsStray(partition, reason);
+            case DirectoryDisposition.MarkAsStray(var reason) ->
+                    log.logs().markAsStray(partition, reason);
             case DirectoryDisposition.Delete(var reason) -> {
                 LOGGER.atInfo()
                         .addKeyValue("partition", partition)
@@ -168,14 +175,18 @@ public final class LogManager implements LogProvider, AutoCloseable {
     /// While a directory is offline, a partition that is not in the others is assumed to be there.
     /// If it were recreated elsewhere, it would be empty and could make its followers truncate.
     private void registerAssigned(int nodeId, ClusterImage image) {
-        var offline = managedDirectories.stream().filter(managed -> managed.dir.logs() == null).findFirst();
+        var offline =
+                managedDirectories.stream()
+                        .filter(managed -> managed.dir.logs() == null)
+                        .findFirst();
         var current = new HashSet<AssignedReplicas.Id>();
         for (var topic : image.topics()) {
             for (int i = 0; i < topic.partitions().size(); i++) {
                 if (topic.partitions().get(i).replicas().contains(nodeId)) {
                     current.add(new AssignedReplicas.Id(topic.id(), i));
                     var name = new TopicPartition(topic.name(), i);
-                    if (offline.isPresent() && directoryByPartition.putIfAbsent(name, offline.get()) == null) {
+                    if (offline.isPresent()
+                            && directoryByPartition.putIfAbsent(name, offline.get()) == null) {
                         offline.get().partitions++;
                     }
                 }
@@ -229,7 +240,10 @@ public final class LogManager implements LogProvider, AutoCloseable {
     @Override
     public PartitionLog open(TopicPartition name, Uuid topicId, LogConfig config) {
         assigned.add(new AssignedReplicas.Id(topicId, name.partition()));
-        return directoryByPartition.computeIfAbsent(name, _ -> selectDirectory()).logs().openLog(name, topicId, config);
+        return directoryByPartition
+                .computeIfAbsent(name, _ -> selectDirectory())
+                .logs()
+                .openLog(name, topicId, config);
     }
 
     @Override
@@ -244,7 +258,10 @@ public final class LogManager implements LogProvider, AutoCloseable {
         try {
             managed = directoryByPartition.computeIfAbsent(name, _ -> selectDirectory());
         } catch (UncheckedIOException error) {
-            LOGGER.atDebug().addKeyValue("partition", name).setCause(error).log("failed to select a data directory for the log");
+            LOGGER.atDebug()
+                    .addKeyValue("partition", name)
+                    .setCause(error)
+                    .log("failed to select a data directory for the log");
             done.run();
             return;
         }
@@ -264,7 +281,10 @@ public final class LogManager implements LogProvider, AutoCloseable {
         try {
             managed.logs().preloadLog(name, topicId, config, isAssigned);
         } catch (RuntimeException | Error e) {
-            LOGGER.atDebug().addKeyValue("partition", name).setCause(e).log("failed to preload log");
+            LOGGER.atDebug()
+                    .addKeyValue("partition", name)
+                    .setCause(e)
+                    .log("failed to preload log");
         }
     }
 
@@ -273,7 +293,8 @@ public final class LogManager implements LogProvider, AutoCloseable {
                 managedDirectories.stream()
                         .filter(candidate -> candidate.dir.isOnline())
                         .min(
-                                Comparator.<ManagedDirectory, DiskSpaceLevel>comparing(p -> p.dir.diskSpaceLevel())
+                                Comparator.<ManagedDirectory, DiskSpaceLevel>comparing(
+                                                p -> p.dir.diskSpaceLevel())
                                         .thenComparingInt(p -> p.partitions))
                         .orElseThrow(() ->
                                 new UncheckedIOException(
@@ -431,8 +452,7 @@ public final class LogManager implements LogProvider, AutoCloseable {
         for (var managed : managedDirectories) {
             var logs = managed.dir.logs();
             if (logs != null) {
-                logs.setBackgroundExecutor(
-                        Runnable::run); // Closing the directory blocks anyway.
+                logs.setBackgroundExecutor(Runnable::run); // Closing the directory blocks anyway.
             }
             managed.flusher.close();
         }

@@ -34,7 +34,8 @@ public final class LogRecoveryManager implements AutoCloseable {
     private static final long PROGRESS_INTERVAL_MS = 5_000;
 
     /// An instance with no logs to recover.
-    public static final LogRecoveryManager NONE = new LogRecoveryManager(Clock.system(), 0, _ -> LogConfig.defaults());
+    public static final LogRecoveryManager NONE =
+            new LogRecoveryManager(Clock.system(), 0, _ -> LogConfig.defaults());
 
     private final Clock clock;
     private final int threadsPerDirectory;
@@ -63,7 +64,8 @@ public final class LogRecoveryManager implements AutoCloseable {
         }
     }
 
-    private LogRecoveryManager(Clock clock, int threadsPerDirectory, Function<String, LogConfig> configOf) {
+    private LogRecoveryManager(
+            Clock clock, int threadsPerDirectory, Function<String, LogConfig> configOf) {
         this.clock = clock;
         this.threadsPerDirectory = threadsPerDirectory;
         this.configOf = configOf;
@@ -86,7 +88,9 @@ public final class LogRecoveryManager implements AutoCloseable {
             if (logs != null && !logs.cleanShutdown()) {
                 var directoryRecovery = new DirectoryRecovery(directory, logs);
                 recovery.directories.add(directoryRecovery);
-                logManager.partitionsIn(directory).forEach(name -> recovery.pending.put(name, directoryRecovery));
+                logManager
+                        .partitionsIn(directory)
+                        .forEach(name -> recovery.pending.put(name, directoryRecovery));
             }
         }
         return recovery;
@@ -138,7 +142,8 @@ public final class LogRecoveryManager implements AutoCloseable {
     /// Sorts the queue by the bytes to recover, smallest first, and returns their total.
     private static long sort(DirectoryRecovery directoryRecovery) {
         var sizes = new HashMap<ManagedLog, Long>();
-        directoryRecovery.queue.forEach(log -> sizes.put(log, directoryRecovery.logs.bytesToRecover(log.name())));
+        directoryRecovery.queue.forEach(
+                log -> sizes.put(log, directoryRecovery.logs.bytesToRecover(log.name())));
         var sorted = new ArrayList<>(directoryRecovery.queue);
         sorted.sort(Comparator.comparing(sizes::get));
         directoryRecovery.queue.clear();
@@ -149,13 +154,20 @@ public final class LogRecoveryManager implements AutoCloseable {
     private void startThreads(DirectoryRecovery directoryRecovery) {
         int count = Math.min(threadsPerDirectory, directoryRecovery.queue.size());
         for (int i = 0; i < count; i++) {
-            var name = "recover-%s-%s".formatted(directoryRecovery.directory.root().getFileName(), i);
-            directoryRecovery.threads.add(Thread.ofPlatform().name(name).daemon(true).start(() -> recoverQueued(directoryRecovery)));
+            var name =
+                    "recover-%s-%s".formatted(directoryRecovery.directory.root().getFileName(), i);
+            directoryRecovery.threads.add(
+                    Thread.ofPlatform()
+                            .name(name)
+                            .daemon(true)
+                            .start(() -> recoverQueued(directoryRecovery)));
         }
     }
 
     private void recoverQueued(DirectoryRecovery directoryRecovery) {
-        for (var next = directoryRecovery.next(); next != null && !stopped; next = directoryRecovery.next()) {
+        for (var next = directoryRecovery.next();
+                next != null && !stopped;
+                next = directoryRecovery.next()) {
             recover(directoryRecovery, next);
         }
     }
@@ -181,7 +193,9 @@ public final class LogRecoveryManager implements AutoCloseable {
     /// Returns the number of logs in the directory that have not been recovered yet. Thread-safe.
     public int remainingLogs(DataDir directory) {
         return (int)
-                pending.values().stream().filter(directoryRecovery -> directoryRecovery.directory.equals(directory)).count();
+                pending.values().stream()
+                        .filter(directoryRecovery -> directoryRecovery.directory.equals(directory))
+                        .count();
     }
 
     /// Describes the progress, or returns an empty string if all logs are recovered. Thread-safe.
@@ -190,7 +204,10 @@ public final class LogRecoveryManager implements AutoCloseable {
         if (logs == 0) {
             return "";
         }
-        long done = Math.min(totalBytes, directories.stream().mapToLong(w -> w.logs.bytesRecovered()).sum());
+        long done =
+                Math.min(
+                        totalBytes,
+                        directories.stream().mapToLong(w -> w.logs.bytesRecovered()).sum());
         var estimate =
                 done == 0
                         ? ""

@@ -52,7 +52,8 @@ public final class MaintenanceScheduler implements AutoCloseable {
                 logManager.directories().stream()
                         .filter(directory -> directory.logs() != null)
                         .map(directory ->
-                                new DirectoryMaintenance(logManager, directory, clock, checkpointIntervalMs))
+                                new DirectoryMaintenance(
+                                        logManager, directory, clock, checkpointIntervalMs))
                         .toList();
         var maintenance = new MaintenanceScheduler(logs, checkIntervalMs, directories);
         // The first round opens the logs that no client has used yet, and recovers them after a

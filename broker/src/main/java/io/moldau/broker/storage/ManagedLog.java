@@ -20,8 +20,8 @@ public interface ManagedLog {
     /// Returns the log, or null if it is not open.
     @Nullable PartitionLog openLog();
 
-    /// Applies a function to the log, opening it if necessary. Returns `fallback` if the log
-    /// cannot be read.
+    /// Applies a function to the log, opening it if necessary. Returns `fallback` if the log cannot
+    /// be read.
     <T extends @Nullable Object> T query(Function<PartitionLog, T> function, T fallback);
 
     /// Returns the high watermark. Valid only while the log is open.

@@ -53,8 +53,8 @@ public final class ScrubScheduler implements AutoCloseable {
     }
 
     /// @param managedLogs a live view of this node's logs
-    /// @param intervalMs `log.scrub.interval.ms`: the delay between the end of one round and the next;
-    ///     negative disables scrubbing
+    /// @param intervalMs `log.scrub.interval.ms`: the delay between the end of one round and the
+    ///   next; negative disables scrubbing
     /// @param bytesPerSecond `log.scrub.bytes.per.second`
     public static ScrubScheduler start(
             Collection<? extends ManagedLog> managedLogs,
@@ -62,7 +62,8 @@ public final class ScrubScheduler implements AutoCloseable {
             Clock clock,
             long intervalMs,
             long bytesPerSecond) {
-        var scrubber = new ScrubScheduler(managedLogs, logManager, clock, intervalMs, bytesPerSecond);
+        var scrubber =
+                new ScrubScheduler(managedLogs, logManager, clock, intervalMs, bytesPerSecond);
         if (intervalMs >= 0) {
             Thread.ofVirtual().name("scrub").start(scrubber::run);
         }
@@ -143,7 +144,7 @@ public final class ScrubScheduler implements AutoCloseable {
     }
 
     /// @param force true to save immediately; otherwise the position is saved at most every few
-    ///     seconds
+    ///   seconds
     private void savePosition(LogDirectory logs, ScrubPosition position, boolean force) {
         long nowNanos = clock.monotonicNanos();
         if (!force && nowNanos - lastSaveNanos < SAVE_INTERVAL_NANOS) {
@@ -166,7 +167,9 @@ public final class ScrubScheduler implements AutoCloseable {
                     .orTimeout(1, TimeUnit.MINUTES)
                     .join();
         } catch (CompletionException error) {
-            LOGGER.atDebug().setCause(error).log("failed to start scrubbing a log; skipping it in this round");
+            LOGGER.atDebug()
+                    .setCause(error)
+                    .log("failed to start scrubbing a log; skipping it in this round");
             return null;
         }
     }
@@ -178,7 +181,8 @@ public final class ScrubScheduler implements AutoCloseable {
     }
 
     private static void complete(ManagedLog log, ScrubTicket ticket) {
-        var corruption = log.<@Nullable LogCorruption>query(open -> open.completeScrub(ticket), null);
+        var corruption =
+                log.<@Nullable LogCorruption>query(open -> open.completeScrub(ticket), null);
         if (corruption != null) {
             log.onCorruption(corruption);
         }

@@ -27,7 +27,8 @@ final class ClientMetricsInstance {
     private boolean isTerminated;
     private int droppedSeries;
 
-    ClientMetricsInstance(TelemetrySender sender, ClientMetricsSubscriptions subscriptions, long nowMs) {
+    ClientMetricsInstance(
+            TelemetrySender sender, ClientMetricsSubscriptions subscriptions, long nowMs) {
         this.sender = sender;
         resolvedFrom = subscriptions;
         subscription = subscriptions.of(sender);
@@ -37,7 +38,8 @@ final class ClientMetricsInstance {
     /// Records a request from the client, and resolves its subscription again if its connection or
     /// the subscriptions have changed.
     @SuppressWarnings("ReferenceEquality") // Each change creates a new instance.
-    void onRequest(TelemetrySender currentSender, ClientMetricsSubscriptions subscriptions, long nowMs) {
+    void onRequest(
+            TelemetrySender currentSender, ClientMetricsSubscriptions subscriptions, long nowMs) {
         lastRequestMs = nowMs;
         if (resolvedFrom != subscriptions || !sender.equals(currentSender)) {
             sender = currentSender;
@@ -110,7 +112,8 @@ final class ClientMetricsInstance {
     }
 
     boolean isExpired(long nowMs) {
-        return nowMs - lastRequestMs > Math.max(EXPIRY_MS_MIN, (long) EXPIRY_INTERVALS * subscription.intervalMs());
+        return nowMs - lastRequestMs
+                > Math.max(EXPIRY_MS_MIN, (long) EXPIRY_INTERVALS * subscription.intervalMs());
     }
 
     TelemetrySender sender() {

@@ -66,7 +66,8 @@ final class ClientMetricsParser {
         }
     }
 
-    private void add(String metric, List<NumberDataPoint> points, boolean isCounter, boolean isDelta) {
+    private void add(
+            String metric, List<NumberDataPoint> points, boolean isCounter, boolean isDelta) {
         if (metric.isEmpty() || metric.length() > NAME_CHARS_MAX) {
             return;
         }
@@ -80,7 +81,9 @@ final class ClientMetricsParser {
                     });
             samples.add(
                     new MetricSample(
-                            new MetricSeries(name, isCounter, List.copyOf(labels)), value(point), isDelta));
+                            new MetricSeries(name, isCounter, List.copyOf(labels)),
+                            value(point),
+                            isDelta));
         }
     }
 
@@ -91,12 +94,15 @@ final class ClientMetricsParser {
     private static String name(String metric) {
         var sanitized = INVALID_CHARACTER.matcher(metric).replaceAll("_");
         var name = sanitized.startsWith(KAFKA_PREFIX) ? sanitized : CLIENT_PREFIX + sanitized;
-        return name.endsWith(TOTAL_SUFFIX) ? name.substring(0, name.length() - TOTAL_SUFFIX.length()) : name;
+        return name.endsWith(TOTAL_SUFFIX)
+                ? name.substring(0, name.length() - TOTAL_SUFFIX.length())
+                : name;
     }
 
     /// Merges attributes into the labels. Existing labels take precedence, so a data point cannot
     /// claim to belong to another client.
-    private static Map<String, String> labels(Map<String, String> existing, List<KeyValue> attributes) {
+    private static Map<String, String> labels(
+            Map<String, String> existing, List<KeyValue> attributes) {
         var labels = new TreeMap<String, String>();
         for (var attribute : attributes.subList(0, Math.min(attributes.size(), LABELS_MAX))) {
             var name = INVALID_CHARACTER.matcher(truncate(attribute.getKey())).replaceAll("_");

@@ -12,7 +12,8 @@ import java.util.stream.Stream;
 ///
 /// @param metrics metric name prefixes, or [#ALL]
 /// @param match the patterns that a client must match, each against the whole value of a property
-record ClientMetricsSubscription(List<String> metrics, int intervalMs, Map<TelemetrySender.Property, Pattern> match) {
+record ClientMetricsSubscription(
+        List<String> metrics, int intervalMs, Map<TelemetrySender.Property, Pattern> match) {
     static final String ALL = "*";
     static final int DEFAULT_INTERVAL_MS = 300_000;
 

@@ -45,7 +45,9 @@ final class ClientMetricsSubscriptions {
                 matching.stream().flatMap(each -> each.metrics().stream()).distinct().toList();
         return new ResolvedSubscription(
                 checksum ^ sender.instanceId().hashCode(),
-                metrics.contains(ClientMetricsSubscription.ALL) ? List.of(ClientMetricsSubscription.ALL) : metrics,
+                metrics.contains(ClientMetricsSubscription.ALL)
+                        ? List.of(ClientMetricsSubscription.ALL)
+                        : metrics,
                 matching.stream()
                         .mapToInt(ClientMetricsSubscription::intervalMs)
                         .min()

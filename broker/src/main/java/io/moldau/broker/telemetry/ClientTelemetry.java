@@ -75,7 +75,9 @@ public final class ClientTelemetry implements ImageListener {
     public synchronized Optional<ResolvedSubscription> getSubscription(TelemetrySender sender) {
         long nowMs = nowMs();
         var instance = instanceFor(sender, nowMs);
-        return instance.tryAcceptGet(nowMs) ? Optional.of(instance.subscription()) : Optional.empty();
+        return instance.tryAcceptGet(nowMs)
+                ? Optional.of(instance.subscription())
+                : Optional.empty();
     }
 
     /// Validates a push and stores its metrics. Returns the error, or NONE.
@@ -118,7 +120,8 @@ public final class ClientTelemetry implements ImageListener {
         var current = subscriptions;
         var instance =
                 instances.computeIfAbsent(
-                        sender.instanceId(), _ -> new ClientMetricsInstance(sender, current, nowMs));
+                        sender.instanceId(),
+                        _ -> new ClientMetricsInstance(sender, current, nowMs));
         instance.onRequest(sender, current, nowMs);
         return instance;
     }

@@ -8,4 +8,5 @@ import java.nio.ByteBuffer;
 /// @param isTerminating whether the client is shutting down
 /// @param compression Kafka's id of the compression type
 /// @param metrics OpenTelemetry's `MetricsData`, compressed
-public record TelemetryPush(int subscriptionId, boolean isTerminating, byte compression, ByteBuffer metrics) {}
+public record TelemetryPush(
+        int subscriptionId, boolean isTerminating, byte compression, ByteBuffer metrics) {}

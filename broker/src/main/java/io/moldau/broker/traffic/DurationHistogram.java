@@ -51,7 +51,8 @@ final class DurationHistogram {
         for (int i = 0; i < bucketCounts.length; i++) {
             bucketCounts[i] = counts.get(i);
         }
-        return new DurationStats(bucketCounts, sumNanos.sum() / (double) TimeUnit.SECONDS.toNanos(1));
+        return new DurationStats(
+                bucketCounts, sumNanos.sum() / (double) TimeUnit.SECONDS.toNanos(1));
     }
 
     /// Returns the upper bound of a bucket; positive infinity for the last bucket.

@@ -10,7 +10,8 @@ public final class RequestTimes {
     private static final int API_ID_CAPACITY = ApiKeys.values().length + 64;
 
     /// Indexed by API key id. An entry is created for the first request of its API.
-    private final AtomicReferenceArray<ApiHistograms> byApi = new AtomicReferenceArray<>(API_ID_CAPACITY);
+    private final AtomicReferenceArray<ApiHistograms> byApi =
+            new AtomicReferenceArray<>(API_ID_CAPACITY);
 
     private static final class ApiHistograms {
         private final DurationHistogram queued = new DurationHistogram();
@@ -23,10 +24,10 @@ public final class RequestTimes {
     ///
     /// @param queued the wait for the connection's earlier requests, before processing started
     /// @param handled the time until the response was ready, including waits for the disk, other
-    ///     nodes or new records
+    ///   nodes or new records
     /// @param responded the time that the response waited for earlier responses and for the socket
     /// @param total the time from the last byte of the request until the response was written to
-    ///     the socket
+    ///   the socket
     public record ApiStats(
             DurationStats queued,
             DurationStats handled,
@@ -35,7 +36,11 @@ public final class RequestTimes {
 
     /// Records a completed request. All timestamps are in nanoseconds from the same clock.
     public void add(
-            ApiKeys api, long receivedNanos, long startedNanos, long responseReadyNanos, long responseSentNanos) {
+            ApiKeys api,
+            long receivedNanos,
+            long startedNanos,
+            long responseReadyNanos,
+            long responseSentNanos) {
         var times = histogramsOf(api);
         times.queued.add(startedNanos - receivedNanos);
         times.handled.add(responseReadyNanos - startedNanos);

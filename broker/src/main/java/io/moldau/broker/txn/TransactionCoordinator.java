@@ -57,7 +57,8 @@ public final class TransactionCoordinator implements ImageListener {
     private final Clock clock;
     private final Queue<MarkerWaiter> markerWaiters = new ConcurrentLinkedQueue<>();
 
-    private record MarkerWaiter(String transactionalId, CompletableFuture<Boolean> markersWritten) {}
+    private record MarkerWaiter(
+            String transactionalId, CompletableFuture<Boolean> markersWritten) {}
 
     /// @param shard runs the timers; this class does not close it
     public TransactionCoordinator(
@@ -77,9 +78,11 @@ public final class TransactionCoordinator implements ImageListener {
     /// Starts the periodic tasks: marker retries, log reconciliation, transaction timeouts and the
     /// expiry of transactional ids.
     public void start() {
-        executor.repeat(() -> MARKER_RETRY_INTERVAL_MS, () -> markerWriter.writeMissing(metadata.image()));
         executor.repeat(
-                () -> RECONCILE_INTERVAL_MS, new OpenTransactionReconciler(partitions, metadata, clock)::run);
+                () -> MARKER_RETRY_INTERVAL_MS, () -> markerWriter.writeMissing(metadata.image()));
+        executor.repeat(
+                () -> RECONCILE_INTERVAL_MS,
+                new OpenTransactionReconciler(partitions, metadata, clock)::run);
         executor.repeat(
                 () -> Math.min(limits.get().timeoutCheckIntervalMs(), TIMEOUT_CHECK_MS_MAX),
                 () -> abortTimedOut(clock.wallMs()));
@@ -119,12 +122,17 @@ public final class TransactionCoordinator implements ImageListener {
     /// @param currentProducer the producer's current id and epoch; null for a new producer
     public CompletableFuture<Outcome> initProducer(
             String transactionalId, int timeoutMs, @Nullable ProducerEpoch currentProducer) {
-        return submit(new InitProducerId(transactionalId, timeoutMs, currentProducer, clock.wallMs()))
+        return submit(
+                        new InitProducerId(
+                                transactionalId, timeoutMs, currentProducer, clock.wallMs()))
                 .thenCompose(outcome ->
                         outcome instanceof Outcome.Rejected
                                 ? CompletableFuture.completedFuture(outcome)
                                 : awaitMarkers(transactionalId)
-                                        .thenApply(markersWritten -> markersWritten ? outcome : concurrentTransactions()));
+                                        .thenApply(markersWritten ->
+                                                markersWritten
+                                                        ? outcome
+                                                        : concurrentTransactions()));
     }
 
     /// Rejects the command until all nodes support transactions, because an older node would halt
@@ -135,13 +143,15 @@ public final class TransactionCoordinator implements ImageListener {
                 : CompletableFuture.completedFuture(
                         new Outcome.Rejected(
                                 Errors.UNSUPPORTED_VERSION,
-                                "Transactions are not supported until the cluster's upgrade is finalized."));
+                                "Transactions are not supported until the cluster's upgrade is"
+                                        + " finalized."));
     }
 
     private static Outcome concurrentTransactions() {
         return new Outcome.Rejected(
                 Errors.CONCURRENT_TRANSACTIONS,
-                "The markers of the previous transaction have not been written to all partitions yet.");
+                "The markers of the previous transaction have not been written to all partitions"
+                        + " yet.");
     }
 
     /// Adds partitions and groups to the producer's transaction, and begins a transaction if none
@@ -171,8 +181,8 @@ public final class TransactionCoordinator implements ImageListener {
     }
 
     /// Returns true if the partitions belong to the producer's open transaction in the image that
-    /// [ReplicaManager] has processed. That image can lag behind the store's, and a partition rejects
-    /// the batches of a transaction that it does not know yet.
+    /// [ReplicaManager] has processed. That image can lag behind the store's, and a partition
+    /// rejects the batches of a transaction that it does not know yet.
     public boolean includes(ProducerEpoch producer, List<PartitionId> requested) {
         return partitions.image().transactions().includes(producer, requested);
     }
@@ -203,7 +213,9 @@ public final class TransactionCoordinator implements ImageListener {
         }
         var waiter = new MarkerWaiter(transactionalId, new CompletableFuture<>());
         markerWaiters.add(waiter);
-        if (metadata.image().transactions().allMarkersWritten(transactionalId)) { // It may have changed.
+        if (metadata.image()
+                .transactions()
+                .allMarkersWritten(transactionalId)) { // It may have changed.
             waiter.markersWritten().complete(true);
         }
         executor.schedule(MARKER_WAIT_MS_MAX, () -> waiter.markersWritten().complete(false));
@@ -256,7 +268,8 @@ public final class TransactionCoordinator implements ImageListener {
         long cutoffMs = clock.wallMs() - limits.get().idExpirationMs();
         var idle =
                 ownedTransactions().stream()
-                        .filter(transaction -> transaction.open() == null && transaction.changedAtMs() <= cutoffMs)
+                        .filter(transaction ->
+                                transaction.open() == null && transaction.changedAtMs() <= cutoffMs)
                         .map(TransactionImage::transactionalId)
                         .toList();
         if (!idle.isEmpty()) {

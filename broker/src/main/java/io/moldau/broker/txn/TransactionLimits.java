@@ -9,7 +9,10 @@ import java.util.function.ToLongFunction;
 /// @param timeoutCheckIntervalMs the interval between checks for timed-out transactions
 /// @param expirationCheckIntervalMs the interval between checks for expired transactional ids
 public record TransactionLimits(
-        long timeoutMsMax, long idExpirationMs, long timeoutCheckIntervalMs, long expirationCheckIntervalMs) {
+        long timeoutMsMax,
+        long idExpirationMs,
+        long timeoutCheckIntervalMs,
+        long expirationCheckIntervalMs) {
 
     /// @param setting returns the value of a broker setting by its name
     public static TransactionLimits read(ToLongFunction<String> setting) {

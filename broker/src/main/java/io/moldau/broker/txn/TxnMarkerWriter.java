@@ -76,7 +76,9 @@ final class TxnMarkerWriter {
         if (inFlight.add(marker)) {
             partition
                     .shard()
-                    .execute(() -> partition.writeMarker(ended, result -> onWriteCompleted(marker, result)));
+                    .execute(() ->
+                            partition.writeMarker(
+                                    ended, result -> onWriteCompleted(marker, result)));
         }
     }
 

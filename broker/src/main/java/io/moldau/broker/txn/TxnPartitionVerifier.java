@@ -29,8 +29,8 @@ public final class TxnPartitionVerifier {
 
     /// Calls `action` with `NONE` once the producer may write, or with the error if it may not.
     ///
-    /// @param addsPartitions whether the partitions are added to the transaction implicitly; otherwise the
-    ///     leader rejects each partition that has not been added
+    /// @param addsPartitions whether the partitions are added to the transaction implicitly;
+    ///   otherwise the leader rejects each partition that has not been added
     public <T> CompletableFuture<T> verify(
             String transactionalId,
             ProducerEpoch producer,
@@ -44,7 +44,8 @@ public final class TxnPartitionVerifier {
         var verified =
                 (previous == null ? CompletableFuture.completedFuture(null) : previous)
                         .handle((_, _) -> null)
-                        .thenCompose(_ -> addOrVerify(transactionalId, producer, partitions, addsPartitions))
+                        .thenCompose(_ ->
+                                addOrVerify(transactionalId, producer, partitions, addsPartitions))
                         .handle((error, failure) ->
                                 new Verified<>(
                                         action.apply(
@@ -52,7 +53,9 @@ public final class TxnPartitionVerifier {
                                                         ? error
                                                         : Errors.NOT_ENOUGH_REPLICAS)));
         lastWaiting.put(producer.producerId(), verified);
-        var _ = verified.whenComplete((_, _) -> lastWaiting.remove(producer.producerId(), verified));
+        var _ =
+                verified.whenComplete(
+                        (_, _) -> lastWaiting.remove(producer.producerId(), verified));
         return verified.thenCompose(Verified::response);
     }
 

@@ -27,16 +27,21 @@ record AclExplanation(AuthorizationRequest request, AuthorizationResult result) 
 
     String reason() {
         return switch (result) {
-            case AuthorizationResult.SuperUser _ -> "the principal is an admin user or is listed in super.users";
+            case AuthorizationResult.SuperUser _ ->
+                    "the principal is an admin user or is listed in super.users";
             case AuthorizationResult.Allowed(var acl) -> "an ACL allows " + describe(acl);
             case AuthorizationResult.Denied(var acl) ->
-                    "an ACL denies " + describe(acl) + ", and a deny ACL takes precedence over allow ACLs";
+                    "an ACL denies "
+                            + describe(acl)
+                            + ", and a deny ACL takes precedence over allow ACLs";
             case AuthorizationResult.NoAcls(var allowsEveryone) ->
                     allowsEveryone
                             ? "the resource has no ACLs, and allow.everyone.if.no.acl.found=true"
                             : "the resource has no ACLs";
-            case AuthorizationResult.ByPlugin _, AuthorizationResult.PluginFailed _ -> RecentDenials.reason(result);
-            case AuthorizationResult.NoMatchingAllow _ -> "the resource has ACLs, but none allows this operation";
+            case AuthorizationResult.ByPlugin _, AuthorizationResult.PluginFailed _ ->
+                    RecentDenials.reason(result);
+            case AuthorizationResult.NoMatchingAllow _ ->
+                    "the resource has ACLs, but none allows this operation";
         };
     }
 

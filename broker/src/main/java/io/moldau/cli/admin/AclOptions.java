@@ -27,19 +27,22 @@ final class AclOptions {
 
     /// The options that select a resource.
     static final class ResourceOptions {
-        @Option(names = "--topic", paramLabel = "NAME", description = "topic name, or '*' for all topics")
+        @Option(
+                names = "--topic",
+                paramLabel = "NAME",
+                description = "topic name, or '*' for all topics")
         private String topic;
 
         @Option(names = "--group", paramLabel = "ID", description = "consumer group id")
         private String group;
 
-        @Option(
-                names = "--transactional-id",
-                paramLabel = "ID",
-                description = "transactional id")
+        @Option(names = "--transactional-id", paramLabel = "ID", description = "transactional id")
         private String transactionalId;
 
-        @Option(names = "--delegation-token", paramLabel = "ID", description = "delegation token id")
+        @Option(
+                names = "--delegation-token",
+                paramLabel = "ID",
+                description = "delegation token id")
         private String token;
 
         @Option(
@@ -81,7 +84,8 @@ final class AclOptions {
             var resources = specified();
             if (resources.size() != 1) {
                 throw CliException.usage(
-                        "Specify exactly one resource: --topic, --group, --transactional-id, --delegation-token, --user-principal or --cluster.");
+                        "Specify exactly one resource: --topic, --group, --transactional-id,"
+                                + " --delegation-token, --user-principal or --cluster.");
             }
             return resources.getFirst();
         }
@@ -119,7 +123,9 @@ final class AclOptions {
                 required = true,
                 split = ",",
                 description =
-                        "comma-separated list of Read, Write, Create, Delete, Alter, Describe, DescribeConfigs, AlterConfigs, ClusterAction, IdempotentWrite, CreateTokens, DescribeTokens, TwoPhaseCommit or All")
+                        "comma-separated list of Read, Write, Create, Delete, Alter, Describe,"
+                                + " DescribeConfigs, AlterConfigs, ClusterAction, IdempotentWrite,"
+                                + " CreateTokens, DescribeTokens, TwoPhaseCommit or All")
         private List<String> operations;
 
         @Option(
@@ -186,7 +192,8 @@ final class AclOptions {
         return Arrays.stream(AclOperation.values())
                 .filter(operation -> operation.code() > AclOperation.ANY.code())
                 .filter(operation ->
-                        displayName(operation).equalsIgnoreCase(name.replace("_", "").replace("-", "")))
+                        displayName(operation)
+                                .equalsIgnoreCase(name.replace("_", "").replace("-", "")))
                 .findFirst()
                 .orElseThrow(() -> CliException.usage("Unknown operation %s.".formatted(name)));
     }

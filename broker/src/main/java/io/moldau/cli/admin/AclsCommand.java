@@ -55,14 +55,18 @@ public final class AclsCommand extends CommandGroup {
     static final class ListAcls extends AdminCommand {
         @Mixin private AclOptions.ResourceOptions resources;
 
-        @Option(names = "--principal", description = "only the ACLs of this principal, as User:NAME")
+        @Option(
+                names = "--principal",
+                description = "only the ACLs of this principal, as User:NAME")
         private String principal;
 
         @Override
         protected void run(Admin admin) throws Exception {
             var filter =
                     new AclBindingFilter(
-                            resources.isSpecified() ? resources.patternFilter() : ResourcePatternFilter.ANY,
+                            resources.isSpecified()
+                                    ? resources.patternFilter()
+                                    : ResourcePatternFilter.ANY,
                             new AccessControlEntryFilter(
                                     principal == null ? null : AclOptions.principal(principal),
                                     null,
@@ -125,7 +129,8 @@ public final class AclsCommand extends CommandGroup {
     @Command(
             name = "allow",
             description =
-                    "Add an allow ACL: moldau acls allow --principal edu --operation Read --topic t")
+                    "Add an allow ACL: moldau acls allow --principal edu --operation Read --topic"
+                            + " t")
     static final class Allow extends AdminCommand {
         @Mixin private AclOptions.BindingOptions options;
 
@@ -172,7 +177,9 @@ public final class AclsCommand extends CommandGroup {
 
     @Command(
             name = "explain",
-            description = "Show whether a principal is authorized for an operation, and which ACL decides.")
+            description =
+                    "Show whether a principal is authorized for an operation, and which ACL"
+                            + " decides.")
     static final class Explain extends AdminCommand {
         @Mixin private AclOptions.BindingOptions options;
 
@@ -187,7 +194,8 @@ public final class AclsCommand extends CommandGroup {
             var objects = new ArrayList<>();
             for (var operation : options.operations()) {
                 var request =
-                        new AuthorizationRequest(options.principal(), options.host(), operation, options.resource());
+                        new AuthorizationRequest(
+                                options.principal(), options.host(), operation, options.resource());
                 var result = authorizer.authorize(request);
                 if (asJson()) {
                     objects.add(asObject(request, result));
@@ -237,7 +245,8 @@ public final class AclsCommand extends CommandGroup {
             }
             var all = acls;
             warnOfOtherHosts(all);
-            var superUsers = new HashSet<>(BuiltInAuthorizer.superUsers(value(settings, "super.users")));
+            var superUsers =
+                    new HashSet<>(BuiltInAuthorizer.superUsers(value(settings, "super.users")));
             superUsers.addAll(adminUsers(admin, node));
             return new BuiltInAuthorizer(
                     () -> all,
@@ -284,7 +293,8 @@ public final class AclsCommand extends CommandGroup {
                 session()
                         .err()
                         .println(
-                                "moldau: Cannot list the admin users, which bypass ACLs, so the result ignores them. "
+                                "moldau: Cannot list the admin users, which bypass ACLs, so the"
+                                        + " result ignores them. "
                                         + unreachable.getMessage());
                 return List.of();
             }

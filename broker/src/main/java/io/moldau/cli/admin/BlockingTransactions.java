@@ -20,7 +20,8 @@ final class BlockingTransactions {
     /// Returns one line for each blocked partition.
     ///
     /// @param onlyPartitions the partitions to check; empty for all
-    static List<String> describe(Admin admin, String topic, List<Integer> onlyPartitions) throws Exception {
+    static List<String> describe(Admin admin, String topic, List<Integer> onlyPartitions)
+            throws Exception {
         var partitions = new ArrayList<TopicPartition>();
         for (var partition : OffsetLookups.selectPartitions(admin, List.of(topic))) {
             if (onlyPartitions.isEmpty() || onlyPartitions.contains(partition.partition())) {
@@ -42,7 +43,9 @@ final class BlockingTransactions {
                 if (idsByProducer.isEmpty()) {
                     idsByProducer.putAll(transactionalIds(admin));
                 }
-                lines.add(describePartition(admin, partition, oldest, idsByProducer.get(oldest.producerId())));
+                lines.add(
+                        describePartition(
+                                admin, partition, oldest, idsByProducer.get(oldest.producerId())));
             }
         }
         return lines;

@@ -22,7 +22,8 @@ import picocli.CommandLine.Option;
         name = "clients",
         description = {
             "List the connected clients of each node, with their library and current traffic.",
-            "The data comes from the nodes' admin endpoints (admin.listen), which are sampled twice."
+            "The data comes from the nodes' admin endpoints (admin.listen), which are sampled"
+                    + " twice."
         })
 public final class ClientsCommand extends AdminCommand {
     private static final List<String> NUMERIC_FIELDS =
@@ -86,8 +87,8 @@ public final class ClientsCommand extends AdminCommand {
 
     /// Nodes on one machine may configure the same admin port, which only one of them binds.
     /// Duplicate rows are therefore dropped.
-    private static List<Map<String, Object>> sample(List<ClientsRequest> sources, Set<String> errors)
-            throws Exception {
+    private static List<Map<String, Object>> sample(
+            List<ClientsRequest> sources, Set<String> errors) throws Exception {
         var rows = new ArrayList<Map<String, Object>>();
         var seen = new HashSet<>();
         for (var source : sources) {
@@ -156,7 +157,10 @@ public final class ClientsCommand extends AdminCommand {
 
     /// A connection that was opened between the samples counts from zero.
     private static double rate(
-            Map<String, Object> now, Map<String, Object> earlier, String field, double elapsedSeconds) {
+            Map<String, Object> now,
+            Map<String, Object> earlier,
+            String field,
+            double elapsedSeconds) {
         long before = earlier == null ? 0 : (Long) earlier.get(field);
         return ((Long) now.get(field) - before) / elapsedSeconds;
     }

@@ -16,7 +16,8 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "cluster",
-        description = "Describe the cluster, its nodes and its metadata quorum, and finalize upgrades.",
+        description =
+                "Describe the cluster, its nodes and its metadata quorum, and finalize upgrades.",
         subcommands = {
             ClusterCommand.Overview.class,
             ClusterCommand.Nodes.class,
@@ -40,7 +41,11 @@ public final class ClusterCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "info", description = "Show the cluster id, the controller and the number of nodes, topics and partitions.")
+    @Command(
+            name = "info",
+            description =
+                    "Show the cluster id, the controller and the number of nodes, topics and"
+                            + " partitions.")
     static final class Overview extends AdminCommand {
         @Override
         protected void run(Admin admin) throws Exception {

@@ -18,7 +18,8 @@ import org.apache.kafka.common.Node;
 /// A point-in-time description of the cluster's nodes, quorum and topics.
 ///
 /// @param nodes the brokers, including fenced ones
-public record ClusterState(List<Node> nodes, QuorumInfo quorum, Collection<TopicDescription> topics) {
+public record ClusterState(
+        List<Node> nodes, QuorumInfo quorum, Collection<TopicDescription> topics) {
     private static final long CONTACT_TIMEOUT_MS = 3_000;
 
     public static ClusterState describe(Admin admin) throws Exception {
@@ -55,7 +56,8 @@ public record ClusterState(List<Node> nodes, QuorumInfo quorum, Collection<Topic
     private Node controller(QuorumInfo.Node member) {
         var endpoint = member.endpoints().getFirst();
         boolean timedOut =
-                lastContactMs(quorum.leaderId()) - lastContactMs(member.nodeId()) > CONTACT_TIMEOUT_MS;
+                lastContactMs(quorum.leaderId()) - lastContactMs(member.nodeId())
+                        > CONTACT_TIMEOUT_MS;
         return new Node(member.nodeId(), endpoint.host(), endpoint.port(), null, timedOut);
     }
 
@@ -77,7 +79,8 @@ public record ClusterState(List<Node> nodes, QuorumInfo quorum, Collection<Topic
                 .orElseThrow(() ->
                         CliException.failure(
                                 "There is no node %s; the nodes are %s."
-                                        .formatted(id, allNodes().stream().map(Node::id).toList())));
+                                        .formatted(
+                                                id, allNodes().stream().map(Node::id).toList())));
     }
 
     Optional<QuorumInfo.ReplicaState> voter(int id) {

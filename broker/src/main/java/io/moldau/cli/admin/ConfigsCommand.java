@@ -44,10 +44,12 @@ public final class ConfigsCommand extends CommandGroup {
 
         final ConfigResource resource() {
             return switch (kind) {
-                case "topic", "topics" -> new ConfigResource(ConfigResource.Type.TOPIC, requiredName());
+                case "topic", "topics" ->
+                        new ConfigResource(ConfigResource.Type.TOPIC, requiredName());
                 case "broker" -> new ConfigResource(ConfigResource.Type.BROKER, requiredName());
                 case "brokers" -> new ConfigResource(ConfigResource.Type.BROKER, "");
-                case "group", "groups" -> new ConfigResource(ConfigResource.Type.GROUP, requiredName());
+                case "group", "groups" ->
+                        new ConfigResource(ConfigResource.Type.GROUP, requiredName());
                 default ->
                         throw CliException.usage(
                                 "Unknown resource type %s; use topic NAME, broker ID, brokers or group NAME."
@@ -76,9 +78,7 @@ public final class ConfigsCommand extends CommandGroup {
         }
     }
 
-    @Command(
-            name = "describe",
-            description = "Show settings with their values and sources.")
+    @Command(name = "describe", description = "Show settings with their values and sources.")
     static final class Describe extends ResourceCommand {
         @Parameters(
                 index = "1",
@@ -166,7 +166,8 @@ public final class ConfigsCommand extends CommandGroup {
                 settings.put(entry.substring(0, equals), entry.substring(equals + 1));
             }
             if (settings.isEmpty()) {
-                throw CliException.usage("Specify at least one setting, such as retention.ms=60000.");
+                throw CliException.usage(
+                        "Specify at least one setting, such as retention.ms=60000.");
             }
             resource();
             alter(admin, AlterConfigOps.of(settings, List.of()));
@@ -189,7 +190,8 @@ public final class ConfigsCommand extends CommandGroup {
         protected void run(Admin admin) throws Exception {
             var names = arguments.subList(isAllBrokers() ? 0 : 1, arguments.size());
             if (names.isEmpty()) {
-                throw CliException.usage("Specify at least one setting to delete, such as retention.ms.");
+                throw CliException.usage(
+                        "Specify at least one setting to delete, such as retention.ms.");
             }
             alter(admin, AlterConfigOps.of(Map.of(), names));
         }

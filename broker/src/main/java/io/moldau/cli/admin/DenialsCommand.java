@@ -49,7 +49,8 @@ final class DenialsCommand extends AdminCommand {
                 .skip(1) // The header line.
                 .forEach(line -> rows.add(List.of(line.split("\t", -1))));
         rows.sort(
-                Comparator.comparing((List<String> row) -> Long.valueOf(row.get(TIME_COLUMN))).reversed());
+                Comparator.comparing((List<String> row) -> Long.valueOf(row.get(TIME_COLUMN)))
+                        .reversed());
         long nowMs = System.currentTimeMillis();
         var table =
                 new Table(
@@ -70,8 +71,12 @@ final class DenialsCommand extends AdminCommand {
             cells.set(0, Long.valueOf(row.getFirst()));
             cells.set(TIME_COLUMN, asJson() ? (Object) atMs : ago(nowMs - atMs));
             cells.set(COUNT_COLUMN, Long.valueOf(row.get(COUNT_COLUMN)));
-            cells.set(OPERATION_COLUMN, AclOptions.displayName(AclOperation.valueOf(row.get(OPERATION_COLUMN))));
-            cells.set(RESOURCE_COLUMN, AclOptions.displayName(ResourceType.valueOf(row.get(RESOURCE_COLUMN))));
+            cells.set(
+                    OPERATION_COLUMN,
+                    AclOptions.displayName(AclOperation.valueOf(row.get(OPERATION_COLUMN))));
+            cells.set(
+                    RESOURCE_COLUMN,
+                    AclOptions.displayName(ResourceType.valueOf(row.get(RESOURCE_COLUMN))));
             table.row(cells.toArray());
         }
         print(table, "No requests were denied since the nodes started.");

@@ -23,8 +23,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "explain",
         description = {
-            "Explain a group's rebalances: which members joined or left and why, how long consumption paused, which partitions moved, and which setting to change.",
-            "The data comes from the admin endpoint (admin.listen) of the group's coordinator, which keeps the last 100 rebalances."
+            "Explain a group's rebalances: which members joined or left and why, how long"
+                    + " consumption paused, which partitions moved, and which setting to change.",
+            "The data comes from the admin endpoint (admin.listen) of the group's coordinator,"
+                    + " which keeps the last 100 rebalances."
         })
 final class ExplainGroupCommand extends AdminCommand {
     private static final DateTimeFormatter TIME_FORMAT =
@@ -91,8 +93,8 @@ final class ExplainGroupCommand extends AdminCommand {
         }
     }
 
-    /// Returns the rebalances after `lastPrintedMs`. The result is empty while the coordinator changes;
-    /// the new coordinator reports the change.
+    /// Returns the rebalances after `lastPrintedMs`. The result is empty while the coordinator
+    /// changes; the new coordinator reports the change.
     private List<Rebalance> rebalancesAfter(Admin admin, long lastPrintedMs) throws Exception {
         try {
             return fetchHistory(admin, coordinator(admin)).stream()
@@ -138,7 +140,10 @@ final class ExplainGroupCommand extends AdminCommand {
                 reason.put(header[i], fields[i]);
             }
             var key = reason.get("atMs") + " " + reason.get("epoch");
-            rebalances.computeIfAbsent(key, _ -> new Rebalance(new ArrayList<>())).reasons().add(reason);
+            rebalances
+                    .computeIfAbsent(key, _ -> new Rebalance(new ArrayList<>()))
+                    .reasons()
+                    .add(reason);
         }
         return List.copyOf(rebalances.values());
     }
@@ -191,7 +196,11 @@ final class ExplainGroupCommand extends AdminCommand {
             printStatus("");
             printStatus(session().bold("Suggested changes"));
             advice.forEach((suggestion, occurrences) ->
-                    printStatus("  %s: %s".formatted(occurrences == 1 ? "once" : occurrences + " times", suggestion)));
+                    printStatus(
+                            "  %s: %s"
+                                    .formatted(
+                                            occurrences == 1 ? "once" : occurrences + " times",
+                                            suggestion)));
         }
     }
 
@@ -199,7 +208,9 @@ final class ExplainGroupCommand extends AdminCommand {
         long members = rebalance.number("members");
         long moved = rebalance.number("movedCount");
         long pausedMs = rebalance.number("stoodStillMs");
-        var line = new StringBuilder(TIME_FORMAT.format(Instant.ofEpochMilli(rebalance.number("atMs"))));
+        var line =
+                new StringBuilder(
+                        TIME_FORMAT.format(Instant.ofEpochMilli(rebalance.number("atMs"))));
         line.append("  epoch ").append(rebalance.get("epoch")).append(", ");
         line.append(members == 0 ? "no members" : pluralize(members, "member"));
         if (moved > 0) {

@@ -27,7 +27,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "explain",
         description = {
-            "Explain when each segment of a topic will be deleted or compacted and why, and which open transactions block read_committed consumers.",
+            "Explain when each segment of a topic will be deleted or compacted and why, and which"
+                    + " open transactions block read_committed consumers.",
             "The segment data comes from the nodes' admin endpoints (admin.listen)."
         })
 final class ExplainTopicCommand extends AdminCommand {
@@ -52,7 +53,9 @@ final class ExplainTopicCommand extends AdminCommand {
             description = "only this partition; repeatable")
     private final List<Integer> onlyPartitions = new ArrayList<>();
 
-    @Option(names = "--replicas", description = "show the segments of all replicas, not only the leader's")
+    @Option(
+            names = "--replicas",
+            description = "show the segments of all replicas, not only the leader's")
     private boolean replicas;
 
     @Option(
@@ -80,7 +83,8 @@ final class ExplainTopicCommand extends AdminCommand {
             throw errors.getFirst();
         }
         errors.forEach(error -> session().err().println("moldau: " + error.getMessage()));
-        rows.removeIf(row -> !onlyPartitions.isEmpty() && !onlyPartitions.contains(intOf(row, "partition")));
+        rows.removeIf(row ->
+                !onlyPartitions.isEmpty() && !onlyPartitions.contains(intOf(row, "partition")));
         rows.removeIf(row -> !replicas && !row.get("role").equals("leader"));
         rows.sort(
                 Comparator.comparingInt((Map<String, Object> row) -> intOf(row, "partition"))
@@ -88,7 +92,8 @@ final class ExplainTopicCommand extends AdminCommand {
                         .thenComparingLong(row -> (Long) row.get("baseOffset")));
         show(rows);
         if (!asJson()) {
-            BlockingTransactions.describe(admin, topic, onlyPartitions).forEach(line -> session().out().println(line));
+            BlockingTransactions.describe(admin, topic, onlyPartitions)
+                    .forEach(line -> session().out().println(line));
         }
     }
 
@@ -115,11 +120,13 @@ final class ExplainTopicCommand extends AdminCommand {
         if (!endpoints.isEmpty()) {
             return endpoints.stream()
                     .map(AdminEndpointClient::parse)
-                    .map(address -> new Source(null, () -> AdminEndpointClient.getLines(address, path)))
+                    .map(address ->
+                            new Source(null, () -> AdminEndpointClient.getLines(address, path)))
                     .toList();
         }
         return nodes(admin).stream()
-                .map(node -> new Source(node, () -> AdminEndpointClient.getLines(admin, node, path)))
+                .map(node ->
+                        new Source(node, () -> AdminEndpointClient.getLines(admin, node, path)))
                 .toList();
     }
 

@@ -86,7 +86,8 @@ final class FirstUnreadRecords {
             var fetched = records.records(partition);
             if (!fetched.isEmpty()) {
                 var first = fetched.getFirst();
-                found.put(partition, new FirstRecord(first.offset(), Math.max(0, first.timestamp())));
+                found.put(
+                        partition, new FirstRecord(first.offset(), Math.max(0, first.timestamp())));
             } else if (consumer.position(partition) >= ends.get(partition)) {
                 found.put(partition, new FirstRecord(ends.get(partition), -1));
             }

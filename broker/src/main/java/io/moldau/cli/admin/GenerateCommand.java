@@ -23,7 +23,8 @@ import picocli.CommandLine.Parameters;
 public final class GenerateCommand extends CommandGroup {
     /// Reads a template from the class path.
     static String template(String name) throws IOException {
-        try (var file = GenerateCommand.class.getResourceAsStream("/io/moldau/cli/generate/" + name)) {
+        try (var file =
+                GenerateCommand.class.getResourceAsStream("/io/moldau/cli/generate/" + name)) {
             return new String(
                     Objects.requireNonNull(file, name).readAllBytes(), StandardCharsets.UTF_8);
         }
@@ -38,12 +39,15 @@ public final class GenerateCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "prometheus", description = "Print a Prometheus configuration that scrapes the nodes.")
+    @Command(
+            name = "prometheus",
+            description = "Print a Prometheus configuration that scrapes the nodes.")
     static final class Prometheus extends MoldauCommand {
         @Parameters(
                 paramLabel = "HOST:PORT",
                 defaultValue = "localhost:9644",
-                description = "the nodes' admin endpoints (admin.listen), as Prometheus reaches them")
+                description =
+                        "the nodes' admin endpoints (admin.listen), as Prometheus reaches them")
         private List<String> nodes;
 
         @Override

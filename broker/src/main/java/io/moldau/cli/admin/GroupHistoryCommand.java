@@ -14,7 +14,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "history",
         description = {
-            "Show a group's offset history: an entry per minute for the last hour, an entry every few hours for the last week, and the offsets when the last member left.",
+            "Show a group's offset history: an entry per minute for the last hour, an entry every"
+                    + " few hours for the last week, and the offsets when the last member left.",
             "reset-offsets --to restores an entry. The history of a deleted group is retained."
         })
 final class GroupHistoryCommand extends AdminCommand {
@@ -28,7 +29,9 @@ final class GroupHistoryCommand extends AdminCommand {
     protected void run(Admin admin) throws Exception {
         var history = GroupOffsetHistory.of(admin, group);
         var emptyMessage = "There is no offset history for group %s.".formatted(group);
-        print(perPartition ? partitions(history) : topics(history, currentOffsets(admin)), emptyMessage);
+        print(
+                perPartition ? partitions(history) : topics(history, currentOffsets(admin)),
+                emptyMessage);
     }
 
     private static Table partitions(GroupOffsetHistory history) {
@@ -72,7 +75,11 @@ final class GroupHistoryCommand extends AdminCommand {
                         }
                     });
                     counts.forEach((topic, count) ->
-                            table.row(GroupOffsetHistory.resetTarget(atMs), topic, count, consumedSince.get(topic)));
+                            table.row(
+                                    GroupOffsetHistory.resetTarget(atMs),
+                                    topic,
+                                    count,
+                                    consumedSince.get(topic)));
                 });
         return table;
     }

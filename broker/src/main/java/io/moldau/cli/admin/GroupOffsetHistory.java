@@ -26,19 +26,24 @@ record GroupOffsetHistory(SortedMap<Long, SortedMap<TopicPartition, Long>> entri
     private static final Comparator<TopicPartition> BY_NAME =
             Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 
-    private static final List<String> NUMERIC_FIELDS = List.of("node", "atMs", "partition", "offset");
+    private static final List<String> NUMERIC_FIELDS =
+            List.of("node", "atMs", "partition", "offset");
 
     static GroupOffsetHistory of(Admin admin, String group) throws Exception {
         var path = "/past?group=" + URLEncoder.encode(group, StandardCharsets.UTF_8);
         @Nullable CliException lastError = null;
         for (var node : admin.describeCluster().nodes().get()) {
             try {
-                return of(TabSeparatedParser.rows(AdminEndpointClient.getLines(admin, node, path), NUMERIC_FIELDS));
+                return of(
+                        TabSeparatedParser.rows(
+                                AdminEndpointClient.getLines(admin, node, path), NUMERIC_FIELDS));
             } catch (CliException unreachable) {
                 lastError = unreachable;
             }
         }
-        throw lastError == null ? CliException.failure("No node of the cluster is alive.") : lastError;
+        throw lastError == null
+                ? CliException.failure("No node of the cluster is alive.")
+                : lastError;
     }
 
     private static GroupOffsetHistory of(List<Map<String, Object>> rows) {

@@ -33,7 +33,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "groups",
-        description = "List, describe, explain and delete consumer groups, and reset their offsets.",
+        description =
+                "List, describe, explain and delete consumer groups, and reset their offsets.",
         subcommands = {
             GroupsCommand.ListGroups.class,
             GroupsCommand.DescribeGroups.class,
@@ -51,7 +52,8 @@ public final class GroupsCommand extends CommandGroup {
             case GroupIdNotFoundException _ ->
                     CliException.failure("There is no group %s.".formatted(group));
             case GroupNotEmptyException _ ->
-                    CliException.failure("Group %s has active members; stop them first.".formatted(group));
+                    CliException.failure(
+                            "Group %s has active members; stop them first.".formatted(group));
             default -> failure;
         };
     }
@@ -73,7 +75,9 @@ public final class GroupsCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "describe", description = "Show the members, committed offsets and lag of groups.")
+    @Command(
+            name = "describe",
+            description = "Show the members, committed offsets and lag of groups.")
     static final class DescribeGroups extends AdminCommand {
         @Parameters(paramLabel = "GROUP", arity = "1..*", description = "group ids")
         private List<String> names;
@@ -177,11 +181,14 @@ public final class GroupsCommand extends CommandGroup {
                     from.put(partition, Math.max(offset.offset(), starts.get(partition)));
                 }
             });
-            return FirstUnreadRecords.fetch(client().properties(FirstUnreadRecords.SETTINGS), from, ends);
+            return FirstUnreadRecords.fetch(
+                    client().properties(FirstUnreadRecords.SETTINGS), from, ends);
         }
 
         private static Map<String, Object> asObject(
-                ConsumerGroupDescription group, Table offsets, Optional<OffsetExpiryNotice> expiry) {
+                ConsumerGroupDescription group,
+                Table offsets,
+                Optional<OffsetExpiryNotice> expiry) {
             var object = new LinkedHashMap<String, Object>();
             object.put("group", group.groupId());
             object.put("state", group.groupState().toString());
@@ -191,7 +198,8 @@ public final class GroupsCommand extends CommandGroup {
             object.put("members", group.members().size());
             object.put("classicMembers", classicMemberCount(group));
             object.put("partitions", offsets.asObjects());
-            object.put("offsetsExpireInMs", expiry.map(OffsetExpiryNotice::expiresInMs).orElse(null));
+            object.put(
+                    "offsetsExpireInMs", expiry.map(OffsetExpiryNotice::expiresInMs).orElse(null));
             return object;
         }
 
@@ -203,7 +211,9 @@ public final class GroupsCommand extends CommandGroup {
         }
 
         private void printText(
-                ConsumerGroupDescription group, Table offsets, Optional<OffsetExpiryNotice> expiry) {
+                ConsumerGroupDescription group,
+                Table offsets,
+                Optional<OffsetExpiryNotice> expiry) {
             var summary =
                     "  %s, %s, %s member%s%s"
                             .formatted(
@@ -213,7 +223,8 @@ public final class GroupsCommand extends CommandGroup {
                                     group.members().size() == 1 ? "" : "s",
                                     classicMemberCount(group) == 0
                                             ? ""
-                                            : ", %s of them classic".formatted(classicMemberCount(group)));
+                                            : ", %s of them classic"
+                                                    .formatted(classicMemberCount(group)));
             session().out().println(session().bold(group.groupId()) + session().dim(summary));
             expiry.ifPresent(notice -> session().out().println(notice.message()));
             print(offsets, "Group %s has committed no offsets.".formatted(group.groupId()));
@@ -279,7 +290,9 @@ public final class GroupsCommand extends CommandGroup {
             }
             print(table, "");
             if (!execute) {
-                session().err().println("No offsets were changed; add --execute to apply the reset.");
+                session()
+                        .err()
+                        .println("No offsets were changed; add --execute to apply the reset.");
             }
         }
 
@@ -290,7 +303,9 @@ public final class GroupsCommand extends CommandGroup {
                             ? Set.<TopicPartition>of()
                             : OffsetLookups.selectPartitions(admin, topics);
             if (resetTarget.startsWith(GroupOffsetHistory.TARGET_PREFIX)) {
-                long atMs = OffsetTarget.timestamp(resetTarget.substring(GroupOffsetHistory.TARGET_PREFIX.length()));
+                long atMs =
+                        OffsetTarget.timestamp(
+                                resetTarget.substring(GroupOffsetHistory.TARGET_PREFIX.length()));
                 var entry = GroupOffsetHistory.of(admin, group).at(atMs, selected);
                 return OffsetLookups.clampToLog(admin, entry);
             }
@@ -319,16 +334,17 @@ public final class GroupsCommand extends CommandGroup {
         }
     }
 
-    @Command(
-            name = "delete",
-            description = "Delete empty groups and their offsets.")
+    @Command(name = "delete", description = "Delete empty groups and their offsets.")
     static final class DeleteGroups extends AdminCommand {
         @Parameters(paramLabel = "GROUP", arity = "1..*", description = "group ids")
         private List<String> names;
 
         @Override
         protected void run(Admin admin) throws Exception {
-            awaitDeletions(names, admin.deleteConsumerGroups(names).deletedGroups(), GroupsCommand::mapFailure);
+            awaitDeletions(
+                    names,
+                    admin.deleteConsumerGroups(names).deletedGroups(),
+                    GroupsCommand::mapFailure);
         }
     }
 }

@@ -28,7 +28,8 @@ record NodeSecurityStatus(Map<Integer, String> authorizers, List<Certificate> ce
 
     record Certificate(int node, String port, long daysLeft) {}
 
-    static NodeSecurityStatus read(Admin admin, Collection<Node> nodes) throws InterruptedException {
+    static NodeSecurityStatus read(Admin admin, Collection<Node> nodes)
+            throws InterruptedException {
         var responses =
                 admin.describeConfigs(
                                 nodes.stream().map(NodeSecurityStatus::resource).toList(),

@@ -91,7 +91,8 @@ public final class NodesCommand extends CommandGroup {
             name = "add",
             description = {
                 "Make a node that has joined the cluster a voter of the metadata quorum.",
-                "The cluster adds voters automatically up to three, or five if it has at least five nodes."
+                "The cluster adds voters automatically up to three, or five if it has at least five"
+                        + " nodes."
             })
     static final class Add extends AdminCommand {
         @Parameters(paramLabel = "NODE", description = "node id")
@@ -114,7 +115,9 @@ public final class NodesCommand extends CommandGroup {
         @Parameters(paramLabel = "NODE", description = "node id")
         private int nodeId;
 
-        @Option(names = "--force", description = "remove the node even if it is running or holds replicas")
+        @Option(
+                names = "--force",
+                description = "remove the node even if it is running or holds replicas")
         private boolean force;
 
         @Override
@@ -139,12 +142,15 @@ public final class NodesCommand extends CommandGroup {
 
     @Command(
             name = "drain",
-            description = "Reassign all replicas of a node to other nodes, so that it can be removed.")
+            description =
+                    "Reassign all replicas of a node to other nodes, so that it can be removed.")
     static final class Drain extends AdminCommand {
         @Parameters(paramLabel = "NODE", description = "node id")
         private int nodeId;
 
-        @Option(names = "--no-wait", description = "start the reassignments without waiting for them")
+        @Option(
+                names = "--no-wait",
+                description = "start the reassignments without waiting for them")
         private boolean noWait;
 
         @Override
@@ -152,7 +158,8 @@ public final class NodesCommand extends CommandGroup {
             var cluster = ClusterState.describe(admin);
             cluster.node(nodeId);
             var plan =
-                    new DrainPlanner(cluster.topics(), cluster.liveBrokersExcept(nodeId)).drain(nodeId);
+                    new DrainPlanner(cluster.topics(), cluster.liveBrokersExcept(nodeId))
+                            .drain(nodeId);
             requireAllPlaced(plan, nodeId);
             reassign(admin, plan.replicas(), noWait);
             printStatus(

@@ -18,7 +18,8 @@ record OffsetExpiryNotice(long offsets, long expiresInMs) {
     private static final List<String> NUMERIC_FIELDS = List.of("node", "offsets", "leftMs");
 
     /// Returns empty if no offsets expire soon or the admin endpoint is unreachable.
-    static Optional<OffsetExpiryNotice> of(Admin admin, ConsumerGroupDescription group) throws Exception {
+    static Optional<OffsetExpiryNotice> of(Admin admin, ConsumerGroupDescription group)
+            throws Exception {
         try {
             var lines = AdminEndpointClient.getLines(admin, group.coordinator(), "/expiring");
             return TabSeparatedParser.rows(lines, NUMERIC_FIELDS).stream()

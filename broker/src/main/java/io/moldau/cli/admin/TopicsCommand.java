@@ -108,7 +108,8 @@ public final class TopicsCommand extends CommandGroup {
         @Option(
                 names = {"-r", "--replication-factor"},
                 paramLabel = "N",
-                description = "replication factor (default: the broker's default.replication.factor)")
+                description =
+                        "replication factor (default: the broker's default.replication.factor)")
         private Short replicationFactor;
 
         @Option(
@@ -120,7 +121,9 @@ public final class TopicsCommand extends CommandGroup {
         @Option(names = "--if-not-exists", description = "skip topics that already exist")
         private boolean ifNotExists;
 
-        @Option(names = "--dry-run", description = "validate the request without creating the topics")
+        @Option(
+                names = "--dry-run",
+                description = "validate the request without creating the topics")
         private boolean dryRun;
 
         @Override
@@ -169,7 +172,10 @@ public final class TopicsCommand extends CommandGroup {
             name = "describe",
             description = "Show the partitions, leaders, replicas and setting overrides of topics.")
     static final class DescribeTopics extends AdminCommand {
-        @Parameters(paramLabel = "TOPIC", arity = "0..*", description = "topic names (default: all topics)")
+        @Parameters(
+                paramLabel = "TOPIC",
+                arity = "0..*",
+                description = "topic names (default: all topics)")
         private List<String> names = List.of();
 
         @Override
@@ -210,7 +216,8 @@ public final class TopicsCommand extends CommandGroup {
             var ms = configs.get(TopicConfig.FLUSH_MS_CONFIG);
             return messages == null || ms == null
                     ? null
-                    : DurabilitySummary.of(Long.parseLong(messages.value()), Long.parseLong(ms.value()));
+                    : DurabilitySummary.of(
+                            Long.parseLong(messages.value()), Long.parseLong(ms.value()));
         }
 
         private static Map<String, Object> asObject(
@@ -283,7 +290,8 @@ public final class TopicsCommand extends CommandGroup {
         protected void run(Admin admin) throws Exception {
             if (partitions == null && configs.isEmpty() && deletions.isEmpty()) {
                 throw CliException.usage(
-                        "Specify a change: --partitions N, --config KEY=VALUE or --delete-config KEY.");
+                        "Specify a change: --partitions N, --config KEY=VALUE or --delete-config"
+                                + " KEY.");
             }
             try {
                 if (partitions != null) {

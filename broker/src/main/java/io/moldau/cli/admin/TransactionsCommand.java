@@ -59,8 +59,7 @@ public final class TransactionsCommand extends CommandGroup {
 
     @Command(
             name = "list",
-            description =
-                    "List all transactional producers, the oldest open transaction first.")
+            description = "List all transactional producers, the oldest open transaction first.")
     static final class ListTransactions extends AdminCommand {
         @Option(names = "--open", description = "only producers with an open transaction")
         private boolean open;
@@ -129,7 +128,8 @@ public final class TransactionsCommand extends CommandGroup {
                         var ageMs = ageMs(transaction, nowMs);
                         long timeoutMs = transaction.transactionTimeoutMs();
                         Object age = asJson() || ageMs == null ? ageMs : UnitFormat.duration(ageMs);
-                        Object timeout = asJson() ? (Object) timeoutMs : UnitFormat.duration(timeoutMs);
+                        Object timeout =
+                                asJson() ? (Object) timeoutMs : UnitFormat.duration(timeoutMs);
                         var state = transaction.state().toString();
                         transaction.topicPartitions().stream()
                                 .sorted(
@@ -163,8 +163,7 @@ public final class TransactionsCommand extends CommandGroup {
 
         @Override
         protected void run(Admin admin) throws Exception {
-            describe(
-                    admin, ids); // Fencing sends InitProducerId, which would create a mistyped id.
+            describe(admin, ids); // Fencing sends InitProducerId, which would create a mistyped id.
             var fenced = admin.fenceProducers(ids);
             for (var id : ids) {
                 fenced.producerId(id).get();

@@ -24,7 +24,8 @@ import picocli.CommandLine.Command;
 @Command(
         name = "upgrade",
         description =
-                "Show or finalize the feature level after a rolling upgrade. A node can be downgraded until the new level is finalized.",
+                "Show or finalize the feature level after a rolling upgrade. A node can be"
+                        + " downgraded until the new level is finalized.",
         subcommands = {UpgradeCommand.Status.class, UpgradeCommand.Finalize.class})
 final class UpgradeCommand extends CommandGroup {
     /// The level of nodes that do not report the feature.
@@ -32,7 +33,8 @@ final class UpgradeCommand extends CommandGroup {
 
     @Command(
             name = "status",
-            description = "Show the feature level that each node supports, and the finalized level.")
+            description =
+                    "Show the feature level that each node supports, and the finalized level.")
     static final class Status extends AdminCommand {
         @Override
         protected void run(Admin admin) throws Exception {
@@ -44,9 +46,11 @@ final class UpgradeCommand extends CommandGroup {
             var table = new Table("node", "knows", "inUse");
             int commonLevel = Integer.MAX_VALUE;
             for (var node : nodes.stream().sorted(Comparator.comparingInt(Node::id)).toList()) {
-                var supported = node.isFenced() ? OptionalInt.empty() : supportedLevel(admin, node.id());
+                var supported =
+                        node.isFenced() ? OptionalInt.empty() : supportedLevel(admin, node.id());
                 commonLevel = Math.min(commonLevel, supported.orElse(0));
-                table.row(node.id(), supported.isPresent() ? supported.getAsInt() : null, finalized);
+                table.row(
+                        node.id(), supported.isPresent() ? supported.getAsInt() : null, finalized);
             }
             print(table, "No node is registered.");
             printStatus(advice(commonLevel, finalized));
@@ -66,7 +70,8 @@ final class UpgradeCommand extends CommandGroup {
     @Command(
             name = "finalize",
             description =
-                    "Finalize the highest feature level that all nodes support. After that no node can be downgraded.")
+                    "Finalize the highest feature level that all nodes support. After that no node"
+                            + " can be downgraded.")
     static final class Finalize extends AdminCommand {
         @Override
         protected void run(Admin admin) throws Exception {
@@ -99,7 +104,8 @@ final class UpgradeCommand extends CommandGroup {
     private static OptionalInt supportedLevel(Admin admin, int nodeId) throws InterruptedException {
         var options = new DescribeFeaturesOptions().nodeId(nodeId);
         try {
-            return OptionalInt.of(supportedLevel(admin.describeFeatures(options).featureMetadata().get()));
+            return OptionalInt.of(
+                    supportedLevel(admin.describeFeatures(options).featureMetadata().get()));
         } catch (ExecutionException failure) {
             return OptionalInt.empty();
         }

@@ -81,11 +81,13 @@ public final class UsersCommand extends CommandGroup {
                 names = OPTION,
                 paramLabel = "FILE",
                 description =
-                        "file whose first line is the password (default: MOLDAU_PASSWORD, or a prompt)")
+                        "file whose first line is the password (default: MOLDAU_PASSWORD, or a"
+                                + " prompt)")
         private Path file;
 
         String read(String user) {
-            return new PasswordSource(file, "MOLDAU_PASSWORD", OPTION).readNew(user, System.getenv());
+            return new PasswordSource(file, "MOLDAU_PASSWORD", OPTION)
+                    .readNew(user, System.getenv());
         }
     }
 

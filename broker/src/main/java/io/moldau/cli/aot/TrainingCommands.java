@@ -65,12 +65,15 @@ final class TrainingCommands {
     }
 
     /// @throws IllegalStateException the command failed, so the cache would not cover the code that
-    ///     users run
+    ///   users run
     private static void run(ByteArrayInputStream input, String line) {
         var err = new ByteArrayOutputStream();
         var session =
                 new CliSession(
-                        input, NULL_OUTPUT, new PrintStream(err, true, StandardCharsets.UTF_8), false);
+                        input,
+                        NULL_OUTPUT,
+                        new PrintStream(err, true, StandardCharsets.UTF_8),
+                        false);
         int status = Main.run(session, line.split(" ", -1));
         if (status != ExitStatus.OK) {
             throw new IllegalStateException(line + ": " + err.toString(StandardCharsets.UTF_8));

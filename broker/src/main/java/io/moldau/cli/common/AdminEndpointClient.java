@@ -96,7 +96,8 @@ public final class AdminEndpointClient {
                 var text = new String(stream.readAllBytes(), StandardCharsets.UTF_8);
                 if (status == HttpURLConnection.HTTP_FORBIDDEN) {
                     throw CliException.failure(
-                            "The admin endpoint %s rejected the request: %s".formatted(address, text.strip()));
+                            "The admin endpoint %s rejected the request: %s"
+                                    .formatted(address, text.strip()));
                 }
                 if (status >= 400) {
                     throw CliException.failure(text.strip());

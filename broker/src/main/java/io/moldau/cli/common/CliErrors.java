@@ -46,7 +46,8 @@ public final class CliErrors {
             case UncheckedIOException io -> CliException.failure(messageOf(io.getCause()));
             case IllegalArgumentException invalid -> CliException.usage(messageOf(invalid));
             case Throwable other ->
-                    CliException.failure(other.getClass().getSimpleName() + ": " + messageOf(other));
+                    CliException.failure(
+                            other.getClass().getSimpleName() + ": " + messageOf(other));
         };
     }
 

@@ -20,7 +20,7 @@ import java.util.function.IntSupplier;
 /// control characters.
 ///
 /// @param rawOut standard output for records, which pass unchanged, and for Moldau's own escape
-///     sequences
+///   sequences
 /// @param terminal whether standard output is a terminal
 /// @param unread the number of unread bytes in the standard output pipe; 0 if it is not a pipe
 public record CliSession(

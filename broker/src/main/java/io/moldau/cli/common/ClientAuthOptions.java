@@ -16,7 +16,8 @@ final class ClientAuthOptions {
             paramLabel = "NAME",
             defaultValue = "${env:MOLDAU_USER}",
             description =
-                    "authenticate as this user (SCRAM-SHA-512); the password is prompted for or read from "
+                    "authenticate as this user (SCRAM-SHA-512); the password is prompted for or"
+                            + " read from "
                             + PASSWORD_FILE
                             + " or MOLDAU_USER_PASSWORD")
     private String user;
@@ -32,8 +33,7 @@ final class ClientAuthOptions {
             names = "--trust",
             paramLabel = "FILE",
             defaultValue = "${env:MOLDAU_TRUST}",
-            description =
-                    "use TLS and trust the certificates in this PEM file")
+            description = "use TLS and trust the certificates in this PEM file")
     private Path trustFile;
 
     /// Returns the client settings, which are empty if none of the options is set.

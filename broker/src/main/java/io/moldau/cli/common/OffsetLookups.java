@@ -41,7 +41,8 @@ public final class OffsetLookups {
             } else {
                 for (var number : selection.substring(colon + 1).split(",", -1)) {
                     partitions.add(
-                            new TopicPartition(selection.substring(0, colon), parsePartition(number)));
+                            new TopicPartition(
+                                    selection.substring(0, colon), parsePartition(number)));
                 }
             }
         }
@@ -57,8 +58,8 @@ public final class OffsetLookups {
     }
 
     /// Returns the log start offset of each partition. Deleted partitions are omitted.
-    public static Map<TopicPartition, Long> startOffsets(Admin admin, Collection<TopicPartition> partitions)
-            throws Exception {
+    public static Map<TopicPartition, Long> startOffsets(
+            Admin admin, Collection<TopicPartition> partitions) throws Exception {
         return listOffsets(admin, partitions, OffsetSpec.earliest());
     }
 
@@ -71,8 +72,8 @@ public final class OffsetLookups {
     }
 
     /// Returns the log end offset of each partition. Deleted partitions are omitted.
-    public static Map<TopicPartition, Long> endOffsets(Admin admin, Collection<TopicPartition> partitions)
-            throws Exception {
+    public static Map<TopicPartition, Long> endOffsets(
+            Admin admin, Collection<TopicPartition> partitions) throws Exception {
         return listOffsets(admin, partitions, OffsetSpec.latest());
     }
 
@@ -101,7 +102,8 @@ public final class OffsetLookups {
                         case OffsetTarget.Earliest _ -> start;
                         case OffsetTarget.Latest _ -> end;
                         case OffsetTarget.At(var offset) -> offset;
-                        case OffsetTarget.Shift(var delta) -> committedOrEnd(committed.get(partition), end) + delta;
+                        case OffsetTarget.Shift(var delta) ->
+                                committedOrEnd(committed.get(partition), end) + delta;
                         case OffsetTarget.Since _ -> {
                             long found = offsetsForTime.getOrDefault(partition, -1L);
                             yield found < 0 ? end : found;
@@ -113,8 +115,8 @@ public final class OffsetLookups {
     }
 
     /// Clamps each offset to the log start and end offsets. Deleted partitions are omitted.
-    public static SortedMap<TopicPartition, Long> clampToLog(Admin admin, Map<TopicPartition, Long> offsets)
-            throws Exception {
+    public static SortedMap<TopicPartition, Long> clampToLog(
+            Admin admin, Map<TopicPartition, Long> offsets) throws Exception {
         var starts = startOffsets(admin, offsets.keySet());
         var ends = endOffsets(admin, offsets.keySet());
         var clamped = new TreeMap<TopicPartition, Long>(BY_NAME);

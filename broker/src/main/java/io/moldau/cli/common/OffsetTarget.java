@@ -48,7 +48,8 @@ public sealed interface OffsetTarget {
                             .toEpochMilli();
         } catch (DateTimeParseException invalid) {
             throw CliException.usage(
-                    "%s is not a valid time; use epoch milliseconds or a timestamp such as 2026-01-31T12:00:00Z.".formatted(text));
+                    "%s is not a valid time; use epoch milliseconds or a timestamp such as 2026-01-31T12:00:00Z."
+                            .formatted(text));
         }
     }
 }

@@ -37,7 +37,8 @@ final class SaslSettingsCheck {
         if (settings.get("sasl.jaas.config") == null
                 && System.getProperty("java.security.auth.login.config") == null) {
             throw CliException.failure(
-                    "security.protocol requires SASL, but no credentials are set: use --user NAME or set sasl.jaas.config.");
+                    "security.protocol requires SASL, but no credentials are set: use --user NAME"
+                            + " or set sasl.jaas.config.");
         }
         var entries = JaasContext.loadClientContext(settings).configurationEntries();
         // Other login modules and callback handlers may provide any mechanism and credentials.

@@ -16,7 +16,8 @@ final class KafkaConfigsArgsTranslator {
         boolean deletes = args.has("--delete-config");
         if (deletes && args.has("--add-config")) {
             throw CliException.usage(
-                    "Use separate commands to set and to delete settings: moldau configs set, moldau configs delete");
+                    "Use separate commands to set and to delete settings: moldau configs set,"
+                            + " moldau configs delete");
         }
         if (isScramConfig("--add-config") || isScramConfig("--delete-config")) {
             throw CliException.usage(

@@ -173,7 +173,9 @@ final class KafkaConsoleConsumer {
     }
 
     private void consume(
-            Consumer<byte[], byte[]> consumer, boolean inGroup, @Nullable PrintedOffsetTracker progress)
+            Consumer<byte[], byte[]> consumer,
+            boolean inGroup,
+            @Nullable PrintedOffsetTracker progress)
             throws IOException {
         long limit = args.number("--max-messages").filter(max -> max >= 0).orElse(Long.MAX_VALUE);
         long idleNanosMax =
@@ -204,7 +206,9 @@ final class KafkaConsoleConsumer {
     }
 
     private void print(
-            ConsumerRecords<byte[], byte[]> records, long limit, @Nullable PrintedOffsetTracker progress)
+            ConsumerRecords<byte[], byte[]> records,
+            long limit,
+            @Nullable PrintedOffsetTracker progress)
             throws IOException {
         for (var record : records) {
             if (count < limit && !shutdown.isRequested()) {

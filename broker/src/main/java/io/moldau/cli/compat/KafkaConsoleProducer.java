@@ -90,7 +90,8 @@ final class KafkaConsoleProducer {
         if (failure.get() != null) {
             throw CliException.failure(
                     "Not all records were produced to %s: %s"
-                            .formatted(topic, CliErrors.toCliException(failure.get()).getMessage()));
+                            .formatted(
+                                    topic, CliErrors.toCliException(failure.get()).getMessage()));
         }
         return ExitStatus.OK;
     }

@@ -49,7 +49,8 @@ final class KafkaGroupOffsets {
         if (!args.has("--execute") && !args.has("--dry-run")) {
             session.err()
                     .println(
-                            "WARN: No action will be performed as the --execute option is missing.");
+                            "WARN: No action will be performed as the --execute option is"
+                                    + " missing.");
         }
         var resets = new ArrayList<Reset>();
         for (var group : groups.stream().sorted().toList()) {
@@ -97,7 +98,8 @@ final class KafkaGroupOffsets {
                             time.matches(".*T[\\d:]+:\\d\\d:[\\d.]+") ? time + "Z" : time));
         }
         throw CliException.usage(
-                "--reset-offsets needs one of --to-earliest, --to-latest, --to-current, --to-offset, --to-datetime, --by-duration and --shift-by.");
+                "--reset-offsets needs one of --to-earliest, --to-latest, --to-current,"
+                        + " --to-offset, --to-datetime, --by-duration and --shift-by.");
     }
 
     private GroupState state(String group) throws Exception {
@@ -174,7 +176,8 @@ final class KafkaGroupOffsets {
                         case GROUP_SUBSCRIBED_TO_TOPIC,
                                 TOPIC_AUTHORIZATION_FAILED,
                                 UNKNOWN_TOPIC_OR_PARTITION ->
-                                "Encountered some partition-level error, see the follow-up details.";
+                                "Encountered some partition-level error, see the follow-up"
+                                        + " details.";
                         default -> error.message();
                     });
         }

@@ -120,7 +120,8 @@ final class KafkaQuotaConfigs {
             alterCredentials(entities.getFirst().name(), additions, deletions);
         } else {
             throw CliException.usage(
-                    "SCRAM credentials are changed for one named user, and not together with quotas.");
+                    "SCRAM credentials are changed for one named user, and not together with"
+                            + " quotas.");
         }
     }
 

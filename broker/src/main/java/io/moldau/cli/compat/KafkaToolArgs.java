@@ -12,10 +12,9 @@ import org.jspecify.annotations.Nullable;
 /// The parsed arguments of one of Kafka's command-line tools, and their translation to a `moldau`
 /// command.
 ///
-/// `kafka-topics --create --topic orders --partitions 3` becomes
-/// `topics create orders --partitions 3`. The first argument is either the tool, with or without
-/// `.sh`, or a `moldau` command. [KafkaTool] runs the former; for the latter, [LegacyFlags] suggests
-/// the translation.
+/// `kafka-topics --create --topic orders --partitions 3` becomes `topics create orders --partitions
+/// 3`. The first argument is either the tool, with or without `.sh`, or a `moldau` command.
+/// [KafkaTool] runs the former; for the latter, [LegacyFlags] suggests the translation.
 public final class KafkaToolArgs {
     private static final Map<String, String> COMMANDS =
             Map.of(

@@ -49,7 +49,8 @@ final class KafkaTopics {
                     "--at-min-isr-partitions");
 
     private static final String COLLISION_WARNING =
-            "WARNING: Due to limitations in metric names, topics with a period ('.') or underscore ('_') could collide. To avoid issues it is best to use either, but not both.";
+            "WARNING: Due to limitations in metric names, topics with a period ('.') or underscore"
+                    + " ('_') could collide. To avoid issues it is best to use either, but not both.";
 
     private final TextOutput out;
     private final KafkaToolArgs args;
@@ -170,7 +171,8 @@ final class KafkaTopics {
     /// `--config` and `--delete-config` are accepted as they were by Kafka's tool before 3.0.
     private void alter() throws Exception {
         args.required("--topic");
-        var changes = AlterConfigOps.of(args.properties("--config"), args.values("--delete-config"));
+        var changes =
+                AlterConfigOps.of(args.properties("--config"), args.values("--delete-config"));
         if (changes.isEmpty()) {
             args.required("--partitions");
         }

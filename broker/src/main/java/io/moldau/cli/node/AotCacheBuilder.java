@@ -70,7 +70,10 @@ final class AotCacheBuilder {
         } catch (IOException e) {
             // With a read-only home directory, for example, the node works but starts without a
             // cache.
-            LOGGER.atDebug().addKeyValue("file", file).setCause(e).log("could not build the AOT cache");
+            LOGGER.atDebug()
+                    .addKeyValue("file", file)
+                    .setCause(e)
+                    .log("could not build the AOT cache");
         }
     }
 
@@ -79,7 +82,12 @@ final class AotCacheBuilder {
     /// @param brokerPid the id of the process whose exit cancels the build
     static Process build(String executable, Path file, long brokerPid) throws IOException {
         return new ProcessBuilder(
-                        "sh", "-c", BUILD_SCRIPT, executable, file.toString(), Long.toString(brokerPid))
+                        "sh",
+                        "-c",
+                        BUILD_SCRIPT,
+                        executable,
+                        file.toString(),
+                        Long.toString(brokerPid))
                 .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)

@@ -60,10 +60,7 @@ public final class DevCommand extends MoldauCommand {
             description = "client port of the first node (default: 9092)")
     private int port;
 
-    @Option(
-            names = "--override",
-            paramLabel = "KEY=VALUE",
-            description = "setting for all nodes")
+    @Option(names = "--override", paramLabel = "KEY=VALUE", description = "setting for all nodes")
     private final Map<String, String> overrides = new LinkedHashMap<>();
 
     private final List<DevNode> nodes = new ArrayList<>();
@@ -192,7 +189,8 @@ public final class DevCommand extends MoldauCommand {
                 nodes.stream()
                         .filter(node -> !node.isAlive())
                         .map(node ->
-                                "node %s exited with status %s".formatted(node.id(), node.exitStatus()))
+                                "node %s exited with status %s"
+                                        .formatted(node.id(), node.exitStatus()))
                         .collect(Collectors.joining(", "));
         return CliException.failure(
                 "%s; the others were stopped."
@@ -215,7 +213,8 @@ public final class DevCommand extends MoldauCommand {
                                                 Locale.ROOT,
                                                 "  %s nodes, ready after %.2f s",
                                                 count,
-                                                Duration.between(startTime, Instant.now()).toMillis()
+                                                Duration.between(startTime, Instant.now())
+                                                                .toMillis()
                                                         / 1000.0)));
         addLine(lines, "data", dataDirectory() + "/node-1 to node-" + count);
         addLine(lines, "clients", bootstrap);

@@ -60,7 +60,10 @@ final class DevNode {
                         .redirectInput(Path.of("/dev/null").toFile());
         builder.environment().putIfAbsent(HEAP_OPTIONS, SMALL_HEAP);
         builder.environment()
-                .merge(JVM_OPTIONS, DEFERRED_COMPILATION, (configured, defaults) -> defaults + " " + configured);
+                .merge(
+                        JVM_OPTIONS,
+                        DEFERRED_COMPILATION,
+                        (configured, defaults) -> defaults + " " + configured);
         // The readiness message must be logged at any configured log level.
         builder.environment()
                 .computeIfPresent(LOG_LEVEL, (_, levels) -> levels + ",io.moldau.cli=info");
@@ -99,7 +102,8 @@ final class DevNode {
                         ready |= line.contains(READY_MESSAGE);
                     });
         } catch (IOException | UncheckedIOException failure) {
-            output.accept("node %s | cannot read the output: %s".formatted(id, failure.getMessage()));
+            output.accept(
+                    "node %s | cannot read the output: %s".formatted(id, failure.getMessage()));
         }
     }
 

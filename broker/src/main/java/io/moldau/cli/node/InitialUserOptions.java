@@ -28,7 +28,8 @@ public final class InitialUserOptions {
             names = "--admin-user",
             paramLabel = "NAME",
             description = {
-                "admin user, created at the first start, that bypasses ACLs; the password is prompted for or read from",
+                "admin user, created at the first start, that bypasses ACLs; the password is"
+                        + " prompted for or read from",
                 PASSWORD_FILE + " or " + PASSWORD_VARIABLE
             })
     private String admin;
@@ -43,7 +44,8 @@ public final class InitialUserOptions {
             names = "--add-scram",
             paramLabel = "MECHANISM=[name=…,password=…]",
             description = {
-                "SCRAM user to create at the first start, as with kafka-storage.sh format; all users of this machine",
+                "SCRAM user to create at the first start, as with kafka-storage.sh format; all"
+                        + " users of this machine",
                 "can read the command line"
             })
     private final List<String> scram = new ArrayList<>();

@@ -70,7 +70,9 @@ final class SettingsOptions {
                         .or(() -> search(environment.getOrDefault(SEARCH, "")))
                         .map(SettingsOptions::read)
                         .orElseGet(() ->
-                                Map.of("log.dir", DefaultDataDirectory.resolve(environment).toString()));
+                                Map.of(
+                                        "log.dir",
+                                        DefaultDataDirectory.resolve(environment).toString()));
         return new SettingSources(file, environment, commandLine);
     }
 

@@ -25,7 +25,8 @@ import picocli.CommandLine.Option;
         name = "start",
         description = {
             "Start a node and run it until Ctrl-C or SIGTERM.",
-            "An empty data directory bootstraps a single-node cluster or, with --join, joins other nodes.",
+            "An empty data directory bootstraps a single-node cluster or, with --join, joins other"
+                    + " nodes.",
             "There is no format step."
         })
 public final class StartCommand extends MoldauCommand {

@@ -77,7 +77,9 @@ final class StartupBanner {
     private String membership() {
         var summary = node.clusterSummary();
         var joinAddress =
-                summary.address().map(address -> "other nodes join at " + address).orElse("closed to other nodes");
+                summary.address()
+                        .map(address -> "other nodes join at " + address)
+                        .orElse("closed to other nodes");
         return summary.nodeIds().size() == 1
                 ? "single node, " + joinAddress
                 : "nodes %s, this node is %s, %s"
@@ -105,7 +107,9 @@ final class StartupBanner {
 
     /// Returns the advertised address of each listener.
     private List<String> addresses() {
-        return node.listeners().stream().map(bound -> bound.name() + " " + advertisedAddress(bound)).toList();
+        return node.listeners().stream()
+                .map(bound -> bound.name() + " " + advertisedAddress(bound))
+                .toList();
     }
 
     private String advertisedAddress(BoundListener bound) {
@@ -127,7 +131,9 @@ final class StartupBanner {
         var topics = config.topicDefaults();
         var summary = DurabilitySummary.of(topics.flushMessages(), topics.flushMs());
         boolean byDefault = topics.flushMessages() == Long.MAX_VALUE;
-        return byDefault ? summary + "; log.flush.interval.messages=1 flushes before acknowledging" : summary;
+        return byDefault
+                ? summary + "; log.flush.interval.messages=1 flushes before acknowledging"
+                : summary;
     }
 
     private static String memory() {
@@ -143,7 +149,8 @@ final class StartupBanner {
                 .info()
                 .startInstant()
                 .map(start -> Duration.between(start, Instant.now()))
-                .map(elapsed -> String.format(Locale.ROOT, "after %.2f s", elapsed.toMillis() / 1000.0))
+                .map(elapsed ->
+                        String.format(Locale.ROOT, "after %.2f s", elapsed.toMillis() / 1000.0))
                 .orElse("now");
     }
 }

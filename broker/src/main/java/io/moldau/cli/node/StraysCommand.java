@@ -165,7 +165,8 @@ public final class StraysCommand extends CommandGroup {
     @Command(
             name = "replay",
             description = {
-                "Produce the records of a stray directory to a topic, with their keys, headers and timestamps.",
+                "Produce the records of a stray directory to a topic, with their keys, headers and"
+                        + " timestamps.",
                 "Aborted and open transactions are skipped. The directory is not changed."
             })
     static final class ReplayStray extends MoldauCommand {

@@ -94,7 +94,8 @@ public final class ConsumeCommand extends MoldauCommand {
     protected int run() throws Exception {
         if (group != null && (startPosition != null || !onlyPartitions.isEmpty())) {
             throw CliException.usage(
-                    "--group cannot be combined with --offset or --partition. To change the group's offsets, use: moldau groups reset-offsets");
+                    "--group cannot be combined with --offset or --partition. To change the group's"
+                            + " offsets, use: moldau groups reset-offsets");
         }
         if (format != null && outputFormat == AdminCommand.Format.JSON) {
             throw CliException.usage("Use either --record-format or --format json.");
@@ -187,7 +188,8 @@ public final class ConsumeCommand extends MoldauCommand {
             }
         }
         if (progress != null) {
-            progress.onCaughtUp(out.written()); // The check for the end offsets may have resolved a position.
+            progress.onCaughtUp(
+                    out.written()); // The check for the end offsets may have resolved a position.
         }
     }
 

@@ -47,13 +47,14 @@ public final class PrintedOffsetTracker implements ConsumerRebalanceListener {
         withheld.putIfAbsent(partitionOf(record), record.offset());
     }
 
-    /// Called when every fetched record has been printed or withheld, and the output has `outputEnd`
-    /// bytes.
+    /// Called when every fetched record has been printed or withheld, and the output has
+    /// `outputEnd` bytes.
     public void onCaughtUp(long outputEnd) {
         for (var partition : consumer.assignment()) {
             positionOf(partition)
                     .filter(position -> !position.equals(tracked.get(partition)))
-                    .ifPresent(position -> track(partition, new OffsetAndMetadata(position), outputEnd));
+                    .ifPresent(position ->
+                            track(partition, new OffsetAndMetadata(position), outputEnd));
         }
     }
 
@@ -90,7 +91,8 @@ public final class PrintedOffsetTracker implements ConsumerRebalanceListener {
             try {
                 consumer.commitSync(offsets);
             } catch (WakeupException wakeup) {
-                consumer.commitSync(offsets); // The wakeup happens only once, so the retry completes.
+                consumer.commitSync(
+                        offsets); // The wakeup happens only once, so the retry completes.
                 throw wakeup;
             }
             uncommitted.removeIf(printed -> printed.outputEnd <= bytes);

@@ -80,7 +80,8 @@ final class ClusterMetricsScraper implements AutoCloseable {
         slowestMs.accumulateAndGet(elapsedMs, Math::max);
         int respondingId = metrics.nodeId().orElse(node.id());
         if (respondingId != node.id()) { // Two nodes on one machine configure the same port.
-            throw CliException.failure("the admin endpoint %s belongs to node %s.".formatted(endpoint, respondingId));
+            throw CliException.failure(
+                    "the admin endpoint %s belongs to node %s.".formatted(endpoint, respondingId));
         }
         endpoints.put(node.id(), endpoint);
         return new NodeScrape(node.id(), address(node), true, metrics, null);

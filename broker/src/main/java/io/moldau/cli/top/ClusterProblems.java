@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// Lists the cluster's current problems, the most severe first. The thresholds are those of
-/// `moldau generate alerts`, but they apply immediately, without the alerts' `for` durations.
+/// Lists the cluster's current problems, the most severe first. The thresholds are those of `moldau
+/// generate alerts`, but they apply immediately, without the alerts' `for` durations.
 final class ClusterProblems {
     private static final double IDLE_MIN = 0.3;
     private static final double LIMIT_FRACTION = 0.8;
@@ -35,7 +35,8 @@ final class ClusterProblems {
     }
 
     private void checkCluster() {
-        checkPartitionCount(TopMetricNames.OFFLINE, "have no leader: they cannot be written or read");
+        checkPartitionCount(
+                TopMetricNames.OFFLINE, "have no leader: they cannot be written or read");
         var underMinIsr =
                 scrape.series(TopMetricNames.UNDER_MIN_ISR).entrySet().stream()
                         .filter(row -> row.getValue() > 0)
@@ -57,7 +58,8 @@ final class ClusterProblems {
             messages.add(
                     partitions == 1
                             ? "1 partition "
-                                    + description.replaceFirst("^have", "has")
+                                    + description
+                                            .replaceFirst("^have", "has")
                                             .replace("they can", "it can")
                             : partitions + " partitions " + description);
         }
@@ -82,8 +84,12 @@ final class ClusterProblems {
         }
         metrics.series(TopMetricNames.DISK_FREE)
                 .forEach((directory, free) -> {
-                    double min = metrics.series(TopMetricNames.DISK_FREE_MIN).getOrDefault(directory, 0.0);
-                    boolean full = metrics.series(TopMetricNames.DISK_FULL).getOrDefault(directory, 0.0) > 0;
+                    double min =
+                            metrics.series(TopMetricNames.DISK_FREE_MIN)
+                                    .getOrDefault(directory, 0.0);
+                    boolean full =
+                            metrics.series(TopMetricNames.DISK_FULL).getOrDefault(directory, 0.0)
+                                    > 0;
                     if (full || free < DISK_FREE_FACTOR * min) {
                         messages.add(
                                 "%s has %s left on %s%s"
@@ -102,7 +108,8 @@ final class ClusterProblems {
         if (metrics.value(TopMetricNames.IDLE) < IDLE_MIN) {
             messages.add(name + " is busy: the shard threads have little idle time");
         }
-        if (metrics.value(TopMetricNames.OPEN_FILES) > LIMIT_FRACTION * metrics.value(TopMetricNames.OPEN_FILES_MAX)
+        if (metrics.value(TopMetricNames.OPEN_FILES)
+                        > LIMIT_FRACTION * metrics.value(TopMetricNames.OPEN_FILES_MAX)
                 || metrics.sum(TopMetricNames.CONNECTIONS)
                         > LIMIT_FRACTION * metrics.value(TopMetricNames.CONNECTIONS_MAX)) {
             messages.add(name + " is close to its limit of open files or connections");
@@ -129,7 +136,8 @@ final class ClusterProblems {
                         long ms = Math.round(seconds.getMax()) * MS_PER_SECOND;
                         messages.add(
                                 "Group %s is %s behind"
-                                        .formatted(Table.printable(group), UnitFormat.duration(ms)));
+                                        .formatted(
+                                                Table.printable(group), UnitFormat.duration(ms)));
                     }
                 });
     }

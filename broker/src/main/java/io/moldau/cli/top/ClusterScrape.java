@@ -24,7 +24,10 @@ public record ClusterScrape(long atNanos, LocalTime time, List<NodeScrape> nodes
     /// is used.
     Map<Map<String, String>, Double> series(String name) {
         var merged = new HashMap<Map<String, String>, Double>();
-        allMetrics().forEach(metrics -> metrics.series(name).forEach((labels, v) -> merged.merge(labels, v, Math::max)));
+        allMetrics()
+                .forEach(metrics ->
+                        metrics.series(name)
+                                .forEach((labels, v) -> merged.merge(labels, v, Math::max)));
         return merged;
     }
 

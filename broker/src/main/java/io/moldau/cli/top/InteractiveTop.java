@@ -36,7 +36,8 @@ final class InteractiveTop {
     private TerminalSize size;
 
     /// @param first the snapshot to show until the next scrape
-    InteractiveTop(Terminal terminal, ClusterMetricsScraper scraper, long pauseMs, TopSnapshot first)
+    InteractiveTop(
+            Terminal terminal, ClusterMetricsScraper scraper, long pauseMs, TopSnapshot first)
             throws IOException, InterruptedException {
         this.terminal = terminal;
         this.scraper = scraper;

@@ -36,7 +36,7 @@ public record KeyPress(String name) {
     }
 
     /// @param input the bytes of one read, which distinguishes the escape key from an escape
-    ///     sequence
+    ///   sequence
     public static List<KeyPress> parse(byte[] input, int length) {
         var text = new String(input, 0, length, StandardCharsets.ISO_8859_1);
         var keys = new ArrayList<KeyPress>();

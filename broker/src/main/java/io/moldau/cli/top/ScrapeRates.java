@@ -21,7 +21,9 @@ record ScrapeRates(ClusterScrape earlier, ClusterScrape later) {
         return now.isEmpty() || before.isEmpty()
                 ? OptionalDouble.empty()
                 : OptionalDouble.of(
-                        increase(counter.applyAsDouble(before.get()), counter.applyAsDouble(now.get()))
+                        increase(
+                                        counter.applyAsDouble(before.get()),
+                                        counter.applyAsDouble(now.get()))
                                 / seconds());
     }
 

@@ -76,7 +76,9 @@ public final class ScrapedMetrics {
 
     /// Returns the id of the node that reported the metrics, or empty if it leads no partition.
     public OptionalInt nodeId() {
-        return series(TopMetricNames.LEADER).values().stream().mapToInt(Double::intValue).findFirst();
+        return series(TopMetricNames.LEADER).values().stream()
+                .mapToInt(Double::intValue)
+                .findFirst();
     }
 
     /// Returns the values of all series of a metric, by labels.

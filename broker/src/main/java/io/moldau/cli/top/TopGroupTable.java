@@ -11,8 +11,10 @@ import org.jspecify.annotations.Nullable;
 /// Builds the table of groups, and the table of the partitions that one group consumes.
 final class TopGroupTable {
     private static final TopColumn LAG_COLUMN = new TopColumn("lag", "LAG", ColumnUnit.COUNT);
-    private static final TopColumn AGE_COLUMN = new TopColumn("lagSeconds", "OLDEST", ColumnUnit.SECONDS);
-    private static final TopColumn RATE_COLUMN = new TopColumn("recordsPerSecond", "READS", ColumnUnit.PER_SECOND);
+    private static final TopColumn AGE_COLUMN =
+            new TopColumn("lagSeconds", "OLDEST", ColumnUnit.SECONDS);
+    private static final TopColumn RATE_COLUMN =
+            new TopColumn("recordsPerSecond", "READS", ColumnUnit.PER_SECOND);
     private static final List<TopColumn> COLUMNS =
             List.of(
                     new TopColumn("group", "GROUP", ColumnUnit.TEXT),
@@ -21,7 +23,11 @@ final class TopGroupTable {
                     AGE_COLUMN,
                     new TopColumn("members", "MEMBERS", ColumnUnit.COUNT));
     private static final List<TopColumn> DETAIL_COLUMNS =
-            List.of(new TopColumn("partition", "PARTITION", ColumnUnit.TEXT), RATE_COLUMN, LAG_COLUMN, AGE_COLUMN);
+            List.of(
+                    new TopColumn("partition", "PARTITION", ColumnUnit.TEXT),
+                    RATE_COLUMN,
+                    LAG_COLUMN,
+                    AGE_COLUMN);
     private static final int LAG_INDEX = 2;
 
     private TopGroupTable() {}
@@ -51,7 +57,8 @@ final class TopGroupTable {
                                 .mapToDouble(lag -> lag.perSecond() == null ? 0 : lag.perSecond())
                                 .sum()),
                 MetricRounding.toInteger(lags.stream().mapToDouble(TopPartitionLag::records).sum()),
-                MetricRounding.toTenths(lags.stream().mapToDouble(TopPartitionLag::seconds).max().orElse(0)),
+                MetricRounding.toTenths(
+                        lags.stream().mapToDouble(TopPartitionLag::seconds).max().orElse(0)),
                 MetricRounding.toInteger(members.getOrDefault(name, 0.0)));
     }
 

@@ -76,7 +76,9 @@ final class TopNodeTable {
     /// Returns the free space of the disk that has the least.
     private static @Nullable Object diskFree(ScrapedMetrics metrics) {
         OptionalDouble least =
-                metrics.series(TopMetricNames.DISK_FREE).values().stream().mapToDouble(v -> v).min();
+                metrics.series(TopMetricNames.DISK_FREE).values().stream()
+                        .mapToDouble(v -> v)
+                        .min();
         return least.isPresent() ? round(least.getAsDouble()) : null;
     }
 

@@ -20,7 +20,12 @@ record TopPartitionLag(
         rates.later()
                 .series(TopMetricNames.LAG)
                 .forEach((labels, records) ->
-                        lags.add(of(labels, records, seconds.get(labels), consumeRates.get(labels))));
+                        lags.add(
+                                of(
+                                        labels,
+                                        records,
+                                        seconds.get(labels),
+                                        consumeRates.get(labels))));
         return lags;
     }
 

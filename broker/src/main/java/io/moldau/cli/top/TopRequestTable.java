@@ -26,7 +26,8 @@ final class TopRequestTable {
         var histograms = new HashMap<String, TreeMap<Double, Double>>();
         rates.ofCounter(TopMetricNames.REQUEST_BUCKETS)
                 .forEach((labels, perSecond) ->
-                        histograms.computeIfAbsent(labels.get("request"), _ -> new TreeMap<>())
+                        histograms
+                                .computeIfAbsent(labels.get("request"), _ -> new TreeMap<>())
                                 .put(upperBound(labels), perSecond));
         var rows = new ArrayList<List<@Nullable Object>>();
         histograms.forEach((request, buckets) -> {

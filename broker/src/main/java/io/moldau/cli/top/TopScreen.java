@@ -44,7 +44,8 @@ public final class TopScreen {
 
     /// Renders all sections in full, for non-interactive output.
     public static String text(TopSnapshot snapshot) {
-        var screen = new TopScreen(snapshot, TopView.OVERVIEW, new TerminalSize(0, Integer.MAX_VALUE));
+        var screen =
+                new TopScreen(snapshot, TopView.OVERVIEW, new TerminalSize(0, Integer.MAX_VALUE));
         screen.addSummary(Integer.MAX_VALUE);
         for (var section : TopSection.values()) {
             screen.addSection(section, Integer.MAX_VALUE);
@@ -90,7 +91,9 @@ public final class TopScreen {
             int height = (size.rows() - 1 - lines.size()) / remainingSections--;
             if (height >= SECTION_ROWS_MIN) {
                 int rows = height - SECTION_ROWS_MIN + 1;
-                addSection(section, section == TopSection.REQUESTS ? Math.min(rows, REQUESTS_MAX) : rows);
+                addSection(
+                        section,
+                        section == TopSection.REQUESTS ? Math.min(rows, REQUESTS_MAX) : rows);
             }
         }
     }
@@ -118,10 +121,14 @@ public final class TopScreen {
                         Style.PLAIN));
         int height = Math.max(1, size.rows() - lines.size() - 2); // The header and the key help.
         int first =
-                Math.clamp((long) selected - height / 2, 0, Math.max(0, table.rows().size() - height));
+                Math.clamp(
+                        (long) selected - height / 2, 0, Math.max(0, table.rows().size() - height));
         var rows = TopTableRenderer.lines(table.slice(first, height), size.columns());
         for (int i = 0; i < rows.size(); i++) {
-            lines.add(i - 1 == selected - first ? rows.get(i).withStyle(Style.SELECTED) : rows.get(i));
+            lines.add(
+                    i - 1 == selected - first
+                            ? rows.get(i).withStyle(Style.SELECTED)
+                            : rows.get(i));
         }
     }
 

@@ -10,7 +10,11 @@ import org.jspecify.annotations.Nullable;
 /// A table of `moldau top`. The first column identifies the row.
 ///
 /// @param defaultSortColumn the index of the default sort column
-record TopTable(String title, List<TopColumn> columns, int defaultSortColumn, List<List<@Nullable Object>> rows) {
+record TopTable(
+        String title,
+        List<TopColumn> columns,
+        int defaultSortColumn,
+        List<List<@Nullable Object>> rows) {
     private static final Comparator<List<@Nullable Object>> BY_NAME =
             Comparator.comparing(row -> row.getFirst(), TopTable::compareNames);
 
@@ -44,7 +48,8 @@ record TopTable(String title, List<TopColumn> columns, int defaultSortColumn, Li
     /// Returns at most `count` rows, starting at `begin`.
     TopTable slice(int begin, int count) {
         int end = (int) Math.min(rows.size(), (long) begin + count);
-        return new TopTable(title, columns, defaultSortColumn, rows.subList(Math.min(begin, end), end));
+        return new TopTable(
+                title, columns, defaultSortColumn, rows.subList(Math.min(begin, end), end));
     }
 
     /// Returns one map per row, for JSON output.

@@ -39,7 +39,8 @@ final class TopTopicTable {
         var table = new TopTopicTable(rates, partitions);
         var names = new TreeSet<>(table.counts.keySet());
         names.addAll(table.partitions.keySet());
-        return new TopTable("Topics", COLUMNS, BYTES_IN_INDEX, names.stream().map(table::row).toList());
+        return new TopTable(
+                "Topics", COLUMNS, BYTES_IN_INDEX, names.stream().map(table::row).toList());
     }
 
     private static Map<String, Double> byTopic(Map<Map<String, String>, Double> rows) {

@@ -50,7 +50,8 @@ public record TopView(
     private TopView back() {
         return opened == null
                 ? OVERVIEW
-                : new TopView(section, null, opened, DEFAULT_ORDER, false); // Select the opened row.
+                : new TopView(
+                        section, null, opened, DEFAULT_ORDER, false); // Select the opened row.
     }
 
     private TopView sortedBy(int other) {

@@ -79,12 +79,14 @@ class BuiltInAuthorizerPropertyTest {
         }
         var allAcls = all;
 
-        var allowed = new BuiltInAuthorizer(() -> allAcls, _ -> false, allowIfNoAclFound).allows(request);
+        var allowed =
+                new BuiltInAuthorizer(() -> allAcls, _ -> false, allowIfNoAclFound).allows(request);
 
         assertThat(allowed).isEqualTo(allowsByFullScan(acls, request, allowIfNoAclFound));
     }
 
-    private static boolean allowsByFullScan(List<AclBinding> all, AuthorizationRequest request, boolean allowIfNoAclFound) {
+    private static boolean allowsByFullScan(
+            List<AclBinding> all, AuthorizationRequest request, boolean allowIfNoAclFound) {
         var names =
                 new ResourcePatternFilter(
                         request.resource().type(), request.resource().name(), PatternType.MATCH);
@@ -108,7 +110,9 @@ class BuiltInAuthorizerPropertyTest {
         return !denied
                 && matchingEntries.stream()
                         .filter(entry -> entry.permissionType() == AclPermissionType.ALLOW)
-                        .anyMatch(entry -> implyingOperations(request.operation()).contains(entry.operation()));
+                        .anyMatch(entry ->
+                                implyingOperations(request.operation())
+                                        .contains(entry.operation()));
     }
 
     /// Returns the operations that each imply `operation`.

@@ -34,7 +34,8 @@ class BuiltInAuthorizerTest {
         return acl;
     }
 
-    private static AuthorizationRequest request(String principal, AclOperation operation, String topic) {
+    private static AuthorizationRequest request(
+            String principal, AclOperation operation, String topic) {
         return new AuthorizationRequest(principal, "127.0.0.1", operation, Resource.topic(topic));
     }
 

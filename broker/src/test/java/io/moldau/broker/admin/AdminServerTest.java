@@ -201,7 +201,8 @@ class AdminServerTest {
         public List<DiskStats> disks() {
             return List.of(
                     new DiskStats("/a", true, DiskSpaceLevel.LOW, 500, 1_000, "The disk is full."),
-                    new DiskStats("/b", false, DiskSpaceLevel.ENOUGH, 0, 1_000, "The disk has failed."));
+                    new DiskStats(
+                            "/b", false, DiskSpaceLevel.ENOUGH, 0, 1_000, "The disk has failed."));
         }
 
         @Override
@@ -440,7 +441,8 @@ class AdminServerTest {
                         "kafka_log_logcleaner_cleaner_recopy_percent 60.0",
                         "kafka_log_logcleanermanager_max_dirty_percent 40.0",
                         "kafka_log_logcleanermanager_time_since_last_run_ms 7000.0",
-                        "kafka_log_logcleanermanager_uncleanable_partitions_count{logdirectory=\"/a\"} 1.0",
+                        "kafka_log_logcleanermanager_uncleanable_partitions_count{logdirectory=\"/a\"}"
+                                + " 1.0",
                         "kafka_log_logmanager_remaininglogstorecover{dir=\"/a\"} 3.0",
                         "moldau_log_scrub_bytes_total 9000.0",
                         "moldau_log_scrub_ended_seconds{directory=\"/a\"} 1.7952780635E9");
@@ -462,12 +464,18 @@ class AdminServerTest {
         // then
         assertThat(lines)
                 .contains(
-                        "kafka_consumergroup_current_offset{consumergroup=\"billing\",partition=\"0\",topic=\"orders\"} 5.0",
-                        "kafka_consumergroup_lag{consumergroup=\"billing\",partition=\"0\",topic=\"orders\"} 3.0",
-                        "kafka_consumergroup_lag_seconds{consumergroup=\"billing\",partition=\"0\",topic=\"orders\"} 1.5",
-                        "kafka_consumergroup_lag{consumergroup=\"billing\",partition=\"1\",topic=\"orders\"} 0.0",
-                        "kafka_consumergroup_lag_sum{consumergroup=\"billing\",topic=\"orders\"} 3.0",
-                        "kafka_consumergroup_current_offset_sum{consumergroup=\"billing\",topic=\"orders\"} 12.0",
+                        "kafka_consumergroup_current_offset{consumergroup=\"billing\",partition=\"0\",topic=\"orders\"}"
+                                + " 5.0",
+                        "kafka_consumergroup_lag{consumergroup=\"billing\",partition=\"0\",topic=\"orders\"}"
+                                + " 3.0",
+                        "kafka_consumergroup_lag_seconds{consumergroup=\"billing\",partition=\"0\",topic=\"orders\"}"
+                                + " 1.5",
+                        "kafka_consumergroup_lag{consumergroup=\"billing\",partition=\"1\",topic=\"orders\"}"
+                                + " 0.0",
+                        "kafka_consumergroup_lag_sum{consumergroup=\"billing\",topic=\"orders\"}"
+                                + " 3.0",
+                        "kafka_consumergroup_current_offset_sum{consumergroup=\"billing\",topic=\"orders\"}"
+                                + " 12.0",
                         "kafka_consumergroup_members{consumergroup=\"billing\"} 2.0");
     }
 
@@ -552,9 +560,11 @@ class AdminServerTest {
     @Test
     void listsARepeatedDenialOnceWithItsCount() throws Exception {
         var request =
-                new AuthorizationRequest("User:eve", "10.0.0.9", AclOperation.READ, Resource.topic("orders"));
+                new AuthorizationRequest(
+                        "User:eve", "10.0.0.9", AclOperation.READ, Resource.topic("orders"));
         for (int i = 0; i < 3; i++) {
-            node.denials.add(request, new AuthorizationResult.NoMatchingAllow(), ApiKeys.FETCH, "a\tb");
+            node.denials.add(
+                    request, new AuthorizationResult.NoMatchingAllow(), ApiKeys.FETCH, "a\tb");
         }
 
         assertThat(get("/denials").body().lines().skip(1))

@@ -10,9 +10,11 @@ class LocalOnlyCheckTest {
 
     @Test
     void treatsLoopbackAndTheServersOwnAddressAsLocal() {
-        assertThat(LocalOnlyCheck.isLocal(InetAddress.ofLiteral("127.0.0.1"), LOCAL_ADDRESS)).isTrue();
+        assertThat(LocalOnlyCheck.isLocal(InetAddress.ofLiteral("127.0.0.1"), LOCAL_ADDRESS))
+                .isTrue();
         assertThat(LocalOnlyCheck.isLocal(InetAddress.ofLiteral("::1"), LOCAL_ADDRESS)).isTrue();
         assertThat(LocalOnlyCheck.isLocal(LOCAL_ADDRESS, LOCAL_ADDRESS)).isTrue();
-        assertThat(LocalOnlyCheck.isLocal(InetAddress.ofLiteral("192.0.2.2"), LOCAL_ADDRESS)).isFalse();
+        assertThat(LocalOnlyCheck.isLocal(InetAddress.ofLiteral("192.0.2.2"), LOCAL_ADDRESS))
+                .isFalse();
     }
 }

@@ -65,7 +65,8 @@ class SafeToStopTest {
         assertThat(evaluate(1).isSafe()).isTrue();
         fence(3);
 
-        assertThat(evaluate(1).quorum()).isEqualTo("1 of 3 voters would remain, but 2 are required");
+        assertThat(evaluate(1).quorum())
+                .isEqualTo("1 of 3 voters would remain, but 2 are required");
         assertThat(evaluate(3).quorum()).as("node 3 is already fenced").isEmpty();
     }
 

@@ -53,7 +53,8 @@ public final class HandlerFixture {
     }
 
     public static CoordinatorTopic offsetsTopic(MetadataAccess metadata, int replicationFactor) {
-        var fixture = new HandlerFixture("offsets.topic.replication.factor", "" + replicationFactor);
+        var fixture =
+                new HandlerFixture("offsets.topic.replication.factor", "" + replicationFactor);
         return CoordinatorTopic.ofGroups(metadata, fixture::config, AdminPolicies.NONE);
     }
 
@@ -97,7 +98,8 @@ public final class HandlerFixture {
                 roundTrip(
                         request, ApiMessageType.fromApiKey(request.apiKey()).newRequest(), version);
         var errorResponse = handler.errorResponse(received, Errors.UNKNOWN_SERVER_ERROR, "broken");
-        roundTrip(errorResponse, ApiMessageType.fromApiKey(request.apiKey()).newResponse(), version);
+        roundTrip(
+                errorResponse, ApiMessageType.fromApiKey(request.apiKey()).newResponse(), version);
         return handler.handle(FakeConnection.context(handler.key(), version), received);
     }
 

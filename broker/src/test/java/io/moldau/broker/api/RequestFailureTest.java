@@ -29,14 +29,17 @@ class RequestFailureTest {
                         new RejectedExecutionException(),
                         new UncheckedIOException(new IOException("disk")));
 
-        assertThat(transientFailures.map(cause -> RequestFailure.of(apiKey, new CompletionException(cause))))
+        assertThat(
+                        transientFailures.map(
+                                cause -> RequestFailure.of(apiKey, new CompletionException(cause))))
                 .allMatch(failure -> failure.error().exception() instanceof RetriableException)
                 .allMatch(failure -> failure.message().endsWith("."));
     }
 
     @Test
     void kafkaExceptionsKeepTheirCodesAndMessages() {
-        var failure = RequestFailure.of(ApiKeys.PRODUCE, new RecordTooLargeException("5 bytes too many"));
+        var failure =
+                RequestFailure.of(ApiKeys.PRODUCE, new RecordTooLargeException("5 bytes too many"));
 
         assertThat(failure.error()).isEqualTo(Errors.MESSAGE_TOO_LARGE);
         assertThat(failure.message()).isEqualTo("5 bytes too many");

@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/// A connection without a socket. Scheduled tasks run only when the test calls [#runScheduledTasks()].
+/// A connection without a socket. Scheduled tasks run only when the test calls
+/// [#runScheduledTasks()].
 public final class TestConnection implements ClientConnection {
     private final List<Runnable> scheduled = new ArrayList<>();
     private final List<Runnable> closeListeners = new ArrayList<>();

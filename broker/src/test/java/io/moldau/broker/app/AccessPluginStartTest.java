@@ -34,14 +34,18 @@ class AccessPluginStartTest {
                         directory,
                         Map.of(
                                 "ClusterMetadataAuthorizer.java",
-                                "package org.apache.kafka.metadata.authorizer; public interface ClusterMetadataAuthorizer {}",
+                                "package org.apache.kafka.metadata.authorizer; public interface"
+                                        + " ClusterMetadataAuthorizer {}",
                                 "Derived.java",
-                                "package example; public class Derived extends ExampleAuthorizer implements"
-                                        + " org.apache.kafka.metadata.authorizer.ClusterMetadataAuthorizer {}"));
+                                "package example; public class Derived extends ExampleAuthorizer"
+                                        + " implements"
+                                        + " org.apache.kafka.metadata.authorizer.ClusterMetadataAuthorizer"
+                                        + " {}"));
     }
 
     private BrokerNode start(Map<String, String> settings) {
-        return BrokerNode.start(plugins.config(testDirectory.resolve("data"), settings), Clock.system());
+        return BrokerNode.start(
+                plugins.config(testDirectory.resolve("data"), settings), Clock.system());
     }
 
     @ParameterizedTest

@@ -56,7 +56,8 @@ class ClusterPlanTest {
                 COMBINED + " controller.quorum.voters=1@localhost:9093 | :9093 | ''",
                 COMBINED + " controller.quorum.bootstrap.servers=localhost:9093 | :9093 | ''",
                 COMBINED
-                        + " controller.quorum.bootstrap.servers=localhost:9193 | :9093 | localhost:9193",
+                        + " controller.quorum.bootstrap.servers=localhost:9193 | :9093 |"
+                        + " localhost:9193",
                 COMBINED + " controller.quorum.bootstrap.servers=h2:9093 | :9093 | h2:9093",
                 COMBINED + " controller.quorum.bootstrap.servers=[::1]:1,h:2 | :9093 | [::1]:1,h:2",
                 COMBINED
@@ -66,7 +67,8 @@ class ClusterPlanTest {
                 COMBINED + " | :9094 | ''",
                 BROKER + " controller.quorum.voters=1@localhost:9093 | :9704 | localhost:9093",
                 BROKER
-                        + " listeners=PLAINTEXT://:9704 controller.quorum.voters=1@h:1 | :9804 | h:1",
+                        + " listeners=PLAINTEXT://:9704 controller.quorum.voters=1@h:1 | :9804 |"
+                        + " h:1",
                 BROKER + THREE + " cluster.join=a | :9094 | a:9094",
                 ZOOKEEPER + " offsets.topic.replication.factor=1 | :9094 | ''",
                 ZOOKEEPER + " offsets.topic.replication.factor=3 cluster.join=a | :9094 | a:9094",
@@ -85,7 +87,8 @@ class ClusterPlanTest {
         var plan = fresh(COMBINED + " controller.quorum.voters=1@localhost:9093");
 
         assertThat(plan.config().cluster().listenRequired()).isFalse();
-        assertThat(plan.describe()).anyMatch(line -> line.startsWith("Bootstraps a single-node cluster"));
+        assertThat(plan.describe())
+                .anyMatch(line -> line.startsWith("Bootstraps a single-node cluster"));
     }
 
     @ParameterizedTest
@@ -167,14 +170,16 @@ class ClusterPlanTest {
         assertThat(fresh(BROKER + " controller.quorum.voters=1@h1:9093").describe())
                 .containsExactly(
                         "Role: broker only.",
-                        "Waits for the cluster at h1:9093 (controller.quorum.voters) and joins it; never bootstraps one.");
+                        "Waits for the cluster at h1:9093 (controller.quorum.voters) and joins it;"
+                                + " never bootstraps one.");
     }
 
     @Test
     void theInterBrokerListenerFollowsItsProtocolButTheAddressStays() {
         var config =
                 load(
-                        "listeners=PLAINTEXT://a:9092,SSL://b:9093 security.inter.broker.protocol=SSL");
+                        "listeners=PLAINTEXT://a:9092,SSL://b:9093"
+                                + " security.inter.broker.protocol=SSL");
 
         assertThat(config.interBrokerListener().name()).isEqualTo("SSL");
         assertThat(config.cluster().listen()).hasToString("a:9094");

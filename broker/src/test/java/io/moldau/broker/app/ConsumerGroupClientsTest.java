@@ -421,7 +421,8 @@ class ConsumerGroupClientsTest {
     private static Set<Errors> errors(BrokerNode broker, ApiMessage request, int version)
             throws IOException {
         try (var socket =
-                new Socket(InetAddress.getLoopbackAddress(), broker.listeners().getFirst().port())) {
+                new Socket(
+                        InetAddress.getLoopbackAddress(), broker.listeners().getFirst().port())) {
             send(socket, new SaslHandshakeRequestData().setMechanism("PLAIN"), (short) 1);
             send(
                     socket,

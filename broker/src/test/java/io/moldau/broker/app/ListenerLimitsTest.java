@@ -35,7 +35,8 @@ class ListenerLimitsTest {
     }
 
     @Test
-    void aListenerHasItsOwnConnectionLimitAndNetworkThreads(@TempDir Path directory) throws Exception {
+    void aListenerHasItsOwnConnectionLimitAndNetworkThreads(@TempDir Path directory)
+            throws Exception {
         var settings =
                 Map.of(
                         "listeners", "OPEN://127.0.0.1:0,EXT://127.0.0.1:0",
@@ -46,7 +47,9 @@ class ListenerLimitsTest {
                         "cluster.listen", "127.0.0.1:0",
                         "admin.listen", "none");
 
-        try (var node = BrokerNode.start(BrokerConfig.load(SettingSources.of(settings)), Clock.system());
+        try (var node =
+                        BrokerNode.start(
+                                BrokerConfig.load(SettingSources.of(settings)), Clock.system());
                 var first = request(node, 1)) {
             assertThat(responds(first, 30_000)).isTrue();
             try (var other = request(node, 0);

@@ -93,7 +93,8 @@ class QuotaEnforcementTest {
                 .get();
     }
 
-    private static void assertWithinQuota(String description, double used, double rate, long startNanos) {
+    private static void assertWithinQuota(
+            String description, double used, double rate, long startNanos) {
         double seconds = (System.nanoTime() - startNanos) / 1e9 + BURST_S;
         assertThat(used / seconds / rate).as(description).isLessThan(RATE_RATIO_MAX);
     }

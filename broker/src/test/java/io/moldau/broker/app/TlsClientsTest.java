@@ -60,7 +60,8 @@ class TlsClientsTest {
         settings.put("listener.name.mutual.ssl.keystore.type", "PKCS12");
         settings.put(
                 "listener.name.mutual.ssl.keystore.location", authority.pkcs12("node").toString());
-        settings.put("listener.name.mutual.ssl.keystore.password", TestCertificateAuthority.PASSWORD);
+        settings.put(
+                "listener.name.mutual.ssl.keystore.password", TestCertificateAuthority.PASSWORD);
         settings.put("listener.name.mutual.ssl.client.auth", "required");
         settings.put("listener.name.mutual.ssl.truststore.type", "PEM");
         settings.put(

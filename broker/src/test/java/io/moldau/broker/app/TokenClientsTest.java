@@ -88,7 +88,8 @@ class TokenClientsTest {
         return client(
                 "SCRAM-SHA-256",
                 (MODULES
-                                + "scram.ScramLoginModule required username=\"%s\" password=\"%s\" tokenauth=true;")
+                                + "scram.ScramLoginModule required username=\"%s\" password=\"%s\""
+                                + " tokenauth=true;")
                         .formatted(token.tokenInfo().tokenId(), token.hmacAsBase64String()));
     }
 

@@ -57,7 +57,8 @@ class BrokerConfigTest {
         assertThatThrownBy(() -> load("node.id=1", "broker.id=2"))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessage(
-                        "node.id=1 and broker.id=2 are the same setting and must be equal; remove one of them.");
+                        "node.id=1 and broker.id=2 are the same setting and must be equal; remove"
+                                + " one of them.");
     }
 
     @ParameterizedTest
@@ -118,7 +119,8 @@ class BrokerConfigTest {
         assertThat(changed.getInt("message.max.bytes")).isEqualTo(3000);
         assertThat(changed.topicDefaults().maxMessageBytes()).isEqualTo(3000);
         assertThat(changed.topicDefaults().retentionMs()).isEqualTo(5000);
-        assertThat(changed.withDynamicConfigs(Map.of(), Map.of()).getInt("message.max.bytes")).isEqualTo(1000);
+        assertThat(changed.withDynamicConfigs(Map.of(), Map.of()).getInt("message.max.bytes"))
+                .isEqualTo(1000);
     }
 
     @Test

@@ -21,7 +21,8 @@ class ClusterConfigTest {
     }
 
     private static ClusterConfig inContainer(String... keysAndValues) {
-        return BrokerConfig.load(new SettingSources(Map.of(), pairs(keysAndValues), Map.of())).cluster();
+        return BrokerConfig.load(new SettingSources(Map.of(), pairs(keysAndValues), Map.of()))
+                .cluster();
     }
 
     private static Map<String, String> pairs(String... keysAndValues) {
@@ -99,7 +100,8 @@ class ClusterConfigTest {
     void warnsAboutAMisspelledMoldauVariable() {
         var config =
                 BrokerConfig.load(
-                        new SettingSources(Map.of(), Map.of("MOLDAU_CLUSTER_LISTN", "x:1"), Map.of()));
+                        new SettingSources(
+                                Map.of(), Map.of("MOLDAU_CLUSTER_LISTN", "x:1"), Map.of()));
 
         assertThat(config.warnings()).singleElement().asString().contains("cluster.listen?");
     }
@@ -138,7 +140,8 @@ class ClusterConfigTest {
 
     @Test
     void acceptsADurationWithAUnit() {
-        var config = BrokerConfig.load(SettingSources.of(Map.of("quorum.voter.replace.after", "10m")));
+        var config =
+                BrokerConfig.load(SettingSources.of(Map.of("quorum.voter.replace.after", "10m")));
 
         assertThat(config.getLong("quorum.voter.replace.after.ms")).isEqualTo(600_000);
         assertThat(config.warnings()).isEmpty();
@@ -163,7 +166,8 @@ class ClusterConfigTest {
     }
 
     @Test
-    void theSecretComesFromASettingOrAFileAndIsNotPrinted(@TempDir Path directory) throws IOException {
+    void theSecretComesFromASettingOrAFileAndIsNotPrinted(@TempDir Path directory)
+            throws IOException {
         var file = Files.writeString(directory.resolve("secret"), "the river under the bridge\n");
 
         var fromFile = cluster("cluster.secret.file", file.toString()).secret().orElseThrow();

@@ -15,7 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ConfigChangeValidatorTest {
-    private final ConfigChangeValidator changes = new ConfigChangeValidator(BrokerConfig.load(SettingSources.none()));
+    private final ConfigChangeValidator changes =
+            new ConfigChangeValidator(BrokerConfig.load(SettingSources.none()));
 
     private static Operation operation(OpType op, String name, String value) {
         return new Operation(op, name, value);
@@ -83,7 +84,9 @@ class ConfigChangeValidatorTest {
                 "SET | min.cleanable.dirty.ratio | 2 | INVALID_CONFIG"
                         + " | Invalid value 2.0 for configuration min.cleanable.dirty.ratio: Value"
                         + " must be no more than 1",
-                "SET | remote.storage.enable | true | INVALID_CONFIG | Invalid value true for configuration remote.storage.enable: Value must be false: tiered storage is not supported",
+                "SET | remote.storage.enable | true | INVALID_CONFIG | Invalid value true for"
+                        + " configuration remote.storage.enable: Value must be false: tiered storage is"
+                        + " not supported",
                 "SET | leader.replication.throttled.replicas | 1 | INVALID_CONFIG"
                         + " | Invalid value [1] for configuration"
                         + " leader.replication.throttled.replicas: Value must be * or"
@@ -92,7 +95,8 @@ class ConfigChangeValidatorTest {
                 "SET | leader.replication.throttled.replicas | 0:1,1:2 | NONE | ",
                 "SET | message.downconversion.enable | true | INVALID_CONFIG"
                         + " | Unknown topic config name: message.downconversion.enable",
-                "APPEND | retention.ms | 5 | INVALID_CONFIG | APPEND is not allowed because retention.ms is not a list",
+                "APPEND | retention.ms | 5 | INVALID_CONFIG | APPEND is not allowed because"
+                        + " retention.ms is not a list",
                 "SET | retention.ms | | INVALID_REQUEST | retention.ms requires a value",
                 "DELETE | foo | | NONE | ",
             })
@@ -120,7 +124,8 @@ class ConfigChangeValidatorTest {
             })
     void listIsStoredWithoutWhiteSpaceAndDuplicates(String given, String stored) {
         // when
-        var change = changes.topic(Map.of(), List.of(operation(OpType.SET, "cleanup.policy", given)));
+        var change =
+                changes.topic(Map.of(), List.of(operation(OpType.SET, "cleanup.policy", given)));
 
         // then
         assertThat(change).isEqualTo(new Accepted(Map.of("cleanup.policy", stored)));
@@ -196,7 +201,8 @@ class ConfigChangeValidatorTest {
         var mechanisms = "listener.name.x.sasl.enabled.mechanisms";
 
         var change =
-                changes.broker(Map.of(), List.of(operation(OpType.APPEND, mechanisms, "SCRAM-SHA-512")));
+                changes.broker(
+                        Map.of(), List.of(operation(OpType.APPEND, mechanisms, "SCRAM-SHA-512")));
 
         assertThat(change).isEqualTo(new Accepted(Map.of(mechanisms, "GSSAPI,SCRAM-SHA-512")));
     }
@@ -206,7 +212,8 @@ class ConfigChangeValidatorTest {
         // when
         var change =
                 changes.broker(
-                        Map.of(), List.of(operation(OpType.APPEND, "log.cleanup.policy", "compact")));
+                        Map.of(),
+                        List.of(operation(OpType.APPEND, "log.cleanup.policy", "compact")));
 
         // then
         assertThat(change).isEqualTo(new Accepted(Map.of("log.cleanup.policy", "delete,compact")));

@@ -139,7 +139,8 @@ class ConfigProvidersTest {
 
     @Test
     void resolvesAPasswordInADynamicChange() {
-        var changed = load().withPerBrokerConfig(Map.of("ssl.key.password", "${vault:new:password}"));
+        var changed =
+                load().withPerBrokerConfig(Map.of("ssl.key.password", "${vault:new:password}"));
 
         assertThat(changed.findPassword("ssl.key.password")).contains("new!");
     }

@@ -30,8 +30,12 @@ class ConfigServiceTest {
 
     @BeforeEach
     void setUp() {
-        apply(RegisterNode.standalone(1, Uuid.randomUuid(), Uuid.randomUuid(), List.of(), null, -1));
-        apply(RegisterNode.standalone(2, Uuid.randomUuid(), Uuid.randomUuid(), List.of(), null, -1));
+        apply(
+                RegisterNode.standalone(
+                        1, Uuid.randomUuid(), Uuid.randomUuid(), List.of(), null, -1));
+        apply(
+                RegisterNode.standalone(
+                        2, Uuid.randomUuid(), Uuid.randomUuid(), List.of(), null, -1));
         apply(new CreateTopic("t", TOPIC_ID, 0, (short) 0, List.of(List.of(1)), Map.of(), 1));
         service.onTopicConfigChanged(notifications::add);
         service.onBrokerConfigChanged(config -> notifications.add("broker"));
@@ -97,7 +101,8 @@ class ConfigServiceTest {
         // given
         set(ConfigResource.Type.BROKER, "", "log.retention.ms", "6000");
         set(ConfigResource.Type.TOPIC, "t", "flush.ms", "3");
-        var restarted = new ConfigService(BrokerConfig.load(SettingSources.of(Map.of("node.id", "1"))));
+        var restarted =
+                new ConfigService(BrokerConfig.load(SettingSources.of(Map.of("node.id", "1"))));
 
         // when
         restarted.start(image);

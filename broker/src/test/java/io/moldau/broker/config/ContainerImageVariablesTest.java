@@ -159,7 +159,8 @@ class ContainerImageVariablesTest {
 
     @Property(tries = 200, seed = "31")
     void everyKafkaVariableIsReported(@ForAll("variables") String name, @ForAll boolean isEmpty) {
-        var sources = new SettingSources(Map.of(), Map.of(name, isEmpty ? "" : "tcp://x:1"), Map.of());
+        var sources =
+                new SettingSources(Map.of(), Map.of(name, isEmpty ? "" : "tcp://x:1"), Map.of());
 
         assertThat(sources.classify())
                 .anyMatch(line -> line.name().equals(name) || line.source().equals(name));

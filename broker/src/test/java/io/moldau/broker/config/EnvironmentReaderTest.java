@@ -60,7 +60,8 @@ class EnvironmentReaderTest {
     /// Kubernetes sets this variable in every pod of a namespace with a service called `kafka`.
     @Test
     void skipsThePortOfAKubernetesService() {
-        assertThat(EnvironmentReader.settings(Map.of("KAFKA_PORT", "tcp://10.0.0.1:9092"))).isEmpty();
+        assertThat(EnvironmentReader.settings(Map.of("KAFKA_PORT", "tcp://10.0.0.1:9092")))
+                .isEmpty();
     }
 
     @Test
@@ -71,7 +72,9 @@ class EnvironmentReaderTest {
 
     @Test
     void prefersTheMoreExplicitName() {
-        assertThat(EnvironmentReader.settings(Map.of("KAFKA_NODE_ID", "1", "KAFKA_CFG_NODE_ID", "2")))
+        assertThat(
+                        EnvironmentReader.settings(
+                                Map.of("KAFKA_NODE_ID", "1", "KAFKA_CFG_NODE_ID", "2")))
                 .containsExactly(Map.entry("node.id", "2"));
     }
 
@@ -79,7 +82,8 @@ class EnvironmentReaderTest {
     void rejectsTwoAdvertisedListenersThatWouldBindOnePort() {
         var environment = Map.of("KAFKA_ADVERTISED_LISTENERS", "A://inside:443,B://outside:443");
 
-        assertThatThrownBy(() -> BrokerConfig.load(new SettingSources(Map.of(), environment, Map.of())))
+        assertThatThrownBy(() ->
+                        BrokerConfig.load(new SettingSources(Map.of(), environment, Map.of())))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining("port 443 to both A and B");
     }
@@ -117,7 +121,8 @@ class EnvironmentReaderTest {
                 .ofMinSize(1)
                 .ofMaxSize(5)
                 .flatMap(words ->
-                        separator.list()
+                        separator
+                                .list()
                                 .ofSize(words.size() - 1)
                                 .map(separators -> {
                                     var name = new StringBuilder(words.getFirst());

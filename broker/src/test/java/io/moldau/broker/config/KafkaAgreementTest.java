@@ -223,7 +223,8 @@ class KafkaAgreementTest {
 
         // when
         var changed =
-                config.withDynamicConfigs(Map.of("log.retention.ms", "20"), Map.of("log.retention.ms", "10"));
+                config.withDynamicConfigs(
+                        Map.of("log.retention.ms", "20"), Map.of("log.retention.ms", "10"));
 
         // then
         assertThat(synonyms(config.describeTopic(Map.of()), "retention.ms"))

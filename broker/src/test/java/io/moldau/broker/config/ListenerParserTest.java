@@ -113,7 +113,8 @@ class ListenerParserTest {
                 "listeners=                                | There is no client listener",
                 "advertised.listeners=PLAINTEXT://0.0.0.0:1 | cannot connect to a wildcard address",
                 "advertised.listeners=OTHER://h:1          | OTHER, which is not in listeners",
-                "inter.broker.listener.name=OTHER          | listeners has no listener with that name",
+                "inter.broker.listener.name=OTHER          | listeners has no listener with that"
+                        + " name",
                 "listener.security.protocol.map=A:FTP      | has the invalid entry A:FTP",
                 "controller.listener.names=PLAINTEXT       | There is no client listener",
                 "security.inter.broker.protocol=TLS        | security.inter.broker.protocol",

@@ -90,7 +90,9 @@ class SettingClassifierTest {
     void rejectsTheSameSettingsAsADynamicChange(String key) {
         var changes = new ConfigChangeValidator(BrokerConfig.load(SettingSources.none()));
 
-        var change = changes.broker(Map.of(), List.of(new ConfigAlteration.Operation(OpType.SET, key, "x")));
+        var change =
+                changes.broker(
+                        Map.of(), List.of(new ConfigAlteration.Operation(OpType.SET, key, "x")));
 
         assertThat(change).isInstanceOf(ConfigAlteration.Rejected.class);
     }

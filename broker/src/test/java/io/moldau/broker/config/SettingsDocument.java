@@ -90,7 +90,9 @@ final class SettingsDocument {
         broker(
                 text,
                 "Compaction",
-                Stream.concat(CleanerSettings.CLEANER.stream(), CleanerSettings.TOPIC_DEFAULTS.stream())
+                Stream.concat(
+                                CleanerSettings.CLEANER.stream(),
+                                CleanerSettings.TOPIC_DEFAULTS.stream())
                         .toList());
         broker(text, "Groups, offsets and producers", GroupSettings.ALL);
         broker(text, "Transactions", TransactionSettings.ALL);
@@ -102,7 +104,9 @@ final class SettingsDocument {
 
     private static void broker(StringBuilder text, String title, List<Setting> settings) {
         text.append("\n## ").append(title).append("\n\n");
-        text.append("| Setting | Default | Valid values | Update mode | Description |\n|---|---|---|---|---|\n");
+        text.append(
+                "| Setting | Default | Valid values | Update mode | Description |\n"
+                        + "|---|---|---|---|---|\n");
         for (Setting setting : settings) {
             row(
                     text,
@@ -118,9 +122,12 @@ final class SettingsDocument {
     private static void topics(StringBuilder text) {
         text.append("\n## Topic settings\n\n");
         text.append(
-                "If a topic has no override, its value comes from the first broker setting in the last column");
+                "If a topic has no override, its value comes from the first broker setting in the"
+                        + " last column");
         text.append(" that is set.\n\n");
-        text.append("| Setting | Default | Valid values | Description | Broker settings |\n|---|---|---|---|---|\n");
+        text.append(
+                "| Setting | Default | Valid values | Description | Broker settings |\n"
+                        + "|---|---|---|---|---|\n");
         for (TopicSetting topic : SettingTable.topic()) {
             row(
                     text,
@@ -137,8 +144,11 @@ final class SettingsDocument {
     private static void ignored(StringBuilder text) {
         text.append("\n## Ignored settings\n\n");
         text.append(
-                "The node logs one warning for each of these that is set.\n\n| Settings | Warning |\n|---|---|\n");
-        UnsupportedKafkaSettings.ignoredByReason().forEach((reason, names) -> row(text, codes(names), reason));
+                "The node logs one warning for each of these that is set.\n\n"
+                        + "| Settings | Warning |\n"
+                        + "|---|---|\n");
+        UnsupportedKafkaSettings.ignoredByReason()
+                .forEach((reason, names) -> row(text, codes(names), reason));
         Map<String, Set<String>> obsolete =
                 Map.of("is obsolete and has no effect", UnrecognizedSettings.obsolete());
         obsolete.forEach((reason, names) -> row(text, codes(names), reason));

@@ -55,10 +55,11 @@ class SettingsFilesTest {
     void warnsOncePerKeyOfTheTutorialThatHasNoEffect() throws URISyntaxException {
         assertThat(load("tutorial-server.properties").warnings())
                 .containsExactly(
-                        "max.partition.fetch.bytes is a client setting and has no effect on a broker.",
+                        "max.partition.fetch.bytes is a client setting and has no effect on a"
+                                + " broker.",
                         "max.request.size is a client setting and has no effect on a broker.",
-                        "transaction.state.log.min.isr has no effect: offsets and transactions"
-                                + " are stored in the metadata quorum, on a majority of its voters.",
+                        "transaction.state.log.min.isr has no effect: offsets and transactions are"
+                                + " stored in the metadata quorum, on a majority of its voters.",
                         "zookeeper.connect is not needed: the metadata quorum is built in.",
                         "zookeeper.connection.timeout.ms is not needed: the metadata quorum is"
                                 + " built in.");
@@ -135,7 +136,8 @@ class SettingsFilesTest {
         // when
         var config =
                 BrokerConfig.load(
-                        SettingSources.of(Map.of("advertised.listeners", "PLAINTEXT://kafka1:19091")));
+                        SettingSources.of(
+                                Map.of("advertised.listeners", "PLAINTEXT://kafka1:19091")));
 
         // then
         assertThat(endpoints(config)).containsExactly("PLAINTEXT :9092 -> kafka1:19091");

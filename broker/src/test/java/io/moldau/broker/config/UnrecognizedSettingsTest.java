@@ -23,7 +23,8 @@ class UnrecognizedSettingsTest {
             value = {
                 "zookeeper.connect=z:2181/kafka | is not needed: the metadata quorum is built in.",
                 "acks=all                  | is a client setting and has no effect on a broker.",
-                "inter.broker.protocol.version=3.7 | is obsolete and has no effect: nodes negotiate the version automatically.",
+                "inter.broker.protocol.version=3.7 | is obsolete and has no effect: nodes negotiate"
+                        + " the version automatically.",
                 "port=9093                 | is obsolete and has no effect: set listeners instead.",
                 "num.partition=3           | did you mean num.partitions?",
                 "log.retention.horus=3     | did you mean log.retention.hours?",
@@ -61,7 +62,8 @@ class UnrecognizedSettingsTest {
     @Test
     void noNameIsInTwoTables() {
         var obsolete =
-                Stream.concat(UnrecognizedSettings.obsolete().stream(), Stream.of("zookeeper.connect"));
+                Stream.concat(
+                        UnrecognizedSettings.obsolete().stream(), Stream.of("zookeeper.connect"));
 
         assertThat(obsolete)
                 .noneMatch(name -> SettingTable.broker(name).isPresent())

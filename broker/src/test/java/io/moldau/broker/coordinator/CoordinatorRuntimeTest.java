@@ -25,8 +25,10 @@ final class CoordinatorRuntimeTest {
             new InMemoryMetadataStore().withNode(2).withOffsetsTopic(1, 2);
     private final CoordinatorOwnership ownership = CoordinatorOwnership.ofGroups(1, store);
     private final List<String> events = new ArrayList<>();
-    private final CoordinatorRuntime<Lease> runtime = new CoordinatorRuntime<>(new LeaseStateMachine(), ownership, executor, clock::wallMs);
-    private final CommandWriter<Lease> commandWriter = new CommandWriter<>(runtime, executor, store);
+    private final CoordinatorRuntime<Lease> runtime =
+            new CoordinatorRuntime<>(new LeaseStateMachine(), ownership, executor, clock::wallMs);
+    private final CommandWriter<Lease> commandWriter =
+            new CommandWriter<>(runtime, executor, store);
 
     CoordinatorRuntimeTest() {
         ownership.open();

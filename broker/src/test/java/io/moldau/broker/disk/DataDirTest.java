@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class DataDirTest {
-    private static final DiskSpaceThresholds THRESHOLDS = new DiskSpaceThresholds(1_000_000, 500_000, 1_250_000);
+    private static final DiskSpaceThresholds THRESHOLDS =
+            new DiskSpaceThresholds(1_000_000, 500_000, 1_250_000);
     private static final int RESERVE = 200_000;
 
     @TempDir Path root;
@@ -25,7 +26,12 @@ class DataDirTest {
 
     @BeforeEach
     void open() {
-        dir = DataDir.of(LogDirectory.open(root, disk, Clock.system(), 8), disk, THRESHOLDS, RESERVE);
+        dir =
+                DataDir.of(
+                        LogDirectory.open(root, disk, Clock.system(), 8),
+                        disk,
+                        THRESHOLDS,
+                        RESERVE);
     }
 
     @AfterEach

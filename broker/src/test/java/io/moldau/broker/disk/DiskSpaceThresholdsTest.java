@@ -26,7 +26,8 @@ class DiskSpaceThresholdsTest {
         assertThat(DiskSpaceThresholds.of(-1, 10 * GIB).low()).isEqualTo(GIB / 2);
         assertThat(DiskSpaceThresholds.of(-1, 1_000 * GIB))
                 .isEqualTo(new DiskSpaceThresholds(GIB, GIB / 2, GIB * 5 / 4));
-        assertThat(DiskSpaceThresholds.of(400, 1_000 * GIB)).isEqualTo(new DiskSpaceThresholds(400, 200, 500));
+        assertThat(DiskSpaceThresholds.of(400, 1_000 * GIB))
+                .isEqualTo(new DiskSpaceThresholds(400, 200, 500));
     }
 
     @Test
@@ -48,8 +49,10 @@ class DiskSpaceThresholdsTest {
 
     @Test
     void zeroThresholdIsNeverReached() {
-        assertThat(DiskSpaceThresholds.NONE.nextLevel(DiskSpaceLevel.ENOUGH, 0)).isEqualTo(DiskSpaceLevel.ENOUGH);
-        assertThat(DiskSpaceThresholds.of(0, GIB).nextLevel(DiskSpaceLevel.ENOUGH, 0)).isEqualTo(DiskSpaceLevel.ENOUGH);
+        assertThat(DiskSpaceThresholds.NONE.nextLevel(DiskSpaceLevel.ENOUGH, 0))
+                .isEqualTo(DiskSpaceLevel.ENOUGH);
+        assertThat(DiskSpaceThresholds.of(0, GIB).nextLevel(DiskSpaceLevel.ENOUGH, 0))
+                .isEqualTo(DiskSpaceLevel.ENOUGH);
     }
 
     /// Regardless of the history, the latest free space bounds the level in both directions.

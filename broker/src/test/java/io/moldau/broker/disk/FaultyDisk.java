@@ -42,8 +42,8 @@ public final class FaultyDisk implements Disk {
         observer.accept(new DiskCall(Thread.currentThread().getName(), method, path));
     }
 
-    /// Makes operations under `directory` fail with the given message. On files that are already open,
-    /// reads still succeed.
+    /// Makes operations under `directory` fail with the given message. On files that are already
+    /// open, reads still succeed.
     public void injectError(Path directory, String message) {
         faults.put(directory, message);
     }

@@ -86,7 +86,9 @@ class ReadReplicaSelectorTest {
     @Test
     void selectsTheLeaderUnlessASelectorIsConfigured() {
         assertThat(ReadReplicaSelector.forClassName("")).isSameAs(ReadReplicaSelector.LEADER);
-        assertThat(ReadReplicaSelector.forClassName("org.apache.kafka.common.replica.RackAwareReplicaSelector"))
+        assertThat(
+                        ReadReplicaSelector.forClassName(
+                                "org.apache.kafka.common.replica.RackAwareReplicaSelector"))
                 .isSameAs(ReadReplicaSelector.SAME_RACK);
     }
 }

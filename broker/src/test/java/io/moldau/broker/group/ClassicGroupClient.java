@@ -73,7 +73,9 @@ record ClassicGroupClient(GroupCoordinator groups, Clock clock, Uuid topicId) {
                                 joined.generation(),
                                 Optional.empty(),
                                 Optional.empty(),
-                                Map.of(joined.memberId(), ByteString.copyFromUtf8("all partitions"))));
+                                Map.of(
+                                        joined.memberId(),
+                                        ByteString.copyFromUtf8("all partitions"))));
     }
 
     CompletableFuture<HeartbeatResult> heartbeat(String group, JoinGroupResult joined) {
@@ -89,7 +91,10 @@ record ClassicGroupClient(GroupCoordinator groups, Clock clock, Uuid topicId) {
         return groups.handleClassicRequest(
                 group,
                 LeaveGroupResult.class,
-                caller -> new Leave(caller, List.of(new LeavingMember(memberId, Optional.empty(), ""))));
+                caller ->
+                        new Leave(
+                                caller,
+                                List.of(new LeavingMember(memberId, Optional.empty(), ""))));
     }
 
     CompletableFuture<Outcome> commit(

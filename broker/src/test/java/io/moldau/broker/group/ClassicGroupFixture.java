@@ -40,7 +40,8 @@ final class ClassicGroupFixture {
 
     /// Creates a group without an initial rebalance delay.
     static ClassicGroupFixture withoutInitialDelay() {
-        return new ClassicGroupFixture(GroupCoordinatorSettings.defaults().withInitialRebalanceDelayMs(0));
+        return new ClassicGroupFixture(
+                GroupCoordinatorSettings.defaults().withInitialRebalanceDelayMs(0));
     }
 
     /// Creates a consumer that subscribes to topic `t` and supports `range`.
@@ -299,7 +300,10 @@ final class ClassicGroupFixture {
             var caller = new RecordingCaller();
             step(
                     new GroupEvent.Leave(
-                            caller, List.of(new GroupEvent.LeavingMember(memberId, instance, leaveReason))));
+                            caller,
+                            List.of(
+                                    new GroupEvent.LeavingMember(
+                                            memberId, instance, leaveReason))));
             return caller.error();
         }
 

@@ -76,11 +76,13 @@ class ClassicGroupPropertyTest {
     /// assignments. After any sequence of steps, clients that keep retrying end up in a stable
     /// group.
     @Property(tries = 150)
-    void membersAgreeAndTheGroupBecomesStable(@ForAll("steps") List<Step> steps, @ForAll boolean delayed) {
+    void membersAgreeAndTheGroupBecomesStable(
+            @ForAll("steps") List<Step> steps, @ForAll boolean delayed) {
         var settings = GroupCoordinatorSettings.defaults();
         var model =
                 new Model(
-                        new ClassicGroupFixture(delayed ? settings : settings.withInitialRebalanceDelayMs(0)));
+                        new ClassicGroupFixture(
+                                delayed ? settings : settings.withInitialRebalanceDelayMs(0)));
 
         for (var step : steps) {
             model.apply(step);
@@ -158,10 +160,12 @@ class ClassicGroupPropertyTest {
                 var client = participant.client;
                 if (client.join != null && client.join.isPending()) {
                     client.join.onResponse(
-                            GroupResponse.JoinGroupResult.rejected(Errors.NOT_COORDINATOR, client.memberId));
+                            GroupResponse.JoinGroupResult.rejected(
+                                    Errors.NOT_COORDINATOR, client.memberId));
                 }
                 if (client.sync != null && client.sync.isPending()) {
-                    client.sync.onResponse(GroupResponse.SyncGroupResult.rejected(Errors.NOT_COORDINATOR));
+                    client.sync.onResponse(
+                            GroupResponse.SyncGroupResult.rejected(Errors.NOT_COORDINATOR));
                 }
             }
         }
@@ -170,7 +174,8 @@ class ClassicGroupPropertyTest {
             var client = participant.client;
             if (client.join == null) {
                 join(participant);
-            } else if (client.join.isPending() || (client.sync != null && client.sync.isPending())) {
+            } else if (client.join.isPending()
+                    || (client.sync != null && client.sync.isPending())) {
                 return; // A client has only one join or sync in flight.
             } else if (client.join.error() != Errors.NONE) {
                 afterRejection(participant, client.join.error());
@@ -251,7 +256,8 @@ class ClassicGroupPropertyTest {
                     // The assignment was made for this member, or for the same static member before
                     // its restart.
                     var assignment = participant.client.assignment();
-                    assertThat(assignment).startsWith("assignment of " + participant.client.name + "-");
+                    assertThat(assignment)
+                            .startsWith("assignment of " + participant.client.name + "-");
                 }
             }
         }
@@ -269,7 +275,10 @@ class ClassicGroupPropertyTest {
         /// Returns the requests that are still pending after that time.
         List<ClassicGroupFixture.RecordingCaller> pendingAfter(long ms) {
             fixture.advance(ms);
-            return requests.stream().filter(ClassicGroupFixture.RecordingCaller::isPending).filter(this::isCurrent).toList();
+            return requests.stream()
+                    .filter(ClassicGroupFixture.RecordingCaller::isPending)
+                    .filter(this::isCurrent)
+                    .toList();
         }
 
         private boolean isCurrent(ClassicGroupFixture.RecordingCaller request) {

@@ -76,7 +76,10 @@ class ClassicGroupTest {
             assertThat(a.joined().protocolName()).contains("range");
             assertThat(a.joined().members())
                     .containsExactly(
-                            new JoinedMember("a-1", Optional.empty(), ClassicGroupFixture.subscription("t")));
+                            new JoinedMember(
+                                    "a-1",
+                                    Optional.empty(),
+                                    ClassicGroupFixture.subscription("t")));
         }
 
         @Test
@@ -176,7 +179,9 @@ class ClassicGroupTest {
             // given
             var small =
                     new ClassicGroupFixture(
-                            GroupCoordinatorSettings.defaults().withInitialRebalanceDelayMs(0).withMaxSize(1));
+                            GroupCoordinatorSettings.defaults()
+                                    .withInitialRebalanceDelayMs(0)
+                                    .withMaxSize(1));
             var a = small.client("a");
             small.stable(a);
             var b = small.client("b");
@@ -238,7 +243,8 @@ class ClassicGroupTest {
         void determinesTheMetadataThatTheLeaderReceives() {
             // given
             var a = fixture.client("a").withProtocols("range", "sticky");
-            a.protocols.put("sticky", ClassicGroupFixture.subscription("t", "only in sticky metadata"));
+            a.protocols.put(
+                    "sticky", ClassicGroupFixture.subscription("t", "only in sticky metadata"));
             var b = fixture.client("b").withProtocols("sticky");
 
             // when
@@ -252,7 +258,8 @@ class ClassicGroupTest {
 
     @Nested
     class InitialDelay {
-        private final ClassicGroupFixture delayed = new ClassicGroupFixture(GroupCoordinatorSettings.defaults()); // 3 s
+        private final ClassicGroupFixture delayed =
+                new ClassicGroupFixture(GroupCoordinatorSettings.defaults()); // 3 s
 
         @Test
         void theFirstGenerationWaitsForMoreMembers() {
@@ -805,7 +812,8 @@ class ClassicGroupTest {
             // then
             assertThat(fixture.rebalances.getLast().reasons())
                     .extracting(RebalanceReason::text)
-                    .containsExactly("a-1 (client a /127.0.0.1) timed out: no heartbeat for 10000 ms");
+                    .containsExactly(
+                            "a-1 (client a /127.0.0.1) timed out: no heartbeat for 10000 ms");
         }
 
         @Test
@@ -1051,7 +1059,8 @@ class ClassicGroupTest {
         void inATransactionDoesNotWaitForTheAssignment() {
             // given
             var a = fixture.client("a").joins();
-            var commit = new CommitOffsets(fixture.group.groupId(), fixture.nowMs, -1, List.of(), -1);
+            var commit =
+                    new CommitOffsets(fixture.group.groupId(), fixture.nowMs, -1, List.of(), -1);
 
             // when
             var error =
@@ -1083,7 +1092,8 @@ class ClassicGroupTest {
         }
 
         private Errors commit(String memberId, int generation) {
-            return fixture.group.validateCommit(memberId, Optional.empty(), generation, fixture.nowMs);
+            return fixture.group.validateCommit(
+                    memberId, Optional.empty(), generation, fixture.nowMs);
         }
     }
 
@@ -1122,7 +1132,8 @@ class ClassicGroupTest {
         @Test
         void keepsOffsetsOfSubscribedTopics() {
             // given
-            fixture.stable(fixture.client("a").subscribedTo("t"), fixture.client("b").subscribedTo("u"));
+            fixture.stable(
+                    fixture.client("a").subscribedTo("t"), fixture.client("b").subscribedTo("u"));
 
             // then
             assertThat(fixture.group.validateOffsetDelete()).isEqualTo(Errors.NONE);

@@ -57,7 +57,8 @@ class ConsumerGroupsTest {
         shards.close();
     }
 
-    private static CompletableFuture<ConsumerHeartbeatResult> heartbeat(GroupCoordinator coordinator, String id, int epoch) {
+    private static CompletableFuture<ConsumerHeartbeatResult> heartbeat(
+            GroupCoordinator coordinator, String id, int epoch) {
         boolean isJoining = epoch == ConsumerHeartbeat.JOINING;
         return coordinator.heartbeat(
                 "orders",
@@ -106,7 +107,8 @@ class ConsumerGroupsTest {
         assertThatThrownBy(() -> resultOf(joined))
                 .hasCauseInstanceOf(CoordinatorNotAvailableException.class);
         store.release();
-        assertThat(resultOf(heartbeat(first, "anne", ConsumerHeartbeat.JOINING)).assignment()).contains(allPartitions());
+        assertThat(resultOf(heartbeat(first, "anne", ConsumerHeartbeat.JOINING)).assignment())
+                .contains(allPartitions());
     }
 
     @Test
@@ -119,7 +121,8 @@ class ConsumerGroupsTest {
                         List.of(ConfigChange.set("consumer.heartbeat.interval.ms", "7000")),
                         false));
 
-        assertThat(resultOf(heartbeat(first, "anne", epoch)).heartbeatIntervalMs()).isEqualTo(7_000);
+        assertThat(resultOf(heartbeat(first, "anne", epoch)).heartbeatIntervalMs())
+                .isEqualTo(7_000);
     }
 
     @Test
@@ -145,7 +148,8 @@ class ConsumerGroupsTest {
         store.release();
 
         // then
-        assertThatThrownBy(() -> resultOf(response)).hasCauseInstanceOf(NotCoordinatorException.class);
+        assertThatThrownBy(() -> resultOf(response))
+                .hasCauseInstanceOf(NotCoordinatorException.class);
     }
 
     /// Found by the simulation, seed 91138364: the new coordinator had assigned the partitions to
@@ -155,14 +159,19 @@ class ConsumerGroupsTest {
         // given
         resultOf(heartbeat(first, "anne", ConsumerHeartbeat.JOINING));
         store.hold();
-        var rejoined = heartbeat(first, "anne", ConsumerHeartbeat.JOINING); // The new coordinator removed it.
+        var rejoined =
+                heartbeat(
+                        first,
+                        "anne",
+                        ConsumerHeartbeat.JOINING); // The new coordinator removed it.
 
         // when
         store.fence(1);
         store.release();
 
         // then
-        assertThatThrownBy(() -> resultOf(rejoined)).hasCauseInstanceOf(NotCoordinatorException.class);
+        assertThatThrownBy(() -> resultOf(rejoined))
+                .hasCauseInstanceOf(NotCoordinatorException.class);
     }
 
     @Test
@@ -171,12 +180,15 @@ class ConsumerGroupsTest {
         var client = new ClassicGroupClient(first, Clock.system(), topicId);
         assertThat(resultOf(client.commit("orders", 5, 0, "anne", epoch)))
                 .isInstanceOf(Outcome.Accepted.class);
-        assertThat(resultOf(first.validateOffsetFetch("orders", "anne", epoch))).isEqualTo(Errors.NONE);
+        assertThat(resultOf(first.validateOffsetFetch("orders", "anne", epoch)))
+                .isEqualTo(Errors.NONE);
 
         resultOf(heartbeat(first, "anne", ConsumerHeartbeat.LEAVING));
         resultOf(heartbeat(first, "bert", ConsumerHeartbeat.JOINING));
 
-        assertThat(((Outcome.Rejected) resultOf(client.commit("orders", 1, 0, "anne", epoch))).error())
+        assertThat(
+                        ((Outcome.Rejected) resultOf(client.commit("orders", 1, 0, "anne", epoch)))
+                                .error())
                 .isEqualTo(Errors.UNKNOWN_MEMBER_ID);
         assertThat(resultOf(first.validateOffsetFetch("orders", "anne", epoch)))
                 .isEqualTo(Errors.UNKNOWN_MEMBER_ID);
@@ -189,7 +201,8 @@ class ConsumerGroupsTest {
         var classic = client.joinAndSync("orders");
         resultOf(client.leave("orders", classic.memberId()));
 
-        assertThat(resultOf(heartbeat(first, "anne", ConsumerHeartbeat.JOINING)).error()).isEqualTo(Errors.NONE);
+        assertThat(resultOf(heartbeat(first, "anne", ConsumerHeartbeat.JOINING)).error())
+                .isEqualTo(Errors.NONE);
         assertThat(resultOf(first.describe("orders")).orElseThrow().type()).isEqualTo("consumer");
         resultOf(heartbeat(first, "anne", ConsumerHeartbeat.LEAVING));
 
@@ -226,7 +239,9 @@ class ConsumerGroupsTest {
         // when
         store.release();
         var tooEarly = resultOf(heartbeat(first, "bert", ConsumerHeartbeat.JOINING));
-        await().until(() -> resultOf(heartbeat(first, "bert", ConsumerHeartbeat.JOINING)).error() == Errors.NONE);
+        await().until(() ->
+                resultOf(heartbeat(first, "bert", ConsumerHeartbeat.JOINING)).error()
+                        == Errors.NONE);
 
         // then
         assertThat(tooEarly.error()).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);

@@ -133,7 +133,9 @@ class CoordinatorFailoverTest {
         assertThat(resultOf(first.list())).isEmpty();
         assertThatThrownBy(() -> resultOf(first.delete("orders")))
                 .hasCauseInstanceOf(NotCoordinatorException.class);
-        assertThat(resultOf(second.list())).extracting(GroupView::groupId).containsExactly("orders");
+        assertThat(resultOf(second.list()))
+                .extracting(GroupView::groupId)
+                .containsExactly("orders");
     }
 
     /// The commit is in flight during the leader change. The member must retry it at the new
@@ -189,7 +191,8 @@ class CoordinatorFailoverTest {
         store.release();
 
         // then
-        assertThatThrownBy(() -> resultOf(heartbeat)).hasCauseInstanceOf(NotCoordinatorException.class);
+        assertThatThrownBy(() -> resultOf(heartbeat))
+                .hasCauseInstanceOf(NotCoordinatorException.class);
         assertThat(((Outcome.Rejected) resultOf(commit)).error()).isEqualTo(Errors.NOT_COORDINATOR);
     }
 

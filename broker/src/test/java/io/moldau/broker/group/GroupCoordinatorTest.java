@@ -450,7 +450,8 @@ class GroupCoordinatorTest {
         store.apply(new RaiseFeatureLevel("", ClusterImage.FEATURE_LEVEL));
         resultOf(commit("simple", 42, "", -1));
         var producer =
-                ((Outcome.ProducerEpochAssigned) store.apply(new InitProducerId("x", 60_000, null, 1)))
+                ((Outcome.ProducerEpochAssigned)
+                                store.apply(new InitProducerId("x", 60_000, null, 1)))
                         .producer();
         var pending = new CommitOffsets("simple", clock.wallMs(), -1, topics(43), -1);
         store.apply(new TxnOffsetCommit("x", producer, true, OffsetBlock.of(pending), 1));

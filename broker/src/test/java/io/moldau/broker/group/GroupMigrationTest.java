@@ -60,7 +60,9 @@ class GroupMigrationTest {
         var consumers =
                 new ConsumerGroupSettings(
                         45_000, 5_000, 0, Integer.MAX_VALUE, policy, Assignors.ALL);
-        return GroupCoordinatorSettings.defaults().withInitialRebalanceDelayMs(0).withConsumers(consumers);
+        return GroupCoordinatorSettings.defaults()
+                .withInitialRebalanceDelayMs(0)
+                .withConsumers(consumers);
     }
 
     @BeforeEach
@@ -91,7 +93,8 @@ class GroupMigrationTest {
         return heartbeat(id, epoch, "t", owned);
     }
 
-    private ConsumerHeartbeatResult heartbeat(String id, int epoch, String topic, Integer... owned) {
+    private ConsumerHeartbeatResult heartbeat(
+            String id, int epoch, String topic, Integer... owned) {
         var partitions =
                 List.of(owned).stream()
                         .map(number -> new PartitionId(topicId, number))
@@ -200,19 +203,23 @@ class GroupMigrationTest {
         }
 
         Errors heartbeats() {
-            return resultOf(groups.handleClassicRequest(
-                            "orders",
-                            HeartbeatResult.class,
-                            caller -> new GroupEvent.Heartbeat(caller, id, instance, generation)))
+            return resultOf(
+                            groups.handleClassicRequest(
+                                    "orders",
+                                    HeartbeatResult.class,
+                                    caller ->
+                                            new GroupEvent.Heartbeat(
+                                                    caller, id, instance, generation)))
                     .error();
         }
 
         Errors leaves() {
             var leaving = new GroupEvent.LeavingMember(id, instance, "");
-            return resultOf(groups.handleClassicRequest(
-                            "orders",
-                            LeaveGroupResult.class,
-                            caller -> new GroupEvent.Leave(caller, List.of(leaving))))
+            return resultOf(
+                            groups.handleClassicRequest(
+                                    "orders",
+                                    LeaveGroupResult.class,
+                                    caller -> new GroupEvent.Leave(caller, List.of(leaving))))
                     .members()
                     .getFirst()
                     .error();
@@ -248,7 +255,8 @@ class GroupMigrationTest {
 
         assertThat(joined.error()).isEqualTo(Errors.NONE);
         assertThat(joined.memberEpoch()).isGreaterThan(classic.generation);
-        assertThat(assignedPartitions(joined)).isEmpty(); // The classic member still owns all partitions.
+        assertThat(assignedPartitions(joined))
+                .isEmpty(); // The classic member still owns all partitions.
         assertThat(type()).isEqualTo("consumer");
         assertThat(store.image().group("orders")).isNull();
         assertThat(store.image().consumerGroup("orders").members())
@@ -303,7 +311,9 @@ class GroupMigrationTest {
         assertThat(kept).hasSize(2);
         assertThat(early).isEmpty();
         assertThat(heartbeatError).isEqualTo(Errors.REBALANCE_IN_PROGRESS);
-        assertThat(assignedPartitions(heartbeat("anne", epoch))).hasSize(2).doesNotContainAnyElementsOf(kept);
+        assertThat(assignedPartitions(heartbeat("anne", epoch)))
+                .hasSize(2)
+                .doesNotContainAnyElementsOf(kept);
     }
 
     @Test
@@ -542,6 +552,7 @@ class GroupMigrationTest {
         assertThat(type()).isEqualTo("consumer");
 
         setPolicy(MigrationPolicy.DISABLED);
-        assertThat(classicClient().joins().joined.error()).isEqualTo(Errors.INCONSISTENT_GROUP_PROTOCOL);
+        assertThat(classicClient().joins().joined.error())
+                .isEqualTo(Errors.INCONSISTENT_GROUP_PROTOCOL);
     }
 }

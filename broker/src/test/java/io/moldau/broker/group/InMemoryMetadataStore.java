@@ -195,8 +195,8 @@ public final class InMemoryMetadataStore implements MetadataStore {
     /// Fails the futures of the in-flight commands with an unknown outcome. The commands are still
     /// applied later.
     public synchronized void failInFlight() {
-        inFlight.forEach(
-                future -> future.completeExceptionally(new IllegalStateException("outcome unknown")));
+        inFlight.forEach(future ->
+                future.completeExceptionally(new IllegalStateException("outcome unknown")));
     }
 
     /// Like [#failInFlight()], but the commands are never applied.

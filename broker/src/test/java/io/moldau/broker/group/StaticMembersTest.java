@@ -145,7 +145,9 @@ class StaticMembersTest {
     void doNotRebalanceWhenOnlyUserDataChanges() {
         // given
         var a = fixture.staticClient("a");
-        a.protocols.put("range", ClassicGroupFixture.subscription(ByteString.copyFromUtf8("owned t-0"), "t"));
+        a.protocols.put(
+                "range",
+                ClassicGroupFixture.subscription(ByteString.copyFromUtf8("owned t-0"), "t"));
         fixture.stable(a);
         a.protocols.put("range", ClassicGroupFixture.subscription("t"));
 

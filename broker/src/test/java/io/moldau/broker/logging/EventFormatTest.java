@@ -17,7 +17,13 @@ class EventFormatTest {
 
     private static LogEvent event(String logger, String message, KeyValuePair... keyValues) {
         return new LogEvent(
-                TIME_MS, Level.WARN, logger, "shard-1", message, List.of(keyValues), Optional.empty());
+                TIME_MS,
+                Level.WARN,
+                logger,
+                "shard-1",
+                message,
+                List.of(keyValues),
+                Optional.empty());
     }
 
     private static String text(LogEvent event) {
@@ -57,9 +63,8 @@ class EventFormatTest {
         assertThat(json(event))
                 .isEqualTo(
                         "{\"time\":\"2026-11-21T09:30:00.123Z\",\"level\":\"WARN\","
-                                + "\"logger\":\"io.moldau.broker.net.SocketServer\","
-                                + "\"thread\":\"shard-1\",\"message\":\"connection \\\"closed\\\"\","
-                                + "\"port\":9092,\"_level\":\"x\",\"topic\":null}\n");
+                                + "\"logger\":\"io.moldau.broker.net.SocketServer\",\"thread\":\"shard-1\",\"message\":\"connection"
+                                + " \\\"closed\\\"\",\"port\":9092,\"_level\":\"x\",\"topic\":null}\n");
     }
 
     @Test
@@ -99,7 +104,8 @@ class EventFormatTest {
     }
 
     @Property(tries = 200)
-    void formatsTimestampsLikeTheJdk(@ForAll @LongRange(min = 0, max = 253402300799999L) long timeMs) {
+    void formatsTimestampsLikeTheJdk(
+            @ForAll @LongRange(min = 0, max = 253402300799999L) long timeMs) {
         var out = new StringBuilder();
 
         Timestamps.append(out, timeMs);

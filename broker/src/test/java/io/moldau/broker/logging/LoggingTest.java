@@ -141,7 +141,9 @@ class LoggingTest {
 
         // then
         assertThat(process.waitFor(10, TimeUnit.SECONDS)).isTrue();
-        assertThat(output).containsPattern("Z WARN +x.y.Z  number 7\n").doesNotContain("suppressed");
+        assertThat(output)
+                .containsPattern("Z WARN +x.y.Z  number 7\n")
+                .doesNotContain("suppressed");
     }
 
     static final class Program {

@@ -21,7 +21,9 @@ final class ConnectionHandlerTest {
             new ConnectionHandler(
                     ListenerSecurity.none("TEST"),
                     channel,
-                    new RequestDecoder(new RequestRouter(List.of(StubRequestHandler.immediate(ApiKeys.METADATA)))),
+                    new RequestDecoder(
+                            new RequestRouter(
+                                    List.of(StubRequestHandler.immediate(ApiKeys.METADATA)))),
                     budget,
                     NetConfig.of(List.of()));
 

@@ -48,7 +48,8 @@ final class ConnectionThrottleTest {
                             new RequestDecoder(
                                     new RequestRouter(
                                             List.of(
-                                                    new StubRequestHandler<>(ApiKeys.PRODUCE, (_, _) -> produced),
+                                                    new StubRequestHandler<>(
+                                                            ApiKeys.PRODUCE, (_, _) -> produced),
                                                     new StubRequestHandler<>(
                                                             ApiKeys.METADATA,
                                                             (context, _) -> work(context))))),

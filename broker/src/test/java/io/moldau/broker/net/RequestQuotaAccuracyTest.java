@@ -62,14 +62,17 @@ class RequestQuotaAccuracyTest {
         // given
         var router =
                 new RequestRouter(
-                        List.of(new StubRequestHandler<>(ApiKeys.METADATA, (context, _) -> serve(context))));
+                        List.of(
+                                new StubRequestHandler<>(
+                                        ApiKeys.METADATA, (context, _) -> serve(context))));
         var throttled = new ArrayList<Integer>(); // Indexes of the throttled requests.
 
         // when
         try (var server = SocketServer.bind(SocketServerFixture.loopback(), router, quotas());
                 var client = RawFrameClient.connect(server.listeners().getFirst().port())) {
             int responses = 0;
-            while (throttled.isEmpty() || throttled.getLast() - throttled.getFirst() < MEASURED_REQUESTS) {
+            while (throttled.isEmpty()
+                    || throttled.getLast() - throttled.getFirst() < MEASURED_REQUESTS) {
                 for (int i = 0; i < IN_FLIGHT; i++) {
                     client.send(Frames.metadata(i));
                 }

@@ -106,7 +106,8 @@ class SocketServerAuthenticationTest {
     private static SaslAuthenticateResponseData authenticate(
             RawFrameClient client, String user, String password) {
         client.send(handshake(1));
-        var handshakeResponse = Frames.parseResponse(new SaslHandshakeResponseData(), 1, client.receive().get());
+        var handshakeResponse =
+                Frames.parseResponse(new SaslHandshakeResponseData(), 1, client.receive().get());
         assertThat(handshakeResponse.errorCode()).isZero();
         var request = new SaslAuthenticateRequestData().setAuthBytes(token(user, password));
         client.send(Frames.frame(ApiKeys.SASL_AUTHENTICATE, 2, 2, request));
@@ -162,7 +163,8 @@ class SocketServerAuthenticationTest {
             // given
             var reauthenticated = fixture.client();
             var expired = fixture.client();
-            assertThat(authenticate(reauthenticated, "shop", "s").sessionLifetimeMs()).isEqualTo(SESSION_MS);
+            assertThat(authenticate(reauthenticated, "shop", "s").sessionLifetimeMs())
+                    .isEqualTo(SESSION_MS);
             authenticate(expired, "shop", "s");
 
             // when
@@ -218,13 +220,15 @@ class SocketServerAuthenticationTest {
     }
 
     @Test
-    void aDisconnectDuringTheTlsHandshakeReleasesTheConnectionPromptly(@TempDir Path directory) throws Exception {
+    void aDisconnectDuringTheTlsHandshakeReleasesTheConnectionPromptly(@TempDir Path directory)
+            throws Exception {
         // given
         var settings =
                 Map.of(
                         "listeners", "SSL://127.0.0.1:0",
                         "ssl.keystore.type", "PEM",
-                        "ssl.keystore.location", new TestCertificateAuthority(directory).pem("node").toString());
+                        "ssl.keystore.location",
+                                new TestCertificateAuthority(directory).pem("node").toString());
         var engine = SSLContext.getDefault().createSSLEngine();
         engine.setUseClientMode(true);
         var hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
@@ -244,7 +248,8 @@ class SocketServerAuthenticationTest {
         return TestCertificateAuthority.PASSWORD.toCharArray();
     }
 
-    private static SSLContext context(KeyStore keys, TestCertificateAuthority authority) throws Exception {
+    private static SSLContext context(KeyStore keys, TestCertificateAuthority authority)
+            throws Exception {
         var keyManagers = KeyManagerFactory.getInstance("PKIX");
         keyManagers.init(keys, password());
         var trusted = KeyStore.getInstance("PKCS12");

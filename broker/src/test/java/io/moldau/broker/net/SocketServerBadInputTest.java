@@ -135,7 +135,10 @@ final class SocketServerBadInputTest {
     void respondsToAnUnsupportedApiVersionsRequestWithVersionZero() {
         var versions =
                 new ApiVersionsHandler(
-                        List.of(StubRequestHandler.immediate(ApiKeys.METADATA)), BrokerFeatures::none, () -> "c", 1);
+                        List.of(StubRequestHandler.immediate(ApiKeys.METADATA)),
+                        BrokerFeatures::none,
+                        () -> "c",
+                        1);
         try (var broker = SocketServerFixture.start(versions)) {
             // given
             var client = broker.client();
@@ -143,7 +146,8 @@ final class SocketServerBadInputTest {
             // when
             client.send(header(18, 99, 0, 1, 2, 3));
             var response =
-                    Frames.parseResponse(new ApiVersionsResponseData(), 0, client.receive().orElseThrow());
+                    Frames.parseResponse(
+                            new ApiVersionsResponseData(), 0, client.receive().orElseThrow());
             client.send(Frames.frame(ApiKeys.API_VERSIONS, 0, 2, new ApiVersionsRequestData()));
 
             // then
@@ -208,7 +212,8 @@ final class SocketServerBadInputTest {
 
     @Test
     void rejectsMoreThanTenThousandTaggedFields() {
-        try (var broker = SocketServerFixture.start(StubRequestHandler.immediate(ApiKeys.METADATA))) {
+        try (var broker =
+                SocketServerFixture.start(StubRequestHandler.immediate(ApiKeys.METADATA))) {
             // given
             int tags = 10_001;
             var content = ByteBuffer.allocate(14 + 4 * tags);

@@ -136,7 +136,8 @@ class SocketServerDisconnectTest {
     void processesRequestsWaitingForMemoryAfterTheClientCloses() {
         int two = 2 * Frames.produce(0, 0, new byte[200]).length;
         try (var fixture =
-                SocketServerFixture.start(config -> config.withQueuedRequestBytesMax(two), produce())) {
+                SocketServerFixture.start(
+                        config -> config.withQueuedRequestBytesMax(two), produce())) {
             // when
             fixture.client().send(produceFrames(0)).close();
 

@@ -92,7 +92,9 @@ final class SocketServerFetchResponseTest {
 
             // when
             client.send(fetch(3));
-            var response = Frames.parseResponse(new FetchResponseData(), 12, client.receive().orElseThrow());
+            var response =
+                    Frames.parseResponse(
+                            new FetchResponseData(), 12, client.receive().orElseThrow());
 
             // then
             for (int i = 0; i < payloads.size(); i++) {
@@ -120,7 +122,9 @@ final class SocketServerFetchResponseTest {
 
             // when
             client.send(fetch(3));
-            var response = Frames.parseResponse(new FetchResponseData(), 12, client.receive().orElseThrow());
+            var response =
+                    Frames.parseResponse(
+                            new FetchResponseData(), 12, client.receive().orElseThrow());
 
             // then
             assertThat(recordsOf(response, 0)).isEqualTo(TempPayload.content(0, SMALL));

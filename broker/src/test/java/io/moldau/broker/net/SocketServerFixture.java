@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/// An [SocketServer] on a free loopback port, and its clients. Closing it asserts that every buffer was
-/// released.
+/// An [SocketServer] on a free loopback port, and its clients. Closing it asserts that every buffer
+/// was released.
 final class SocketServerFixture implements AutoCloseable {
     static {
         ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.PARANOID);
@@ -38,7 +38,8 @@ final class SocketServerFixture implements AutoCloseable {
 
     static SocketServerFixture startOn(boolean epoll, RequestHandler<?, ?>... handlers) {
         var router = new RequestRouter(List.of(handlers));
-        return new SocketServerFixture(SocketServer.bind(loopback(), router, ClientQuotas.none(), epoll));
+        return new SocketServerFixture(
+                SocketServer.bind(loopback(), router, ClientQuotas.none(), epoll));
     }
 
     static NetConfig loopback() {

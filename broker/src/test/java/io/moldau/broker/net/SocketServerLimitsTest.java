@@ -32,22 +32,24 @@ final class SocketServerLimitsTest {
     /// Counted down when any client disconnects.
     private final CountDownLatch disconnected = new CountDownLatch(1);
 
-    private final StubRequestHandler<ProduceRequestData, ProduceResponseData> deferredProduceHandler =
-            new StubRequestHandler<>(
-                    ApiKeys.PRODUCE,
-                    (context, _) -> {
-                        var future = new CompletableFuture<ProduceResponseData>();
-                        context.connection().onEnd(disconnected::countDown);
-                        produces.add(future);
-                        return future;
-                    });
+    private final StubRequestHandler<ProduceRequestData, ProduceResponseData>
+            deferredProduceHandler =
+                    new StubRequestHandler<>(
+                            ApiKeys.PRODUCE,
+                            (context, _) -> {
+                                var future = new CompletableFuture<ProduceResponseData>();
+                                context.connection().onEnd(disconnected::countDown);
+                                produces.add(future);
+                                return future;
+                            });
 
     @Test
     void requestMemoryStaysWithinTheBudget() throws InterruptedException {
         int requestBytes = 400_000;
         try (var broker =
                 SocketServerFixture.start(
-                        config -> config.withQueuedRequestBytesMax(1_000_000), deferredProduceHandler)) {
+                        config -> config.withQueuedRequestBytesMax(1_000_000),
+                        deferredProduceHandler)) {
             // given
             var clients = List.of(broker.client(), broker.client(), broker.client());
 
@@ -73,7 +75,8 @@ final class SocketServerLimitsTest {
     void acceptsARequestLargerThanTheBudgetWhenNoMemoryIsReserved() throws InterruptedException {
         try (var broker =
                 SocketServerFixture.start(
-                        config -> config.withQueuedRequestBytesMax(1_000), deferredProduceHandler)) {
+                        config -> config.withQueuedRequestBytesMax(1_000),
+                        deferredProduceHandler)) {
             // given
             var client = broker.client();
 
@@ -91,14 +94,16 @@ final class SocketServerLimitsTest {
     void reservesLittleMemoryForALengthPrefix() throws InterruptedException {
         try (var broker =
                 SocketServerFixture.start(
-                        config -> config.withQueuedRequestBytesMax(1_000_000), deferredProduceHandler)) {
+                        config -> config.withQueuedRequestBytesMax(1_000_000),
+                        deferredProduceHandler)) {
             // given
             var length = ByteBuffer.allocate(5).putInt(50_000_000).array();
             for (int i = 0; i < 10; i++) {
                 broker.client().send(length);
             }
             await().until(() ->
-                    broker.server.queuedRequestBytes() == 10L * FrameReader.INITIAL_BUFFER_BYTES_MAX);
+                    broker.server.queuedRequestBytes()
+                            == 10L * FrameReader.INITIAL_BUFFER_BYTES_MAX);
             var validClient = broker.client();
 
             // when
@@ -114,10 +119,14 @@ final class SocketServerLimitsTest {
     void lengthPrefixesCannotExceedTheBudget() {
         try (var broker =
                 SocketServerFixture.start(
-                        config -> config.withQueuedRequestBytesMax(1_000_000), deferredProduceHandler)) {
+                        config -> config.withQueuedRequestBytesMax(1_000_000),
+                        deferredProduceHandler)) {
             // given
             var length = ByteBuffer.allocate(5).putInt(600_000).array();
-            long fitting = 1_000_000 / FrameReader.INITIAL_BUFFER_BYTES_MAX * FrameReader.INITIAL_BUFFER_BYTES_MAX;
+            long fitting =
+                    1_000_000
+                            / FrameReader.INITIAL_BUFFER_BYTES_MAX
+                            * FrameReader.INITIAL_BUFFER_BYTES_MAX;
 
             // when
             for (int i = 0; i < 20; i++) {
@@ -136,7 +145,8 @@ final class SocketServerLimitsTest {
     void growingFramesDoNotDeadlock() throws InterruptedException {
         try (var broker =
                 SocketServerFixture.start(
-                        config -> config.withQueuedRequestBytesMax(1_000_000), deferredProduceHandler)) {
+                        config -> config.withQueuedRequestBytesMax(1_000_000),
+                        deferredProduceHandler)) {
             // given
             var clients = Stream.generate(broker::client).limit(4).toList();
             var frame = produce(1, 1, new byte[600_000]);
@@ -158,7 +168,8 @@ final class SocketServerLimitsTest {
 
     /// The shard may still be reading the records.
     @Test
-    void retainsTheRecordsOfAnInFlightProduceAfterTheClientDisconnects() throws InterruptedException {
+    void retainsTheRecordsOfAnInFlightProduceAfterTheClientDisconnects()
+            throws InterruptedException {
         try (var broker = SocketServerFixture.start(deferredProduceHandler)) {
             // given
             var client = broker.client();
@@ -181,7 +192,8 @@ final class SocketServerLimitsTest {
     void closesIdleConnectionsWithOrWithoutAPartialFrame() {
         try (var broker =
                 SocketServerFixture.start(
-                        config -> config.withIdleMsMax(100), StubRequestHandler.immediate(ApiKeys.METADATA))) {
+                        config -> config.withIdleMsMax(100),
+                        StubRequestHandler.immediate(ApiKeys.METADATA))) {
             // given
             var idle = broker.client();
             var incomplete = broker.client();
@@ -201,7 +213,8 @@ final class SocketServerLimitsTest {
         var metadataHandler =
                 new StubRequestHandler<MetadataRequestData, MetadataResponseData>(
                         ApiKeys.METADATA, (_, _) -> pending);
-        try (var broker = SocketServerFixture.start(config -> config.withIdleMsMax(50), metadataHandler)) {
+        try (var broker =
+                SocketServerFixture.start(config -> config.withIdleMsMax(50), metadataHandler)) {
             // given
             var client = broker.client();
             client.send(metadata(1));

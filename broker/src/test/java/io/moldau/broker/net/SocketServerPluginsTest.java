@@ -246,7 +246,8 @@ class SocketServerPluginsTest {
     private void assertRejected(RawFrameClient client, String protocol) {
         if (protocol.startsWith("SASL")) {
             var response =
-                    Frames.parseResponse(new SaslAuthenticateResponseData(), 2, client.receive().get());
+                    Frames.parseResponse(
+                            new SaslAuthenticateResponseData(), 2, client.receive().get());
             assertThat(response.errorCode()).isEqualTo(Errors.SASL_AUTHENTICATION_FAILED.code());
         }
         assertThat(client.isClosedByBroker()).isTrue();
@@ -297,7 +298,8 @@ class SocketServerPluginsTest {
     }
 
     @Test
-    void aCertificateThatNoMappingRuleMatchesGrantsNoAccess(@TempDir Path directory) throws Exception {
+    void aCertificateThatNoMappingRuleMatchesGrantsNoAccess(@TempDir Path directory)
+            throws Exception {
         var authority = new TestCertificateAuthority(directory);
         var clientFactory = new DefaultSslEngineFactory();
         clientFactory.configure(
@@ -318,7 +320,8 @@ class SocketServerPluginsTest {
 
         try (var fixture = start("SSL", settings);
                 var client =
-                        RawFrameClient.connectWith(clientFactory.sslContext().getSocketFactory(), fixture.port())) {
+                        RawFrameClient.connectWith(
+                                clientFactory.sslContext().getSocketFactory(), fixture.port())) {
             assertRejected(client.send(Frames.metadata(3)), "SSL");
         }
     }
@@ -347,8 +350,7 @@ class SocketServerPluginsTest {
     @ParameterizedTest
     @CsvSource({"BLOCK, true", "BLOCK, false", "THROW, false"})
     void unencryptedRequestsAreNotServedWhileThereIsNoEngine(Fault injected, boolean halfClose) {
-        try (var fixture =
-                start("SSL", Map.of(FACTORY, Factory.class.getName(), TIMEOUT, "300"))) {
+        try (var fixture = start("SSL", Map.of(FACTORY, Factory.class.getName(), TIMEOUT, "300"))) {
             fault = injected;
             try (var client = connect(fixture, "PLAINTEXT")) {
                 assertRejected(halfClose ? client.shutdownOutput() : client, "PLAINTEXT");

@@ -35,11 +35,13 @@ final class SocketServerTest {
     private final BlockingQueue<CompletableFuture<MetadataResponseData>> metadataRequests =
             new LinkedBlockingQueue<>();
 
-    private final StubRequestHandler<ProduceRequestData, ProduceResponseData> deferredProduceHandler =
-            new StubRequestHandler<>(ApiKeys.PRODUCE, (_, _) -> queued(produces));
+    private final StubRequestHandler<ProduceRequestData, ProduceResponseData>
+            deferredProduceHandler =
+                    new StubRequestHandler<>(ApiKeys.PRODUCE, (_, _) -> queued(produces));
 
-    private final StubRequestHandler<MetadataRequestData, MetadataResponseData> deferredMetadataHandler =
-            new StubRequestHandler<>(ApiKeys.METADATA, (_, _) -> queued(metadataRequests));
+    private final StubRequestHandler<MetadataRequestData, MetadataResponseData>
+            deferredMetadataHandler =
+                    new StubRequestHandler<>(ApiKeys.METADATA, (_, _) -> queued(metadataRequests));
 
     private static <T> CompletableFuture<T> queued(BlockingQueue<CompletableFuture<T>> queue) {
         var future = new CompletableFuture<T>();
@@ -76,7 +78,8 @@ final class SocketServerTest {
 
     @Test
     void startsARequestWithAnotherApiKeyOnlyAfterEarlierResponses() throws InterruptedException {
-        try (var broker = SocketServerFixture.start(deferredProduceHandler, deferredMetadataHandler)) {
+        try (var broker =
+                SocketServerFixture.start(deferredProduceHandler, deferredMetadataHandler)) {
             // given
             var client = broker.client();
             client.send(produce(1, 1, new byte[10]), metadata(2), produce(3, 1, new byte[10]));
@@ -126,7 +129,8 @@ final class SocketServerTest {
 
     @Test
     void readsAFrameThatArrivesByteByByte() {
-        try (var broker = SocketServerFixture.start(StubRequestHandler.immediate(ApiKeys.METADATA))) {
+        try (var broker =
+                SocketServerFixture.start(StubRequestHandler.immediate(ApiKeys.METADATA))) {
             // given
             var client = broker.client();
 
@@ -175,7 +179,9 @@ final class SocketServerTest {
         var produce =
                 new StubRequestHandler<ProduceRequestData, ProduceResponseData>(
                         ApiKeys.PRODUCE, (_, _) -> CompletableFuture.completedFuture(null));
-        try (var broker = SocketServerFixture.start(produce, StubRequestHandler.immediate(ApiKeys.METADATA))) {
+        try (var broker =
+                SocketServerFixture.start(
+                        produce, StubRequestHandler.immediate(ApiKeys.METADATA))) {
             // given
             var client = broker.client();
 
@@ -196,7 +202,9 @@ final class SocketServerTest {
                         (_, _) ->
                                 CompletableFuture.failedFuture(
                                         Errors.NOT_LEADER_OR_FOLLOWER.exception()));
-        try (var broker = SocketServerFixture.start(produce, StubRequestHandler.immediate(ApiKeys.METADATA))) {
+        try (var broker =
+                SocketServerFixture.start(
+                        produce, StubRequestHandler.immediate(ApiKeys.METADATA))) {
             // given
             var client = broker.client();
 
@@ -224,7 +232,8 @@ final class SocketServerTest {
                     Frames.frame(
                             ApiKeys.METADATA, 13, 1, new MetadataRequestData().setTopics(null)));
             var response =
-                    Frames.parseResponse(new MetadataResponseData(), 13, client.receive().orElseThrow());
+                    Frames.parseResponse(
+                            new MetadataResponseData(), 13, client.receive().orElseThrow());
 
             // then
             assertThat(response.errorCode()).isEqualTo(Errors.NOT_CONTROLLER.code());
@@ -311,7 +320,8 @@ final class SocketServerTest {
 
     @Test
     void aBindFailureNamesTheProcessThatUsesThePort() {
-        try (var broker = SocketServerFixture.start(StubRequestHandler.immediate(ApiKeys.METADATA))) {
+        try (var broker =
+                SocketServerFixture.start(StubRequestHandler.immediate(ApiKeys.METADATA))) {
             // given
             var taken = new ListenerConfig("INSIDE", "127.0.0.1", broker.port());
 
@@ -345,7 +355,8 @@ final class SocketServerTest {
                                 new ListenerConfig("INSIDE", "127.0.0.1", 0),
                                 new ListenerConfig("OUTSIDE", "", 0)));
         try (var server =
-                SocketServer.bind(config, new RequestRouter(List.of(metadataHandler)), ClientQuotas.none())) {
+                SocketServer.bind(
+                        config, new RequestRouter(List.of(metadataHandler)), ClientQuotas.none())) {
             // when
             for (var listener : server.listeners()) {
                 try (var client = RawFrameClient.connect(listener.port())) {

@@ -21,7 +21,9 @@ final class AppendResponses {
 
     /// Returns the error of the response, or [Errors#NONE] if the append succeeded.
     static Errors errorOf(CompletableFuture<AppendResult> response) {
-        return of(response) instanceof AppendResult.Rejected rejected ? rejected.error() : Errors.NONE;
+        return of(response) instanceof AppendResult.Rejected rejected
+                ? rejected.error()
+                : Errors.NONE;
     }
 
     static void eventually(ThrowingRunnable assertion) {

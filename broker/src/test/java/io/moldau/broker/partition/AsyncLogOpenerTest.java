@@ -34,7 +34,9 @@ class AsyncLogOpenerTest {
     }
 
     private List<DiskCall> operationsOnShardThreads(int node) {
-        return diskOperations.stream().filter(operation -> operation.thread().startsWith("node-" + node)).toList();
+        return diskOperations.stream()
+                .filter(operation -> operation.thread().startsWith("node-" + node))
+                .toList();
     }
 
     @Test
@@ -49,7 +51,8 @@ class AsyncLogOpenerTest {
         // then
         var directory = cluster.directoryOf(1).resolve(ReplicationTestCluster.TOPIC + "-0");
         eventually(() -> assertThat(directory.resolve("partition.metadata")).exists());
-        eventually(() -> assertThat(cluster.node(1).<Long>onShard(Partition::logStartOffset)).isZero());
+        eventually(() ->
+                assertThat(cluster.node(1).<Long>onShard(Partition::logStartOffset)).isZero());
         assertThat(operationsOnShardThreads(1)).isEmpty();
     }
 
@@ -69,6 +72,8 @@ class AsyncLogOpenerTest {
 
         // then
         eventually(() -> assertThat(cluster.metadata().isr()).containsExactly(1, 2));
-        assertThat(operationsOnShardThreads(2)).filteredOn(operation -> operation.method().equals("list")).isEmpty();
+        assertThat(operationsOnShardThreads(2))
+                .filteredOn(operation -> operation.method().equals("list"))
+                .isEmpty();
     }
 }

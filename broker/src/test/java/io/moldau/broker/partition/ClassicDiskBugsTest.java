@@ -27,7 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Reproduces, with real logs, known bugs of other systems in which disks and leaders failed
 /// together: classic bugs 12, 17 and 18 in `docs/reliability.md`.
 class ClassicDiskBugsTest {
-    private static final String SEGMENT = ReplicationTestCluster.TOPIC + "-0/00000000000000000000.log";
+    private static final String SEGMENT =
+            ReplicationTestCluster.TOPIC + "-0/00000000000000000000.log";
     private static final long PRODUCER = 77;
 
     @TempDir Path root;
@@ -47,7 +48,8 @@ class ClassicDiskBugsTest {
         assertThat(AppendResponses.of(response)).isInstanceOf(Appended.class);
     }
 
-    private static AppendResult send(ReplicationTestCluster.Node leader, int sequence, int records) {
+    private static AppendResult send(
+            ReplicationTestCluster.Node leader, int sequence, int records) {
         var batch = TestBatches.batch().producer(PRODUCER, 0, sequence).records(records).build();
         return AppendResponses.of(leader.produce(true, 10_000, batch));
     }
@@ -178,7 +180,8 @@ class ClassicDiskBugsTest {
         awaitIsr(1, 2, 3);
         assertThat(cluster.metadata().leader()).isEqualTo(1);
         assertThat(corruptNode.values()).isEqualTo(values);
-        assertThat(cluster.diskImageOf(3).bytes(SEGMENT)).isEqualTo(cluster.diskImageOf(1).bytes(SEGMENT));
+        assertThat(cluster.diskImageOf(3).bytes(SEGMENT))
+                .isEqualTo(cluster.diskImageOf(1).bytes(SEGMENT));
         assertThat(first.values()).isEqualTo(values);
     }
 
@@ -234,7 +237,8 @@ class ClassicDiskBugsTest {
 
         // when
         var corruptNode = cluster.start(1);
-        eventually(() -> assertThat(cluster.metadata().leader()).isEqualTo(PartitionImage.NO_LEADER));
+        eventually(
+                () -> assertThat(cluster.metadata().leader()).isEqualTo(PartitionImage.NO_LEADER));
         cluster.unfence(2);
 
         // then

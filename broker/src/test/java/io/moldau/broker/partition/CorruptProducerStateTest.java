@@ -70,7 +70,9 @@ class CorruptProducerStateTest {
 
         eventually(() -> assertThat(cluster.node(3).repairCount()).isEqualTo(1));
         eventually(() -> assertThat(cluster.metadata().isr()).containsExactly(1, 2, 3));
-        assertThat(cluster.node(3).values()).startsWith(values.toArray(String[]::new)).endsWith("more");
+        assertThat(cluster.node(3).values())
+                .startsWith(values.toArray(String[]::new))
+                .endsWith("more");
     }
 
     @Test

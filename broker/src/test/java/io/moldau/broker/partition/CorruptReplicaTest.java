@@ -153,7 +153,8 @@ class CorruptReplicaTest {
             eventually(() -> assertThat(cluster.node(3).repairCount()).isEqualTo(1));
             eventually(() -> assertThat(cluster.metadata().isr()).containsExactly(1, 2, 3));
             long read = cluster.node(3).scrubbedBytes();
-            eventually(() -> assertThat(cluster.node(3).scrubbedBytes()).isGreaterThan(read + 20_000));
+            eventually(
+                    () -> assertThat(cluster.node(3).scrubbedBytes()).isGreaterThan(read + 20_000));
         }
 
         assertThat(cluster.node(3).corruptionCount()).isEqualTo(1);

@@ -85,8 +85,8 @@ class DelayedAcksTest {
         add(7, 20);
 
         await().atMost(Duration.ofSeconds(10))
-                .untilAsserted(
-                        () -> assertThat(responses).containsExactly("7 " + Errors.REQUEST_TIMED_OUT));
+                .untilAsserted(() ->
+                        assertThat(responses).containsExactly("7 " + Errors.REQUEST_TIMED_OUT));
     }
 
     @Test
@@ -99,7 +99,8 @@ class DelayedAcksTest {
                         new AppendResult.Rejected(
                                 Errors.NOT_LEADER_OR_FOLLOWER, "deposed", List.of())));
 
-        assertThat(responses).containsExactly("5 NOT_LEADER_OR_FOLLOWER", "7 NOT_LEADER_OR_FOLLOWER");
+        assertThat(responses)
+                .containsExactly("5 NOT_LEADER_OR_FOLLOWER", "7 NOT_LEADER_OR_FOLLOWER");
         assertThat(queue.isEmpty()).isTrue();
     }
 }

@@ -40,7 +40,9 @@ class FailingDirectoryTest {
         for (int i = 0; i < 4; i++) {
             assertThat(produce(i, "first")).isEqualTo(Errors.NONE);
         }
-        watch = DiskMonitor.start(dirs, Clock.system(), fixture.replicaManager()::onDiskStateChanged);
+        watch =
+                DiskMonitor.start(
+                        dirs, Clock.system(), fixture.replicaManager()::onDiskStateChanged);
     }
 
     private DataDir dir(String name) {
@@ -82,7 +84,8 @@ class FailingDirectoryTest {
     }
 
     private boolean isInDirectory(int index, String name) {
-        var dir = fixture.replicaManager().logManager().directoryOf(new TopicPartition(TOPIC, index));
+        var dir =
+                fixture.replicaManager().logManager().directoryOf(new TopicPartition(TOPIC, index));
         return dir.root().endsWith(name);
     }
 
@@ -111,7 +114,8 @@ class FailingDirectoryTest {
             assertThat(dirs.getFirst().isOnline()).isFalse();
             for (int i = 0; i < 4; i++) {
                 assertThat(read(i))
-                        .isEqualTo(isInDirectory(i, "a") ? Errors.KAFKA_STORAGE_ERROR : Errors.NONE);
+                        .isEqualTo(
+                                isInDirectory(i, "a") ? Errors.KAFKA_STORAGE_ERROR : Errors.NONE);
             }
         });
         var views = LogDirs.of(fixture.replicaManager()).describe(_ -> true).get();
@@ -162,7 +166,9 @@ class FailingDirectoryTest {
         assertThat(read(0)).isEqualTo(Errors.NONE);
         var partition = fixture.partition(TOPIC, 0);
         var deleted = new CompletableFuture<RecordDeletionResult>();
-        partition.shard().execute(() -> partition.recordDeleter().delete(1, 1_000, deleted::complete));
+        partition
+                .shard()
+                .execute(() -> partition.recordDeleter().delete(1, 1_000, deleted::complete));
         assertThat(deleted.orTimeout(20, TimeUnit.SECONDS).join().error()).isEqualTo(Errors.NONE);
 
         disk.setUsable(5_000);

@@ -66,7 +66,9 @@ class RecoveryTest {
                         1, Uuid.randomUuid(), new Uuid(0, 1), List.of(endpoint), null, 100_000));
         long nodeEpoch = Objects.requireNonNull(image.node(1)).nodeEpoch();
         apply(new MetadataCommand.UnfenceNode(1, nodeEpoch));
-        apply(MetadataCommand.CreateTopic.withAutomaticPlacement("orders", ORDERS, PARTITIONS, 1, Map.of(), 7));
+        apply(
+                MetadataCommand.CreateTopic.withAutomaticPlacement(
+                        "orders", ORDERS, PARTITIONS, 1, Map.of(), 7));
     }
 
     private static TopicPartition orders(int index) {
@@ -91,7 +93,12 @@ class RecoveryTest {
         logManager = new LogManager(List.of(directory));
         replicaManager =
                 new ReplicaManager(
-                        1, shards, logManager, Clock.system(), _ -> LogConfig.defaults(), (_, _) -> 1);
+                        1,
+                        shards,
+                        logManager,
+                        Clock.system(),
+                        _ -> LogConfig.defaults(),
+                        (_, _) -> 1);
         replicaManager.setRecoveryThreads(2);
         replicaManager.start(image);
     }
@@ -113,7 +120,8 @@ class RecoveryTest {
     }
 
     private long logEnd(int index) {
-        var partition = ((PartitionLookup.Found) replicaManager.findLeader(orders(index), -1)).partition();
+        var partition =
+                ((PartitionLookup.Found) replicaManager.findLeader(orders(index), -1)).partition();
         return CompletableFuture.supplyAsync(
                         () -> partition.query(log -> log.logEndOffset(), -1L), partition.shard())
                 .orTimeout(20, TimeUnit.SECONDS)
@@ -190,17 +198,20 @@ class RecoveryTest {
     /// A follower resumes replication once its log is recovered.
     @Test
     void aReplicaFollowsOnceItsLogIsRecovered() {
-        try (var cluster = new ReplicationTestCluster(root.resolve("rig"), ReplicationSettings.DEFAULT)) {
+        try (var cluster =
+                new ReplicationTestCluster(root.resolve("rig"), ReplicationSettings.DEFAULT)) {
             // given
             cluster.start(1);
             cluster.start(2);
             cluster.createTopic(1, 2);
-            assertThat(cluster.node(1).produce(true, "a", "b")).succeedsWithin(Duration.ofSeconds(20));
+            assertThat(cluster.node(1).produce(true, "a", "b"))
+                    .succeedsWithin(Duration.ofSeconds(20));
             var killed = cluster.diskImageOf(2);
             cluster.node(2).close();
             cluster.fence(2);
             killed.restore();
-            var partitionDirectory = cluster.directoryOf(2).resolve(ReplicationTestCluster.TOPIC + "-0");
+            var partitionDirectory =
+                    cluster.directoryOf(2).resolve(ReplicationTestCluster.TOPIC + "-0");
 
             // when
             cluster.disk(2).blockOpens(partitionDirectory);

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Three replicas, one of which has a failed or full disk.
 class ReplicaDiskFailureTest {
-    private static final DiskSpaceThresholds WATERMARKS = new DiskSpaceThresholds(1_000, 500, 1_250);
+    private static final DiskSpaceThresholds WATERMARKS =
+            new DiskSpaceThresholds(1_000, 500, 1_250);
 
     @TempDir Path root;
     private ReplicationTestCluster cluster;
@@ -50,8 +51,8 @@ class ReplicaDiskFailureTest {
 
         eventually(() -> assertThat(cluster.metadata().leader()).isEqualTo(2));
         assertThat(cluster.metadata().isr()).containsExactly(2, 3);
-        eventually(
-                () -> assertThat(errorOf(cluster.node(2).produce(true, "b"))).isEqualTo(Errors.NONE));
+        eventually(() ->
+                assertThat(errorOf(cluster.node(2).produce(true, "b"))).isEqualTo(Errors.NONE));
 
         cluster.disk(1).clearError(cluster.directoryOf(1));
         eventually(() -> assertThat(cluster.metadata().isr()).containsExactly(1, 2, 3));
@@ -88,7 +89,8 @@ class ReplicaDiskFailureTest {
                     return true;
                 });
 
-        assertThat(AppendResponses.of(producer)).isEqualTo(LeaderAppender.storageFailure("no such device"));
+        assertThat(AppendResponses.of(producer))
+                .isEqualTo(LeaderAppender.storageFailure("no such device"));
         assertThat(deletion.join().error()).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
     }
 
@@ -117,8 +119,8 @@ class ReplicaDiskFailureTest {
 
         cluster.disk(1).clearError(cluster.directoryOf(1));
 
-        eventually(
-                () -> assertThat(errorOf(cluster.node(1).produce(true, "b"))).isEqualTo(Errors.NONE));
+        eventually(() ->
+                assertThat(errorOf(cluster.node(1).produce(true, "b"))).isEqualTo(Errors.NONE));
         assertThat(cluster.metadata().leader()).isEqualTo(1);
         assertThat(cluster.node(1).values()).containsExactly("a", "b");
     }
@@ -152,8 +154,8 @@ class ReplicaDiskFailureTest {
         cluster.disk(1).setUsable(400);
 
         eventually(() -> assertThat(cluster.metadata().leader()).isEqualTo(2));
-        eventually(
-                () -> assertThat(errorOf(cluster.node(2).produce(true, "b"))).isEqualTo(Errors.NONE));
+        eventually(() ->
+                assertThat(errorOf(cluster.node(2).produce(true, "b"))).isEqualTo(Errors.NONE));
         assertThat(cluster.metadata().isr()).containsExactly(2, 3);
     }
 

@@ -89,7 +89,9 @@ public final class ReplicaManagerFixture implements AutoCloseable {
         replicaManager.setPeers(
                 (ReplicationPeers)
                         Proxy.newProxyInstance(
-                                ReplicationPeers.class.getClassLoader(), new Class<?>[] {ReplicationPeers.class}, handler));
+                                ReplicationPeers.class.getClassLoader(),
+                                new Class<?>[] {ReplicationPeers.class},
+                                handler));
     }
 
     public Uuid createTopic(String name, int partitionCount) {
@@ -99,7 +101,9 @@ public final class ReplicaManagerFixture implements AutoCloseable {
     public Uuid createTopic(String name, int partitionCount, LogConfig config) {
         configs.put(name, config);
         var id = Uuid.randomUuid();
-        apply(MetadataCommand.CreateTopic.withAutomaticPlacement(name, id, partitionCount, 1, Map.of(), 7));
+        apply(
+                MetadataCommand.CreateTopic.withAutomaticPlacement(
+                        name, id, partitionCount, 1, Map.of(), 7));
         return id;
     }
 
@@ -140,7 +144,8 @@ public final class ReplicaManagerFixture implements AutoCloseable {
     }
 
     public Partition partition(String topic, int index) {
-        return ((PartitionLookup.Found) replicaManager.findLeader(new TopicPartition(topic, index), -1))
+        return ((PartitionLookup.Found)
+                        replicaManager.findLeader(new TopicPartition(topic, index), -1))
                 .partition();
     }
 

@@ -52,7 +52,8 @@ class ReplicaManagerTest {
         var newest = published.withController(7).at(published.appliedIndex() + 5);
 
         // then
-        assertThat(fixture.replicaManager().visibleIndex(newest)).isEqualTo(published.appliedIndex());
+        assertThat(fixture.replicaManager().visibleIndex(newest))
+                .isEqualTo(published.appliedIndex());
     }
 
     /// The node's disk may have lost records, and it would reassign offsets at which other replicas
@@ -60,7 +61,8 @@ class ReplicaManagerTest {
     @Test
     void anUnregisteredNodeDoesNotLeadReplicatedPartitions() {
         // given
-        var replicas = List.of(List.of(ReplicaManagerFixture.NODE, ReplicaManagerFixture.OTHER_NODE));
+        var replicas =
+                List.of(List.of(ReplicaManagerFixture.NODE, ReplicaManagerFixture.OTHER_NODE));
         fixture.register(ReplicaManagerFixture.OTHER_NODE, 9093);
         fixture.apply(
                 new MetadataCommand.CreateTopic(

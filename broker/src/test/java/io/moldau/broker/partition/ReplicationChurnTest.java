@@ -100,7 +100,10 @@ class ReplicationChurnTest {
                 eventually(() -> assertThat(cluster.metadata().isr()).hasSize(ALL.size()));
                 awaitProgress();
                 int leader = cluster.metadata().leader();
-                var _ = live.get(leader).onShard(partition -> injectLogFault(partition, cluster.directoryOf(leader)));
+                var _ =
+                        live.get(leader)
+                                .onShard(partition ->
+                                        injectLogFault(partition, cluster.directoryOf(leader)));
             }
         }
     }
@@ -109,7 +112,10 @@ class ReplicationChurnTest {
     private boolean injectLogFault(Partition partition, Path directory) {
         long offset = random.nextLong(partition.log().logEndOffset() + 1);
         if (random.nextBoolean()) {
-            partition.replica().logHandle().fail(new UncheckedIOException(new IOException("a test")));
+            partition
+                    .replica()
+                    .logHandle()
+                    .fail(new UncheckedIOException(new IOException("a test")));
         } else {
             partition
                     .replica()
@@ -152,7 +158,8 @@ class ReplicationChurnTest {
         permits.acquireUninterruptibly(IN_FLIGHT_MAX);
     }
 
-    private static CompletableFuture<AppendResult> send(ReplicationTestCluster.Node leader, String value) {
+    private static CompletableFuture<AppendResult> send(
+            ReplicationTestCluster.Node leader, String value) {
         try {
             return leader.produce(true, 300, value).orTimeout(1, TimeUnit.SECONDS);
         } catch (RuntimeException nodeStopped) {

@@ -78,7 +78,8 @@ class ReplicationServiceTest {
 
         // then
         assertThat(completed).isFalse();
-        assertThat(early).allSatisfy(response -> assertThat(errorOf(response)).isEqualTo(Errors.NONE));
+        assertThat(early)
+                .allSatisfy(response -> assertThat(errorOf(response)).isEqualTo(Errors.NONE));
         assertThat(next.values()).containsExactly("a", "b");
     }
 
@@ -313,7 +314,8 @@ class ReplicationServiceTest {
         AppendResponses.of(leader.produce(true, "a", "b"));
 
         // then
-        assertThat(follower.<Long>onShard(partition -> partition.log().recoveryPoint())).isEqualTo(2);
+        assertThat(follower.<Long>onShard(partition -> partition.log().recoveryPoint()))
+                .isEqualTo(2);
         assertThat(leader.<Long>onShard(partition -> partition.log().recoveryPoint())).isEqualTo(2);
     }
 
@@ -349,7 +351,8 @@ class ReplicationServiceTest {
         cluster.createTopic(1, 2);
         AppendResponses.of(leader.produce(true, "a", "b", "c"));
         eventually(() -> assertThat(follower.highWatermark()).isEqualTo(3));
-        eventually(() -> assertThat(leader.readWithNearestReplica(2, 1).preferredReplica()).isEqualTo(2));
+        eventually(() ->
+                assertThat(leader.readWithNearestReplica(2, 1).preferredReplica()).isEqualTo(2));
 
         // when
         var _ =
@@ -360,7 +363,8 @@ class ReplicationServiceTest {
                 });
 
         // then
-        eventually(() -> assertThat(leader.readWithNearestReplica(2, 1).preferredReplica()).isEqualTo(-1));
+        eventually(() ->
+                assertThat(leader.readWithNearestReplica(2, 1).preferredReplica()).isEqualTo(-1));
         assertThat(leader.readWithNearestReplica(2, 2).preferredReplica()).isEqualTo(2);
     }
 
@@ -395,7 +399,8 @@ class ReplicationServiceTest {
         var follower = cluster.start(2);
         cluster.start(3).close();
         cluster.createTopic(1, 2, 3);
-        AppendResponses.of(leader.produce(false, "a", "b")); // The third replica does not have them.
+        AppendResponses.of(
+                leader.produce(false, "a", "b")); // The third replica does not have them.
         eventually(() -> assertThat(follower.logEndOffset()).isEqualTo(2));
 
         // when
@@ -443,7 +448,8 @@ class ReplicationServiceTest {
 
         // then
         assertThat(deleted).isEqualTo(new RecordDeletionResult(1, Errors.NONE));
-        assertThat(follower.<Long>onShard(partition -> partition.log().logStartOffset())).isEqualTo(1);
+        assertThat(follower.<Long>onShard(partition -> partition.log().logStartOffset()))
+                .isEqualTo(1);
     }
 
     @Test
@@ -507,7 +513,8 @@ class ReplicationServiceTest {
 
         // then
         eventually(() -> assertThat(cluster.metadata().isr()).containsExactlyInAnyOrder(1, 2));
-        assertThat(emptied.<Long>onShard(partition -> partition.log().logStartOffset())).isEqualTo(3);
+        assertThat(emptied.<Long>onShard(partition -> partition.log().logStartOffset()))
+                .isEqualTo(3);
         assertThat(emptied.values()).containsExactly("c", "d", "e");
         assertThat(logStartsOf(2)).content().contains("orders 0 3");
     }
@@ -581,7 +588,9 @@ class ReplicationServiceTest {
     @Test
     void theLeaderQuotaThrottlesAnOutOfSyncFollower() {
         // given
-        cluster.setQuotas(new ReplicationQuotas(_ -> Map.of(LEADER, "0:1"), () -> RATE, () -> UNLIMITED_RATE));
+        cluster.setQuotas(
+                new ReplicationQuotas(
+                        _ -> Map.of(LEADER, "0:1"), () -> RATE, () -> UNLIMITED_RATE));
 
         // when
         long tookMs = catchUpMs(40 * BATCH_BYTES);
@@ -593,7 +602,9 @@ class ReplicationServiceTest {
     @Test
     void theFollowerQuotaThrottlesAnOutOfSyncFollower() {
         // given
-        cluster.setQuotas(new ReplicationQuotas(_ -> Map.of(FOLLOWER, "*"), () -> UNLIMITED_RATE, () -> RATE));
+        cluster.setQuotas(
+                new ReplicationQuotas(
+                        _ -> Map.of(FOLLOWER, "*"), () -> UNLIMITED_RATE, () -> RATE));
 
         // when
         long tookMs = catchUpMs(40 * BATCH_BYTES);

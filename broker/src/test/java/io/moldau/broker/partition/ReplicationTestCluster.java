@@ -154,7 +154,9 @@ final class ReplicationTestCluster implements AutoCloseable {
                             Clock.system(),
                             _ -> config,
                             (topic, in) -> PartitionRules.of(topic, in).minIsr());
-            watch = DiskMonitor.start(List.of(dataDir), FAST_CLOCK, replicaManager::onDiskStateChanged);
+            watch =
+                    DiskMonitor.start(
+                            List.of(dataDir), FAST_CLOCK, replicaManager::onDiskStateChanged);
             server =
                     PeerServer.open(
                             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
@@ -242,7 +244,8 @@ final class ReplicationTestCluster implements AutoCloseable {
 
         /// Starts a scrubber that reads all segments repeatedly until it is closed.
         ScrubScheduler scrub(long bytesPerSecond) {
-            return ScrubScheduler.start(replicaManager.all(), logManager, Clock.system(), 1, bytesPerSecond);
+            return ScrubScheduler.start(
+                    replicaManager.all(), logManager, Clock.system(), 1, bytesPerSecond);
         }
 
         long corruptionCount() {
@@ -344,7 +347,9 @@ final class ReplicationTestCluster implements AutoCloseable {
             partition
                     .shard()
                     .execute(() ->
-                            partition.recordDeleter().delete(offset, timeoutMs, response::complete));
+                            partition
+                                    .recordDeleter()
+                                    .delete(offset, timeoutMs, response::complete));
             return response;
         }
 

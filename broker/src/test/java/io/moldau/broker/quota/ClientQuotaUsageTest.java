@@ -167,10 +167,7 @@ class ClientQuotaUsageTest {
     @Test
     void connectionRateIsTrackedPerAddress() {
         quota(QuotaEntity.ofIp(Name.DEFAULT), QuotaKey.CONNECTION_CREATION_RATE, 2);
-        quota(
-                QuotaEntity.ofIp(new Name("127.0.0.9")),
-                QuotaKey.CONNECTION_CREATION_RATE,
-                1000);
+        quota(QuotaEntity.ofIp(new Name("127.0.0.9")), QuotaKey.CONNECTION_CREATION_RATE, 1000);
 
         assertThat(allowedConnections("127.0.0.1")).isEqualTo(3);
         assertThat(allowedConnections("127.0.0.2")).isEqualTo(3);

@@ -69,8 +69,11 @@ class FullDiskTest implements ReplicaLogHandle.Listener {
 
     private ReplicaLogHandle logHandle() {
         var shard = Shards.driven(1, "full", Clock.system()).all().getFirst();
-        var logManager = new LogManager(List.of(DataDir.of(directory, disk, DiskSpaceThresholds.NONE, 0)));
-        var context = new ReplicaContext(1, NAME, TOPIC, shard, Clock.system(), () -> ReplicationPeers.NONE);
+        var logManager =
+                new LogManager(List.of(DataDir.of(directory, disk, DiskSpaceThresholds.NONE, 0)));
+        var context =
+                new ReplicaContext(
+                        1, NAME, TOPIC, shard, Clock.system(), () -> ReplicationPeers.NONE);
         return new ReplicaLogHandle(context, logManager, LogConfig::defaults, this);
     }
 

@@ -45,7 +45,8 @@ class ReplicaFailureHandlerTest implements ReplicaLogHandle.Listener {
                         Clock.system(),
                         () -> ReplicationPeers.NONE);
         var logHandle = new ReplicaLogHandle(context, logManager, LogConfig::defaults, this);
-        return new ReplicaFailureHandler(context, logHandle, () -> new PartitionView(image, _ -> 1, 1));
+        return new ReplicaFailureHandler(
+                context, logHandle, () -> new PartitionView(image, _ -> 1, 1));
     }
 
     @Test

@@ -62,7 +62,8 @@ class ReplicaLogHandleTest implements ReplicaLogHandle.Listener {
     private ReplicaLogHandle newLogHandle(LogProvider logs) {
         var shard = shards.all().getFirst();
         var context =
-                new ReplicaContext(1, ORDERS, ORDERS_ID, shard, Clock.system(), () -> ReplicationPeers.NONE);
+                new ReplicaContext(
+                        1, ORDERS, ORDERS_ID, shard, Clock.system(), () -> ReplicationPeers.NONE);
         return new ReplicaLogHandle(context, logs, () -> config, this);
     }
 
@@ -145,7 +146,8 @@ class ReplicaLogHandleTest implements ReplicaLogHandle.Listener {
         long ackable = append("a", "b");
 
         assertThat(ackable).isZero();
-        await().atMost(Duration.ofSeconds(20)).until(() -> onShard(logHandle::ackableEndOffset) == 2);
+        await().atMost(Duration.ofSeconds(20))
+                .until(() -> onShard(logHandle::ackableEndOffset) == 2);
         assertThat(durableEnd()).isEqualTo(2);
     }
 
@@ -164,7 +166,8 @@ class ReplicaLogHandleTest implements ReplicaLogHandle.Listener {
         });
 
         // then
-        await().atMost(Duration.ofSeconds(20)).until(() -> onShard(logHandle::ackableEndOffset) == 100);
+        await().atMost(Duration.ofSeconds(20))
+                .until(() -> onShard(logHandle::ackableEndOffset) == 100);
         assertThat(onShard(() -> List.copyOf(ackableOffsets))).containsExactly(1L, 100L);
     }
 
@@ -206,11 +209,14 @@ class ReplicaLogHandleTest implements ReplicaLogHandle.Listener {
         // when
         config = LogConfig.defaults().with("flush.messages", "1");
         logHandle = newLogHandle();
-        var found = onShard(() -> List.of(logHandle.log().logEndOffset(), logHandle.ackableEndOffset()));
+        var found =
+                onShard(() ->
+                        List.of(logHandle.log().logEndOffset(), logHandle.ackableEndOffset()));
 
         // then
         assertThat(found).containsExactly(2L, 0L);
-        await().atMost(Duration.ofSeconds(20)).until(() -> onShard(logHandle::ackableEndOffset) == 2);
+        await().atMost(Duration.ofSeconds(20))
+                .until(() -> onShard(logHandle::ackableEndOffset) == 2);
         assertThat(durableEnd()).isEqualTo(2);
     }
 
@@ -219,7 +225,9 @@ class ReplicaLogHandleTest implements ReplicaLogHandle.Listener {
     void aLogDeletedBeforeItsCreationIsNotCreatedAfterwards() {
         // given
         var pendingTasks = new ConcurrentLinkedQueue<Runnable>();
-        var slow = newLogHandle(new LogManager(List.of(DataDir.of(directory)), _ -> pendingTasks::add));
+        var slow =
+                newLogHandle(
+                        new LogManager(List.of(DataDir.of(directory)), _ -> pendingTasks::add));
         assertThat(onShard(slow::isOpeningAsync)).isTrue();
 
         // when
@@ -240,7 +248,9 @@ class ReplicaLogHandleTest implements ReplicaLogHandle.Listener {
     void anAsynchronouslyOpenedLogUsesTheCurrentConfig() {
         // given
         var pendingTasks = new ConcurrentLinkedQueue<Runnable>();
-        var slow = newLogHandle(new LogManager(List.of(DataDir.of(directory)), _ -> pendingTasks::add));
+        var slow =
+                newLogHandle(
+                        new LogManager(List.of(DataDir.of(directory)), _ -> pendingTasks::add));
         assertThat(onShard(slow::isOpeningAsync)).isTrue();
         pendingTasks.remove().run();
 

@@ -27,10 +27,13 @@ final class FollowerTranscript extends Transcript {
                 switch (command) {
                     case "connected" -> new FollowerEvent.Connected(arguments.nextLong());
                     case "disconnected" -> new FollowerEvent.Disconnected(arguments.nextLong());
-                    case "accepted" -> new FollowerEvent.Accepted(arguments.nextLong(), arguments.nextLong());
+                    case "accepted" ->
+                            new FollowerEvent.Accepted(arguments.nextLong(), arguments.nextLong());
                     case "diverged" ->
                             new FollowerEvent.Diverged(
-                                    arguments.nextLong(), arguments.nextInt(), arguments.nextLong());
+                                    arguments.nextLong(),
+                                    arguments.nextInt(),
+                                    arguments.nextLong());
                     case "rejected" -> new FollowerEvent.Fenced(arguments.nextLong(), -1);
                     case "leader" ->
                             new FollowerEvent.MetadataChanged(

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Scanner;
 import java.util.Set;
 
-/// Drives node 1 as the leader of replicas 1, 2 and 3 in epoch 5, with `min.insync.replicas` set
-/// to 2. Node n has node epoch 10 * n, and sessions are numbered from 1 in the order of the open
+/// Drives node 1 as the leader of replicas 1, 2 and 3 in epoch 5, with `min.insync.replicas` set to
+/// 2. Node n has node epoch 10 * n, and sessions are numbered from 1 in the order of the open
 /// requests.
 final class LeaderTranscript extends Transcript {
     static final int EPOCH = 5;

@@ -9,7 +9,8 @@ class CertificateExpiryWarningTest {
     private final CertificateExpiryWarning warning = new CertificateExpiryWarning("replace it");
 
     private long[] daysWithAWarning(LongStream daysLeft) {
-        return daysLeft.filter(days -> warning.check(new CertificateValidity("SSL", days))).toArray();
+        return daysLeft.filter(days -> warning.check(new CertificateValidity("SSL", days)))
+                .toArray();
     }
 
     @Test

@@ -24,7 +24,9 @@ class DynamicListenerAuthenticationTest {
 
     private static SaslAuthenticator.Result authenticate(SaslAuthenticator authenticator) {
         authenticator.selectMechanism("PLAIN", false);
-        return authenticator.authenticate("\0ann\0secret".getBytes(StandardCharsets.UTF_8), Runnable::run).join();
+        return authenticator
+                .authenticate("\0ann\0secret".getBytes(StandardCharsets.UTF_8), Runnable::run)
+                .join();
     }
 
     @Test
@@ -54,7 +56,8 @@ class DynamicListenerAuthenticationTest {
 
         // when
         var result =
-                authenticator.authenticate(
+                authenticator
+                        .authenticate(
                                 "n,,n=id,r=abc,tokenauth=true".getBytes(StandardCharsets.UTF_8),
                                 Runnable::run)
                         .join();
@@ -64,7 +67,8 @@ class DynamicListenerAuthenticationTest {
                 .isInstanceOfSatisfying(
                         SaslAuthenticator.Result.Rejected.class,
                         rejected -> {
-                            assertThat(rejected.reason()).contains("delegation.token.secret.key is not set");
+                            assertThat(rejected.reason())
+                                    .contains("delegation.token.secret.key is not set");
                             assertThat(rejected.message()).doesNotContain("delegation");
                         });
     }
@@ -74,7 +78,8 @@ class DynamicListenerAuthenticationTest {
         // given
         var listener = withUser("ann").listeners().getFirst();
         var security =
-                new DynamicListenerSecurity(listener, (_, _) -> null, DelegationTokens.none(), Clock.system());
+                new DynamicListenerSecurity(
+                        listener, (_, _) -> null, DelegationTokens.none(), Clock.system());
         security.reconfigure(withUser("ann"));
         var authenticator =
                 security.get()

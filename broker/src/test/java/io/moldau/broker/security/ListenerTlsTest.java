@@ -35,8 +35,8 @@ class ListenerTlsTest {
     }
 
     @Test
-    void aPartiallyWrittenFileIsReloadedOnceCompleteEvenWithTheSameModificationTime(@TempDir Path directory)
-            throws Exception {
+    void aPartiallyWrittenFileIsReloadedOnceCompleteEvenWithTheSameModificationTime(
+            @TempDir Path directory) throws Exception {
         // given
         var authority = new TestCertificateAuthority(directory);
         var file = authority.pem("node");

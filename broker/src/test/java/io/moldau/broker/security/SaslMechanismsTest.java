@@ -21,7 +21,8 @@ class SaslMechanismsTest {
         var listener = config.listeners().getFirst();
         return ListenerSecurity.of(
                         listener, config, (_, _) -> null, DelegationTokens.none(), Clock.system())
-                .newAuthenticator(InetAddress.getLoopbackAddress(), InetAddress.getLoopbackAddress(), _ -> {})
+                .newAuthenticator(
+                        InetAddress.getLoopbackAddress(), InetAddress.getLoopbackAddress(), _ -> {})
                 .orElseThrow()
                 .mechanisms();
     }

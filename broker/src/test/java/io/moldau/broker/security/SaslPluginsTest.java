@@ -40,7 +40,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SaslPluginsTest {
     private static final List<String> EVENTS = new CopyOnWriteArrayList<>();
     private static final String PLAIN_JAAS =
-            "~plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required ";
+            "~plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule"
+                    + " required ";
     private static final Locale LOCALE = Locale.getDefault();
 
     /// Every user has the password that the key `example.password` sets.
@@ -156,11 +157,14 @@ class SaslPluginsTest {
     private static List<String> authenticate(
             TestListener listener, String mechanism, String password) throws Exception {
         var principals = new ArrayList<String>();
-        var authenticator = listener.authenticator(mechanism, principal -> principals.add(principal.toString()));
+        var authenticator =
+                listener.authenticator(
+                        mechanism, principal -> principals.add(principal.toString()));
         var client = client(mechanism, password);
         var token =
                 client.hasInitialResponse() ? client.evaluateChallenge(new byte[0]) : new byte[0];
-        while (authenticator.authenticate(token, Runnable::run).join() instanceof SaslAuthenticator.Result.Token result
+        while (authenticator.authenticate(token, Runnable::run).join()
+                        instanceof SaslAuthenticator.Result.Token result
                 && principals.isEmpty()) {
             token = client.evaluateChallenge(result.bytes());
         }
@@ -253,7 +257,8 @@ class SaslPluginsTest {
     void handlersAreReusedUntilTheirSettingsChangeAndThenClosedOnce() {
         try (var listener = listener("PLAIN", "example.password=x", PLAIN_JAAS + "label=a;")) {
             listener.security.reconfigure(listener.changed("~ssl.protocol=TLSv1.2"));
-            assertThat(listener.security.validationError(listener.changed(PLAIN_JAAS + "label=b;"))).isEmpty();
+            assertThat(listener.security.validationError(listener.changed(PLAIN_JAAS + "label=b;")))
+                    .isEmpty();
             listener.security.reconfigure(listener.changed(PLAIN_JAAS + "label=c;"));
         }
 
@@ -284,9 +289,11 @@ class SaslPluginsTest {
                         "~connections.max.reauth.ms=2000",
                         "~plain.connections.max.reauth.ms=3000")) {
             var result =
-                    listener.authenticator("PLAIN", _ -> {}).authenticate("\0a\0x".getBytes(UTF_8), Runnable::run);
+                    listener.authenticator("PLAIN", _ -> {})
+                            .authenticate("\0a\0x".getBytes(UTF_8), Runnable::run);
 
-            assertThat(((SaslAuthenticator.Result.Token) result.join()).sessionMs()).isEqualTo(3000);
+            assertThat(((SaslAuthenticator.Result.Token) result.join()).sessionMs())
+                    .isEqualTo(3000);
         }
     }
 

@@ -31,7 +31,8 @@ class ScramServerTest {
     }
 
     private String challenge() throws SaslException {
-        return new String(server.evaluateResponse(bytes("n,," + CLIENT_FIRST_BARE)), StandardCharsets.UTF_8);
+        return new String(
+                server.evaluateResponse(bytes("n,," + CLIENT_FIRST_BARE)), StandardCharsets.UTF_8);
     }
 
     private static String nonce(String challenge) {
@@ -43,7 +44,8 @@ class ScramServerTest {
         var clientFinalWithoutProof = "c=biws,r=" + nonce;
         var salted = formatter.saltedPassword(password, credential.salt(), 4096);
         var clientKey = formatter.clientKey(salted);
-        var authMessage = bytes(CLIENT_FIRST_BARE + "," + challenge + "," + clientFinalWithoutProof);
+        var authMessage =
+                bytes(CLIENT_FIRST_BARE + "," + challenge + "," + clientFinalWithoutProof);
         var signature = formatter.hmac(formatter.storedKey(clientKey), authMessage);
         var proof = ScramFormatter.xor(clientKey, signature);
         return bytes(clientFinalWithoutProof + ",p=" + Base64.getEncoder().encodeToString(proof));

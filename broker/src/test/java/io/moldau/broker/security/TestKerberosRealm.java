@@ -88,7 +88,8 @@ public final class TestKerberosRealm implements AutoCloseable {
                 .findFirst()
                 .map(program ->
                         program
-                                + " is not installed, so the KDC cannot run: install krb5-kdc and krb5-admin-server");
+                                + " is not installed, so the KDC cannot run: install krb5-kdc and"
+                                + " krb5-admin-server");
     }
 
     private static Optional<Path> find(String program) {

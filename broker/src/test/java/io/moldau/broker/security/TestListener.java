@@ -55,7 +55,8 @@ final class TestListener implements AutoCloseable {
 
     SaslAuthenticator authenticator(String mechanism, Consumer<KafkaPrincipal> onAuthenticated) {
         var loopback = InetAddress.getLoopbackAddress();
-        var authenticator = security.get().newAuthenticator(loopback, loopback, onAuthenticated).orElseThrow();
+        var authenticator =
+                security.get().newAuthenticator(loopback, loopback, onAuthenticated).orElseThrow();
         authenticator.selectMechanism(mechanism, false);
         return authenticator;
     }
@@ -63,7 +64,9 @@ final class TestListener implements AutoCloseable {
     /// The user that one token authenticates; empty if it does not.
     Optional<String> user(String mechanism, String token) {
         var principal = new AtomicReference<KafkaPrincipal>();
-        authenticator(mechanism, principal::set).authenticate(token.getBytes(UTF_8), Runnable::run).join();
+        authenticator(mechanism, principal::set)
+                .authenticate(token.getBytes(UTF_8), Runnable::run)
+                .join();
         return Optional.ofNullable(principal.get()).map(KafkaPrincipal::getName);
     }
 

@@ -134,7 +134,8 @@ final class LogsFixture implements AutoCloseable {
         }
 
         @Override
-        public <T extends @Nullable Object> T query(Function<PartitionLog, T> function, T fallback) {
+        public <T extends @Nullable Object> T query(
+                Function<PartitionLog, T> function, T fallback) {
             return function.apply(open);
         }
 

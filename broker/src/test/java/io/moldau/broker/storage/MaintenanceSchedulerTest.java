@@ -50,7 +50,12 @@ class MaintenanceSchedulerTest {
     private MaintenanceScheduler maintenance() {
         disk.observe(calls::add);
         return MaintenanceScheduler.start(
-                fixture.logs(), fixture.logManager, fixture.shards, fixture.clock, SHORT_INTERVAL_MS, SHORT_INTERVAL_MS);
+                fixture.logs(),
+                fixture.logManager,
+                fixture.shards,
+                fixture.clock,
+                SHORT_INTERVAL_MS,
+                SHORT_INTERVAL_MS);
     }
 
     private static void until(Callable<Boolean> condition) {
@@ -131,7 +136,12 @@ class MaintenanceSchedulerTest {
         // when
         try (var _ =
                 MaintenanceScheduler.start(
-                        logs, fixture.logManager, fixture.shards, fixture.clock, longIntervalMs, longIntervalMs)) {
+                        logs,
+                        fixture.logManager,
+                        fixture.shards,
+                        fixture.clock,
+                        longIntervalMs,
+                        longIntervalMs)) {
             until(() -> fixture.deletions.size() == logs.size());
         }
 
@@ -149,7 +159,8 @@ class MaintenanceSchedulerTest {
     @Test
     void deletesALargeFileInChunks() throws Exception {
         // given
-        var deletedDirectory = Files.createDirectory(root.resolve("orders-0.7fJcCQUdQxGGR1lxN6lqMg-delete"));
+        var deletedDirectory =
+                Files.createDirectory(root.resolve("orders-0.7fJcCQUdQxGGR1lxN6lqMg-delete"));
         var segment = deletedDirectory.resolve("00000000000000000000.log");
         try (var file = new RandomAccessFile(segment.toFile(), "rw")) {
             file.setLength(LARGE_BYTES);

@@ -49,7 +49,8 @@ class ScrubSchedulerTest {
     }
 
     private ScrubScheduler scrubber() {
-        return new ScrubScheduler(fixture.logs(), fixture.logManager, fixture.clock, WEEK, UNTHROTTLED);
+        return new ScrubScheduler(
+                fixture.logs(), fixture.logManager, fixture.clock, WEEK, UNTHROTTLED);
     }
 
     private long scrubbedSegments() {
@@ -77,7 +78,9 @@ class ScrubSchedulerTest {
 
     @Test
     void savesTheEndOfARound() {
-        try (var _ = ScrubScheduler.start(fixture.logs(), fixture.logManager, fixture.clock, 1, UNTHROTTLED)) {
+        try (var _ =
+                ScrubScheduler.start(
+                        fixture.logs(), fixture.logManager, fixture.clock, 1, UNTHROTTLED)) {
             await().atMost(Duration.ofSeconds(20))
                     .pollInterval(Duration.ofMillis(10))
                     .until(() -> logs.scrubPosition().endedMs() > 0);

@@ -73,13 +73,16 @@ class ClientTelemetryTest {
         return telemetry.getSubscription(sender).orElseThrow();
     }
 
-    private Errors push(TelemetrySender sender, int subscriptionId, byte compression, byte[] metrics) {
+    private Errors push(
+            TelemetrySender sender, int subscriptionId, byte compression, byte[] metrics) {
         return telemetry.push(
-                sender, new TelemetryPush(subscriptionId, false, compression, ByteBuffer.wrap(metrics)));
+                sender,
+                new TelemetryPush(subscriptionId, false, compression, ByteBuffer.wrap(metrics)));
     }
 
     private Errors pushTerminating(TelemetrySender sender, int subscriptionId) {
-        return telemetry.push(sender, new TelemetryPush(subscriptionId, true, PLAIN, ByteBuffer.allocate(0)));
+        return telemetry.push(
+                sender, new TelemetryPush(subscriptionId, true, PLAIN, ByteBuffer.allocate(0)));
     }
 
     private static byte[] metrics(Metric... metrics) {
@@ -158,7 +161,8 @@ class ClientTelemetryTest {
 
     @Test
     void requestsNoMetricsAtTheDefaultIntervalWithoutASubscription() {
-        assertThat(subscriptionOf(newSender())).matches(subscription -> subscription.metrics().isEmpty());
+        assertThat(subscriptionOf(newSender()))
+                .matches(subscription -> subscription.metrics().isEmpty());
         assertThat(subscriptionOf(newSender()).intervalMs()).isEqualTo(300_000);
     }
 
@@ -229,7 +233,8 @@ class ClientTelemetryTest {
         assertThat(pushFromNewClient(GZIP, junk)).isEqualTo(Errors.INVALID_RECORD);
         assertThat(pushFromNewClient(PLAIN, junk)).isEqualTo(Errors.INVALID_RECORD);
         assertThat(pushFromNewClient(GZIP, zeros.toByteArray())).isEqualTo(Errors.INVALID_RECORD);
-        assertThat(pushFromNewClient((byte) 9, junk)).isEqualTo(Errors.UNSUPPORTED_COMPRESSION_TYPE);
+        assertThat(pushFromNewClient((byte) 9, junk))
+                .isEqualTo(Errors.UNSUPPORTED_COMPRESSION_TYPE);
         assertThat(pushFromNewClient(PLAIN, new byte[BYTES_MAX + 1]))
                 .isEqualTo(Errors.TELEMETRY_TOO_LARGE);
         assertThat(push(sender(Uuid.ZERO_UUID, ""), 0, PLAIN, junk))

@@ -32,7 +32,8 @@ class DurationHistogramTest {
     /// Values within a bucket are indistinguishable, and a bucket's upper bound is less than 1.7
     /// times its lower bound.
     @Property
-    void theErrorIsAtMostOneBucket(@ForAll @LongRange(min = 10_000, max = 50_000_000_000L) long nanos) {
+    void theErrorIsAtMostOneBucket(
+            @ForAll @LongRange(min = 10_000, max = 50_000_000_000L) long nanos) {
         // given
         var singleValue = new DurationHistogram();
 

@@ -103,7 +103,10 @@ class TransactionCoordinatorTest {
             var partitions = List.of(new PartitionId(fixture.store.withTopic("t", 1), 0));
             fixture.transactions.initProducer("mine", 60_000, null).join();
             var theirs =
-                    ((ProducerEpochAssigned) fixture.transactions.initProducer("theirs", 60_000, null).join())
+                    ((ProducerEpochAssigned)
+                                    fixture.transactions
+                                            .initProducer("theirs", 60_000, null)
+                                            .join())
                             .producer();
             fixture.transactions.addToTransaction("theirs", theirs, partitions, List.of()).join();
 
@@ -128,7 +131,9 @@ class TransactionCoordinatorTest {
         // given
         try (var fixture = new TransactionFixture(directory)) {
             var partitions = List.of(new PartitionId(fixture.store.withTopic("t", 1), 0));
-            var producer = ((ProducerEpochAssigned) fixture.transactions.initProducer("x", 1, null).join()).producer();
+            var producer =
+                    ((ProducerEpochAssigned) fixture.transactions.initProducer("x", 1, null).join())
+                            .producer();
             fixture.transactions.addToTransaction("x", producer, partitions, List.of()).join();
 
             // when
@@ -141,8 +146,11 @@ class TransactionCoordinatorTest {
 
     private static ProducerEpoch afterOneTransaction(
             TransactionFixture fixture, String id, List<PartitionId> partitions) {
-        var first = ((ProducerEpochAssigned) fixture.transactions.initProducer(id, 60_000, null).join()).producer();
+        var first =
+                ((ProducerEpochAssigned) fixture.transactions.initProducer(id, 60_000, null).join())
+                        .producer();
         fixture.transactions.addToTransaction(id, first, partitions, List.of()).join();
-        return ((ProducerEpochAssigned) fixture.transactions.end(id, first, true, true).join()).producer();
+        return ((ProducerEpochAssigned) fixture.transactions.end(id, first, true, true).join())
+                .producer();
     }
 }

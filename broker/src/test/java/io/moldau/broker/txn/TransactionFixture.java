@@ -45,7 +45,9 @@ public final class TransactionFixture implements AutoCloseable {
 
     /// @param level the cluster's feature level
     public TransactionFixture(Path directory, int level) {
-        logs = new LogManager(List.of(DataDir.of(LogDirectory.open(directory, Clock.system(), 64))));
+        logs =
+                new LogManager(
+                        List.of(DataDir.of(LogDirectory.open(directory, Clock.system(), 64))));
         partitions =
                 new ReplicaManager(
                         NODE, shards, logs, Clock.system(), _ -> LogConfig.defaults(), (_, _) -> 1);
@@ -78,7 +80,8 @@ public final class TransactionFixture implements AutoCloseable {
                         0,
                         new SimpleRecord("record".getBytes(StandardCharsets.UTF_8)));
         var partition =
-                ((PartitionLookup.Found) partitions.findLeader(to.topicId(), to.partition(), -1)).partition();
+                ((PartitionLookup.Found) partitions.findLeader(to.topicId(), to.partition(), -1))
+                        .partition();
         CompletableFuture.supplyAsync(
                         () -> partition.replica().append(records.buffer(), AppendMode.TRANSACTION),
                         partition.shard())

@@ -63,7 +63,10 @@ class AclsCommandTest {
                         "true");
         node =
                 BrokerNode.start(
-                        BrokerConfig.load(SettingSources.of(settings)), adminUsers(), Clock.system(), () -> {});
+                        BrokerConfig.load(SettingSources.of(settings)),
+                        adminUsers(),
+                        Clock.system(),
+                        () -> {});
     }
 
     private static List<UserImage> adminUsers() throws IOException {
@@ -105,12 +108,14 @@ class AclsCommandTest {
 
         assertThat(run("acls explain --principal edu --operation Read --topic shop-orders"))
                 .isEqualTo(
-                        "User:edu may Read topic shop-orders: an ACL allows Read to User:edu on topics with the prefix shop-.\n");
+                        "User:edu may Read topic shop-orders: an ACL allows Read to User:edu on"
+                                + " topics with the prefix shop-.\n");
         var missing = run("acls explain --principal edu --operation Write --topic shop-orders");
         assertThat(missing)
                 .startsWith("User:edu may not Write topic shop-orders")
                 .endsWith(
-                        "  moldau acls allow --principal User:edu --operation Write --topic shop-orders\n");
+                        "  moldau acls allow --principal User:edu --operation Write --topic"
+                                + " shop-orders\n");
         assertThat(run("acls explain --principal root --operation Write --topic shop-orders"))
                 .contains("User:root may Write topic shop-orders: the principal is an admin user");
 

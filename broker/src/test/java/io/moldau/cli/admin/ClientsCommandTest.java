@@ -82,7 +82,8 @@ class ClientsCommandTest {
                     .isNotEmpty()
                     .allMatch(line ->
                             line.matches(
-                                    " *1  127.0.0.1:\\d+ +User:ANONYMOUS +billing +apache-kafka-java +\\S+ +PLAINTEXT .*/s"));
+                                    " *1  127.0.0.1:\\d+ +User:ANONYMOUS +billing"
+                                            + " +apache-kafka-java +\\S+ +PLAINTEXT .*/s"));
             assertThat(run("clients --seconds 0.1 --format json"))
                     .contains("\"clientId\":\"billing\"", "\"requestsPerSecond\":0");
         }

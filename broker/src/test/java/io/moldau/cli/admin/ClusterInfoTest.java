@@ -22,7 +22,8 @@ class ClusterInfoTest {
             // then
             assertThat(text)
                     .contains(
-                            "Days until the first certificate expires: 1 (node 1, listener SSL).\n");
+                            "Days until the first certificate expires: 1 (node 1, listener"
+                                    + " SSL).\n");
             assertThat(json)
                     .contains("\"certificateDaysLeft\":1")
                     .contains("\"nodesWithoutAccessRules\":[]");

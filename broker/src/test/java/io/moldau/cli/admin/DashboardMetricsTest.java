@@ -123,7 +123,9 @@ class DashboardMetricsTest {
 
     @Test
     void thePrometheusConfigurationListsEveryNode() {
-        assertThat(MonitoredNodeFixture.outputOf("generate", "prometheus", "kafka1:9644", "kafka2:9644"))
+        assertThat(
+                        MonitoredNodeFixture.outputOf(
+                                "generate", "prometheus", "kafka1:9644", "kafka2:9644"))
                 .contains("- targets: [\"kafka1:9644\", \"kafka2:9644\"]");
     }
 }

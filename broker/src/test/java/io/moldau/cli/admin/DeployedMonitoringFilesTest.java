@@ -45,7 +45,9 @@ class DeployedMonitoringFilesTest {
 
     @Test
     void thePrometheusOperatorRulesAreCurrent() throws IOException {
-        assertDeployed("rules.yaml", RULES + MonitoredNodeFixture.outputOf("generate", "alerts").indent(2));
+        assertDeployed(
+                "rules.yaml",
+                RULES + MonitoredNodeFixture.outputOf("generate", "alerts").indent(2));
     }
 
     @Test

@@ -79,7 +79,8 @@ class GroupHistoryCommandTest {
     @Test
     void aTimestampSelectsTheLatestEntryAtOrBeforeIt() {
         var one = new TopicPartition("orders", 1);
-        var history = new GroupOffsetHistory(new TreeMap<>(Map.of(1_000L, entry(10), 2_000L, entry(20))));
+        var history =
+                new GroupOffsetHistory(new TreeMap<>(Map.of(1_000L, entry(10), 2_000L, entry(20))));
 
         assertThat(history.at(1_999, List.of())).isEqualTo(Map.of(ZERO, 10L));
         assertThat(history.at(2_000, List.of())).isEqualTo(Map.of(ZERO, 20L));

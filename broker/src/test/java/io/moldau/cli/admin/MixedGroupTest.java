@@ -17,7 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 class MixedGroupTest {
     @TempDir Path directory;
 
-    private static KafkaConsumer<String, String> member(MonitoredNodeFixture node, String protocol) {
+    private static KafkaConsumer<String, String> member(
+            MonitoredNodeFixture node, String protocol) {
         var member =
                 new KafkaConsumer<>(
                         Map.of(

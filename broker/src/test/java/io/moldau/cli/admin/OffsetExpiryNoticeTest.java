@@ -48,11 +48,13 @@ class OffsetExpiryNoticeTest {
                     assertThat(node.metrics())
                             .anyMatch(line ->
                                     line.matches(
-                                            "moldau_consumergroup_offsets_expire_seconds\\{consumergroup=\"billing\"} 4\\d{4}\\.\\d+")));
+                                            "moldau_consumergroup_offsets_expire_seconds\\{consumergroup=\"billing\"}"
+                                                    + " 4\\d{4}\\.\\d+")));
             assertThat(before).doesNotContain("expire");
             assertThat(node.run("groups", "describe", "billing"))
                     .contains(
-                            "1 of its offsets expires in 11 hours unless a member resumes consuming.");
+                            "1 of its offsets expires in 11 hours unless a member resumes"
+                                    + " consuming.");
             assertThat(node.run("groups", "describe", "billing", "--format", "json"))
                     .containsPattern("\"offsetsExpireInMs\":4\\d{7}\\b");
         }

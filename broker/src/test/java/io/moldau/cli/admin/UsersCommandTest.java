@@ -97,7 +97,8 @@ class UsersCommandTest {
     void rejectsAddingAnExistingUserAndChangingAnUnknownOne() {
         var passwordOption = " --password-file " + password;
 
-        assertThat(run("users add root" + passwordOption).text()).contains("moldau users password root");
+        assertThat(run("users add root" + passwordOption).text())
+                .contains("moldau users password root");
         assertThat(run("users password edu" + passwordOption))
                 .isEqualTo(new Result(ExitStatus.FAILURE, "moldau: There is no user edu.\n"));
         assertThat(run("users remove edu").status()).isEqualTo(ExitStatus.FAILURE);
@@ -133,7 +134,9 @@ class UsersCommandTest {
 
         assertThatThrownBy(() -> withoutFile.readNew("edu", Map.of()))
                 .hasMessage(
-                        "No password for edu: specify a file with --password-file, or set MOLDAU_PASSWORD.");
-        assertThat(withoutFile.readNew("edu", Map.of("MOLDAU_PASSWORD", "secret"))).isEqualTo("secret");
+                        "No password for edu: specify a file with --password-file, or set"
+                                + " MOLDAU_PASSWORD.");
+        assertThat(withoutFile.readNew("edu", Map.of("MOLDAU_PASSWORD", "secret")))
+                .isEqualTo("secret");
     }
 }

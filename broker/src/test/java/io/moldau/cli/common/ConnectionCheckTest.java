@@ -72,7 +72,9 @@ class ConnectionCheckTest {
                         "SCRAM-SHA-512=[name=edu,password=secret]");
         var sources =
                 new SettingSources(
-                        Map.of("log.dir", directory.resolve("data").toString()), Map.of(), settings);
+                        Map.of("log.dir", directory.resolve("data").toString()),
+                        Map.of(),
+                        settings);
         node =
                 BrokerNode.start(
                         BrokerConfig.load(sources),
@@ -93,7 +95,8 @@ class ConnectionCheckTest {
                 "FILE",
                 List.of(
                         "--command-config",
-                        Files.writeString(directory.resolve("client"), "client.id=c\n").toString()));
+                        Files.writeString(directory.resolve("client"), "client.id=c\n")
+                                .toString()));
         OPTIONS.put(
                 "KEY",
                 List.of(
@@ -105,7 +108,8 @@ class ConnectionCheckTest {
                 "NAMELESS",
                 List.of(
                         "-X",
-                        "sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required;"));
+                        "sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule"
+                                + " required;"));
     }
 
     private static int freePort() throws Exception {
@@ -129,11 +133,16 @@ class ConnectionCheckTest {
                 "SASL_PLAINTEXT | kafka-topics --list FILE | requires SASL authentication",
                 "SASL_PLAINTEXT | produce t FILE | requires SASL authentication",
                 "SASL_SSL | consume t TRUST | security.protocol=SASL_SSL",
-                "SASL_PLAINTEXT | topics list -X security.protocol=SASL_PLAINTEXT | no credentials are set",
-                "SASL_PLAINTEXT | topics list USER -X sasl.mechanism=plain | sasl.mechanism=PLAIN, not plain",
-                "SASL_PLAINTEXT | topics list USER -X sasl.mechanism=SCRAM-SHA512 | is for SCRAM-SHA-256 or SCRAM-SHA-512",
-                "SASL_PLAINTEXT | topics list USER -X sasl.mechanism=GSSAPI | sasl.mechanism is GSSAPI",
-                "SASL_PLAINTEXT | topics list USER -X sasl.mechanism=PLAIN | enabled mechanisms are [SCRAM-SHA-512]",
+                "SASL_PLAINTEXT | topics list -X security.protocol=SASL_PLAINTEXT | no credentials"
+                        + " are set",
+                "SASL_PLAINTEXT | topics list USER -X sasl.mechanism=plain | sasl.mechanism=PLAIN,"
+                        + " not plain",
+                "SASL_PLAINTEXT | topics list USER -X sasl.mechanism=SCRAM-SHA512 | is for"
+                        + " SCRAM-SHA-256 or SCRAM-SHA-512",
+                "SASL_PLAINTEXT | topics list USER -X sasl.mechanism=GSSAPI | sasl.mechanism is"
+                        + " GSSAPI",
+                "SASL_PLAINTEXT | topics list USER -X sasl.mechanism=PLAIN | enabled mechanisms are"
+                        + " [SCRAM-SHA-512]",
                 "SASL_PLAINTEXT | topics list USER NAMELESS | must set username and password",
                 "SASL_PLAINTEXT | topics list GUESS | Authentication failed (",
                 "SASL_PLAINTEXT | topics list USER TRUST | does not use TLS",

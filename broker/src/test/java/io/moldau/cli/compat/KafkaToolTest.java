@@ -80,7 +80,8 @@ class KafkaToolTest {
     }
 
     private static String transcript() throws IOException {
-        try (var in = KafkaToolTest.class.getResourceAsStream("/io/moldau/cli/kafka-tools.golden")) {
+        try (var in =
+                KafkaToolTest.class.getResourceAsStream("/io/moldau/cli/kafka-tools.golden")) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
     }

@@ -18,13 +18,15 @@ class ExampleClientArgsTest {
             value = {
                 "SASL_SSL://:1,PLAINTEXT://:2 | x=y | -b localhost:2",
                 "SSL://:1                     | x=y | -b localhost:1 --trust ca.pem",
-                "SSL://:1 | ssl.client.auth=required | -b localhost:1 --command-config client.properties",
+                "SSL://:1 | ssl.client.auth=required | -b localhost:1 --command-config"
+                        + " client.properties",
                 "SASL_SSL://:1 | x=y | -b localhost:1 --trust ca.pem --user NAME",
-                "SASL_SSL://:1 | sasl.enabled.mechanisms=SCRAM-SHA-512 | -b localhost:1 --trust ca.pem --user NAME",
-                "SASL_PLAINTEXT://:1 | sasl.enabled.mechanisms=PLAIN | -b localhost:1 --user NAME -X sasl.mechanism=PLAIN",
+                "SASL_SSL://:1 | sasl.enabled.mechanisms=SCRAM-SHA-512 | -b localhost:1 --trust"
+                        + " ca.pem --user NAME",
+                "SASL_PLAINTEXT://:1 | sasl.enabled.mechanisms=PLAIN | -b localhost:1 --user NAME"
+                        + " -X sasl.mechanism=PLAIN",
             })
-    void usesTheOptionsOfTheSimplestListener(
-            String listeners, String setting, String options) {
+    void usesTheOptionsOfTheSimplestListener(String listeners, String setting, String options) {
         // given
         var settings = new HashMap<String, String>();
         settings.put("listeners", listeners);

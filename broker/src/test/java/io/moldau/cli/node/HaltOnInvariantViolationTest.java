@@ -34,7 +34,8 @@ class HaltOnInvariantViolationTest {
         // given
         var err = new ByteArrayOutputStream();
         var status = new CompletableFuture<Integer>();
-        new HaltOnInvariantViolation(new PrintStream(err, true, StandardCharsets.UTF_8), status::complete)
+        new HaltOnInvariantViolation(
+                        new PrintStream(err, true, StandardCharsets.UTF_8), status::complete)
                 .install();
 
         // when
@@ -46,6 +47,7 @@ class HaltOnInvariantViolationTest {
         }
         assertThat(err.toString(StandardCharsets.UTF_8))
                 .isEqualTo(
-                        "moldau: Halted after an invariant violation: epoch fell from 5 to 3. Restart the node, and please report this bug.\n");
+                        "moldau: Halted after an invariant violation: epoch fell from 5 to 3."
+                                + " Restart the node, and please report this bug.\n");
     }
 }

@@ -155,7 +155,8 @@ class KraftClusterTest {
                     () -> admin.createTopics(List.of(new NewTopic("t", 3, (short) 3))).all().get());
             assertThat(replicas(admin, "t")).containsOnly(2, 3, 4);
             assertThat(voters(admin)).containsExactly(1);
-            var session = new CliSession(InputStream.nullInputStream(), System.out, System.err, false);
+            var session =
+                    new CliSession(InputStream.nullInputStream(), System.out, System.err, false);
             assertThat(new StartupBanner(nodes.node(1).config(), nodes.node(1)).text(session))
                     .contains("this node is a voter (controller only)")
                     .doesNotContain("moldau produce");

@@ -55,7 +55,8 @@ class StraysCommandTest {
     private int run(String... args) {
         var stream = CliFixture.printingTo(out);
         int status =
-                Main.run(new CliSession(InputStream.nullInputStream(), stream, stream, false), args);
+                Main.run(
+                        new CliSession(InputStream.nullInputStream(), stream, stream, false), args);
         stream.flush();
         return status;
     }

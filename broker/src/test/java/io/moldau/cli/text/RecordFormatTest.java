@@ -56,7 +56,8 @@ class RecordFormatTest {
 
     @Test
     void rejectsInvalidFormats() {
-        assertThatThrownBy(() -> RecordFormat.parse("%q")).hasMessageContaining("%q is not a valid format field");
+        assertThatThrownBy(() -> RecordFormat.parse("%q"))
+                .hasMessageContaining("%q is not a valid format field");
         assertThatThrownBy(() -> RecordFormat.parse("50%")).hasMessageContaining("write %%");
         assertThatThrownBy(() -> RecordFormat.parse("\\q"))
                 .hasMessageContaining("\\q is not a valid escape");

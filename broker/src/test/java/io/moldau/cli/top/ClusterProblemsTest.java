@@ -18,7 +18,8 @@ class ClusterProblemsTest {
 
     @Test
     void reportsNothingForAHealthyCluster() {
-        assertThat(new ScrapeFixture().node(1, CONTROLLER).node(2, "").snapshot().problems()).isEmpty();
+        assertThat(new ScrapeFixture().node(1, CONTROLLER).node(2, "").snapshot().problems())
+                .isEmpty();
     }
 
     @ParameterizedTest
@@ -37,7 +38,11 @@ class ClusterProblemsTest {
     void reportsEachProblem(String metric, String expected) {
         var thresholds = "moldau_disk_min_free_bytes{directory='/data'} 1000\n";
 
-        assertThat(new ScrapeFixture().node(1, CONTROLLER + thresholds + metric).snapshot().problems())
+        assertThat(
+                        new ScrapeFixture()
+                                .node(1, CONTROLLER + thresholds + metric)
+                                .snapshot()
+                                .problems())
                 .containsExactly(expected);
     }
 
@@ -68,18 +73,29 @@ class ClusterProblemsTest {
                 new ScrapeFixture()
                         .node(1, CONTROLLER)
                         .fencedNode(2)
-                        .unreachableNode(3, "Cannot read the metrics of node 3: the request timed out")
+                        .unreachableNode(
+                                3, "Cannot read the metrics of node 3: the request timed out")
                         .snapshot();
 
         assertThat(snapshot.problems())
-                .containsExactly("Node 2 is fenced", "Cannot read the metrics of node 3: the request timed out");
+                .containsExactly(
+                        "Node 2 is fenced",
+                        "Cannot read the metrics of node 3: the request timed out");
     }
 
     @Test
     void reportsALaggingGroupOnlyIfItHasMembers() {
-        assertThat(new ScrapeFixture().node(1, CONTROLLER + GROUP.formatted(1)).snapshot().problems())
+        assertThat(
+                        new ScrapeFixture()
+                                .node(1, CONTROLLER + GROUP.formatted(1))
+                                .snapshot()
+                                .problems())
                 .containsExactly("Group billing is 20 min behind");
-        assertThat(new ScrapeFixture().node(1, CONTROLLER + GROUP.formatted(0)).snapshot().problems())
+        assertThat(
+                        new ScrapeFixture()
+                                .node(1, CONTROLLER + GROUP.formatted(0))
+                                .snapshot()
+                                .problems())
                 .isEmpty();
     }
 }

@@ -54,7 +54,8 @@ final class ScrapeFixture {
     TopSnapshot snapshot() {
         var time = LocalTime.of(6, 28, 30);
         return TopSnapshot.between(
-                new ClusterScrape(0, time.minusSeconds(2), before), new ClusterScrape(INTERVAL_NANOS, time, now));
+                new ClusterScrape(0, time.minusSeconds(2), before),
+                new ClusterScrape(INTERVAL_NANOS, time, now));
     }
 
     /// Returns the row of a section that has this name.

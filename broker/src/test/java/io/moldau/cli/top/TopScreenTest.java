@@ -111,7 +111,8 @@ class TopScreenTest {
                 new ScrapeFixture()
                         .node(
                                 1,
-                                "kafka_consumergroup_members{consumergroup='evil\u001b[2J\u009b\\n'} 1")
+                                "kafka_consumergroup_members{consumergroup='evil\u001b[2J\u009b\\n'}"
+                                        + " 1")
                         .snapshot();
         var opened = new TopView(TopSection.GROUPS, name, null, 0, false);
 

@@ -7,9 +7,11 @@ import org.junit.jupiter.api.Test;
 
 class TopSnapshotTest {
     private static final String BYTES =
-            "kafka_server_brokertopicmetrics_bytesin_total{topic='orders'} %s\nkafka_topic_partitions{topic='orders'} 3";
+            "kafka_server_brokertopicmetrics_bytesin_total{topic='orders'} %s\n"
+                    + "kafka_topic_partitions{topic='orders'} 3";
     private static final String COMMITTED =
-            "kafka_consumergroup_current_offset{consumergroup='billing',partition='0',topic='orders'} %s\n"
+            "kafka_consumergroup_current_offset{consumergroup='billing',partition='0',topic='orders'}"
+                    + " %s\n"
                     + "kafka_consumergroup_lag{consumergroup='billing',partition='0',topic='orders'} 0";
 
     @Test
@@ -28,7 +30,9 @@ class TopSnapshotTest {
     @Test
     void handlesACounterResetAfterARestart() {
         var snapshot =
-                new ScrapeFixture().node(1, BYTES.formatted(1_000_000), BYTES.formatted(600)).snapshot();
+                new ScrapeFixture()
+                        .node(1, BYTES.formatted(1_000_000), BYTES.formatted(600))
+                        .snapshot();
 
         assertThat(row(snapshot, TopSection.TOPICS, "orders"))
                 .containsEntry("receivedBytesPerSecond", 300L);

@@ -53,7 +53,12 @@ class TopViewTest {
     @Test
     void distinguishesTheEscapeKeyFromEscapeSequences() {
         assertThat(keys("\u001b[A\u001bOB\u001b[5~x\u001b"))
-                .containsExactly(KeyPress.UP, KeyPress.DOWN, KeyPress.PAGE_UP, new KeyPress("x"), KeyPress.BACK);
+                .containsExactly(
+                        KeyPress.UP,
+                        KeyPress.DOWN,
+                        KeyPress.PAGE_UP,
+                        new KeyPress("x"),
+                        KeyPress.BACK);
         assertThat(keys("\u001b[15;2~q")).containsExactly(KeyPress.QUIT);
     }
 
@@ -61,6 +66,7 @@ class TopViewTest {
     void ignoresNavigationInAnEmptyTable() {
         var view = TopView.of(TopSection.GROUPS);
 
-        assertThat(view.onKey(KeyPress.DOWN, snapshot).onKey(KeyPress.ENTER, snapshot)).isEqualTo(view);
+        assertThat(view.onKey(KeyPress.DOWN, snapshot).onKey(KeyPress.ENTER, snapshot))
+                .isEqualTo(view);
     }
 }

@@ -5,7 +5,7 @@ import java.util.List;
 /// A violation of one of the broker's guarantees.
 ///
 /// @param index the history index of the operation that shows it, or -1 if the anomaly is a missing
-///     record or has no single operation
+///   record or has no single operation
 /// @param detail a description with the processes, keys and offsets involved
 /// @param excerpt the relevant lines of the history
 public record Anomaly(Kind kind, long index, String detail, List<String> excerpt) {

@@ -86,7 +86,8 @@ final class AvailabilityTracker {
         trackStartedFaults(invocation.timeNanos());
         var acknowledged = keyIndexesOf(invocation);
         acknowledged.stream().forEach(keyIndex -> endInterval(keyIndex, timeNanos));
-        pendingRecoveries.removeIf(fault -> recordIfRecovered(fault, invocation, acknowledged, timeNanos));
+        pendingRecoveries.removeIf(
+                fault -> recordIfRecovered(fault, invocation, acknowledged, timeNanos));
     }
 
     private void endInterval(int keyIndex, long timeNanos) {
@@ -97,7 +98,8 @@ final class AvailabilityTracker {
         state.sinceNanos = state.inFlight > 0 ? timeNanos : NOT_WAITING;
     }
 
-    private boolean recordIfRecovered(PendingRecovery fault, Operation invocation, BitSet acknowledged, long timeNanos) {
+    private boolean recordIfRecovered(
+            PendingRecovery fault, Operation invocation, BitSet acknowledged, long timeNanos) {
         long faultNanos = faults.get(fault.fault()).startNanos();
         if (invocation.timeNanos() < faultNanos) {
             return false; // The send was in flight before the fault.
@@ -115,7 +117,8 @@ final class AvailabilityTracker {
     private void trackStartedFaults(long timeNanos) {
         while (nextFault < faultsByStartTime.length
                 && faults.get(faultsByStartTime[nextFault]).startNanos() <= timeNanos) {
-            pendingRecoveries.add(new PendingRecovery(faultsByStartTime[nextFault++], (BitSet) sentTo.clone()));
+            pendingRecoveries.add(
+                    new PendingRecovery(faultsByStartTime[nextFault++], (BitSet) sentTo.clone()));
         }
     }
 
@@ -143,8 +146,7 @@ final class AvailabilityTracker {
             switch (mop) {
                 case Send(var key, _) -> keyIndexes.set(keys.indexOf(key));
                 case Sent(var key, _, _) -> keyIndexes.set(keys.indexOf(key));
-                case Poll(), Polled(_) -> {
-                }
+                case Poll(), Polled(_) -> {}
             }
         }
         return keyIndexes;
@@ -154,9 +156,13 @@ final class AvailabilityTracker {
     /// operation.
     void finish() {
         for (int keyIndex = 0; keyIndex < keyStates.size(); keyIndex++) {
-            recordInterval(keyIndex, keyStates.get(keyIndex).sinceNanos, keyStates.get(keyIndex).latestNanos);
+            recordInterval(
+                    keyIndex,
+                    keyStates.get(keyIndex).sinceNanos,
+                    keyStates.get(keyIndex).latestNanos);
         }
-        pendingRecoveries.forEach(fault -> recoveries.add(new Recovery(fault.fault(), Recovery.NEVER)));
+        pendingRecoveries.forEach(
+                fault -> recoveries.add(new Recovery(fault.fault(), Recovery.NEVER)));
         for (; nextFault < faultsByStartTime.length; nextFault++) {
             recoveries.add(new Recovery(faultsByStartTime[nextFault], Recovery.NEVER));
         }
@@ -164,7 +170,9 @@ final class AvailabilityTracker {
 
     /// Returns the unavailable intervals, longest first.
     List<UnavailableInterval> unavailableIntervals() {
-        return longest.stream().sorted(Comparator.comparingLong(UnavailableInterval::nanos).reversed()).toList();
+        return longest.stream()
+                .sorted(Comparator.comparingLong(UnavailableInterval::nanos).reversed())
+                .toList();
     }
 
     /// Returns the recoveries in the order of the faults.

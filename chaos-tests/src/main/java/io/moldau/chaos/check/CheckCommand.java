@@ -16,8 +16,10 @@ import picocli.CommandLine.Spec;
         name = "check",
         mixinStandardHelpOptions = true,
         description = {
-            "Checks a history of producer and consumer operations: one EDN map per line, in the format of Jepsen's Kafka workload.",
-            "Exits with 0 if there are no anomalies, 1 if there are, and 2 if the history cannot be read."
+            "Checks a history of producer and consumer operations: one EDN map per line, in the"
+                    + " format of Jepsen's Kafka workload.",
+            "Exits with 0 if there are no anomalies, 1 if there are, and 2 if the history cannot be"
+                    + " read."
         })
 public final class CheckCommand implements Callable<Integer> {
     private static final int FAILED = 1;
@@ -25,7 +27,9 @@ public final class CheckCommand implements Callable<Integer> {
 
     @Spec private CommandSpec spec;
 
-    @Parameters(paramLabel = "HISTORY.edn", description = "The history of the producers and consumers.")
+    @Parameters(
+            paramLabel = "HISTORY.edn",
+            description = "The history of the producers and consumers.")
     private Path history;
 
     @Option(

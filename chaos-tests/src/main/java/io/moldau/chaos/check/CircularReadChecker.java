@@ -69,7 +69,8 @@ final class CircularReadChecker {
                 case Polled(var batches) ->
                         batches.forEach(batch ->
                                 batch.records()
-                                        .forEach(record -> recordRead(node, batch.key(), record.value())));
+                                        .forEach(record ->
+                                                recordRead(node, batch.key(), record.value())));
                 case Poll() -> {
                     // The poll has no result.
                 }

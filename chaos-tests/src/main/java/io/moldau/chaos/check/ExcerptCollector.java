@@ -92,7 +92,8 @@ final class ExcerptCollector {
         for (var microOp : op.microOps()) {
             switch (microOp) {
                 case Send(var key, _) -> findingIndexes.addAll(byKey.getOrDefault(key, List.of()));
-                case Sent(var key, _, _) -> findingIndexes.addAll(byKey.getOrDefault(key, List.of()));
+                case Sent(var key, _, _) ->
+                        findingIndexes.addAll(byKey.getOrDefault(key, List.of()));
                 case Polled(var batches) -> {
                     for (var batch : batches) {
                         findingIndexes.addAll(byKey.getOrDefault(batch.key(), List.of()));

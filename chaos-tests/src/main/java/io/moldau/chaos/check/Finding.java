@@ -6,7 +6,7 @@ import java.util.List;
 /// An anomaly whose excerpt has not been collected yet.
 ///
 /// @param index the history index of the operation that shows it, or -1 if the anomaly is a missing
-///     record
+///   record
 /// @param filters the filters that select the lines of its excerpt
 record Finding(Kind kind, long index, String detail, List<LineFilter> filters) {
     static final int ANY_PROCESS = -1;

@@ -122,7 +122,8 @@ final class GroupOffsetChecker {
                     List.of(
                             LineFilter.ofIndex(commitLog.indexes.get((int) last)),
                             LineFilter.ofOffset(op.process(), batch.key(), first)),
-                    "group %s committed offset %s of key %s, but process %s was assigned the partition later and read offset %s",
+                    "group %s committed offset %s of key %s, but process %s was assigned the"
+                            + " partition later and read offset %s",
                     op.annotations().group(),
                     committed,
                     batch.key(),

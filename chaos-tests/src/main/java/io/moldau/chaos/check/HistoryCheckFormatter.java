@@ -14,8 +14,7 @@ public final class HistoryCheckFormatter {
     /// Returns the operation counts and totals, followed by each retained anomaly with its excerpt.
     public static List<String> of(HistoryCheckResult result) {
         var lines = new ArrayList<String>();
-        result
-                .operations()
+        result.operations()
                 .forEach((f, outcomes) -> lines.add("%-18s%s".formatted(f, counts(outcomes))));
         lines.add(
                 "records           %s acknowledged, %s read, %s acknowledged and not read"
@@ -59,8 +58,7 @@ public final class HistoryCheckFormatter {
     }
 
     private static String recovery(HistoryCheckResult result) {
-        long never =
-                result.recoveries().stream().filter(r -> r.nanos() == Recovery.NEVER).count();
+        long never = result.recoveries().stream().filter(r -> r.nanos() == Recovery.NEVER).count();
         return "p50 %s, p99 %s, max %s over %s faults%s"
                 .formatted(
                         seconds(result.recoveryNanos(0.5)),

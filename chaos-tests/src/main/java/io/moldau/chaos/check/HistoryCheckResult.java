@@ -9,9 +9,9 @@ import java.util.TreeMap;
 ///
 /// @param anomalies the first few anomalies of each kind, with excerpts
 /// @param counts the number of anomalies by the label of their kind; kinds that did not occur are
-///     omitted
+///   omitted
 /// @param operations the number of operations by `:f` and then by completion type: `ok`, `fail` or
-///     `info`
+///   `info`
 /// @param acknowledgedRecords the number of acknowledged records
 /// @param readRecords the number of distinct records that consumers received
 /// @param unseen the number of acknowledged records that no consumer received

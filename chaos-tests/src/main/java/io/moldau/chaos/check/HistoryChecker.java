@@ -19,7 +19,8 @@ final class HistoryChecker {
     private final PollChecker polls = new PollChecker(findings, keys, sends);
     private final GroupOffsetChecker groups = new GroupOffsetChecker(findings, keys);
     private final CircularReadChecker circularReads = new CircularReadChecker(findings);
-    private final TornTransactionChecker tornTransactions = new TornTransactionChecker(findings, keys);
+    private final TornTransactionChecker tornTransactions =
+            new TornTransactionChecker(findings, keys);
     private final MissingRecordChecker missingRecords = new MissingRecordChecker(findings, keys);
     private final AvailabilityTracker availability;
     private Map<String, Map<String, Long>> operations = Map.of();

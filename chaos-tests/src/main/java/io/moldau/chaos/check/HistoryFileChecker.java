@@ -17,18 +17,20 @@ public final class HistoryFileChecker {
     /// Checks a history of producers and consumers without measuring recovery from faults.
     ///
     /// @throws IllegalArgumentException if a line is not a valid operation; the message has the
-    ///     line number and the reason
+    ///   line number and the reason
     public static HistoryCheckResult check(Path history) {
         var checker = runChecker(history, List.of());
-        return checker.result(anomaliesWithExcerpts(history, checker), checker.findings().counts(), Map.of());
+        return checker.result(
+                anomaliesWithExcerpts(history, checker), checker.findings().counts(), Map.of());
     }
 
     /// Checks both histories of a run.
     ///
     /// @param metadataHistory the history of the admin clients; see [MetadataChecker]
     /// @throws IllegalArgumentException if a line is not a valid operation; the message has the
-    ///     line number and the reason
-    public static HistoryCheckResult check(Path history, Path metadataHistory, List<FaultSpan> faults) {
+    ///   line number and the reason
+    public static HistoryCheckResult check(
+            Path history, Path metadataHistory, List<FaultSpan> faults) {
         var checker = runChecker(history, faults);
         var metadata = new MetadataChecker();
         HistoryReader.read(metadataHistory, metadata::accept);

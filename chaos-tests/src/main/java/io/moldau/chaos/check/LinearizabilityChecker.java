@@ -50,11 +50,14 @@ final class LinearizabilityChecker {
         if (isComplete()) {
             return true;
         }
-        if (visited.size() >= STATES_MAX || !visited.add(new SearchState((BitSet) linearized.clone(), partitions))) {
+        if (visited.size() >= STATES_MAX
+                || !visited.add(new SearchState((BitSet) linearized.clone(), partitions))) {
             return false;
         }
         long firstEndNanos = earliestRemainingEndNanos();
-        for (int i = linearized.nextClearBit(0); i < operations.size(); i = linearized.nextClearBit(i + 1)) {
+        for (int i = linearized.nextClearBit(0);
+                i < operations.size();
+                i = linearized.nextClearBit(i + 1)) {
             var operation = operations.get(i);
             if (operation.startNanos() > firstEndNanos) {
                 break; // Another remaining operation must come first.
@@ -72,7 +75,9 @@ final class LinearizabilityChecker {
     }
 
     private boolean isComplete() {
-        for (int i = linearized.nextClearBit(0); i < operations.size(); i = linearized.nextClearBit(i + 1)) {
+        for (int i = linearized.nextClearBit(0);
+                i < operations.size();
+                i = linearized.nextClearBit(i + 1)) {
             if (!operations.get(i).isOptional()) {
                 return false;
             }
@@ -82,7 +87,9 @@ final class LinearizabilityChecker {
 
     private long earliestRemainingEndNanos() {
         long first = Long.MAX_VALUE;
-        for (int i = linearized.nextClearBit(0); i < operations.size(); i = linearized.nextClearBit(i + 1)) {
+        for (int i = linearized.nextClearBit(0);
+                i < operations.size();
+                i = linearized.nextClearBit(i + 1)) {
             first = Math.min(first, operations.get(i).endNanos());
         }
         return first;

@@ -107,7 +107,8 @@ public final class MetadataChecker {
     }
 
     private static @Nullable Object element(Operation op, int index) {
-        return op.value() instanceof OperationValue.Other(List<?> elements) && elements.size() > index
+        return op.value() instanceof OperationValue.Other(List<?> elements)
+                        && elements.size() > index
                 ? elements.get(index)
                 : null;
     }
@@ -149,14 +150,19 @@ public final class MetadataChecker {
             case UNDECIDED ->
                     add(
                             Kind.MALFORMED_HISTORY,
-                            "cannot check topic %s: too many concurrent operations".formatted(topic),
+                            "cannot check topic %s: too many concurrent operations"
+                                    .formatted(topic),
                             topicOperations);
         }
     }
 
     private void add(Kind kind, String detail, List<TopicOperation> topicOperations) {
         if (findings.wouldRetain(kind)) {
-            var lines = topicOperations.stream().flatMap(op -> op.lines().stream()).limit(LINES_MAX).toList();
+            var lines =
+                    topicOperations.stream()
+                            .flatMap(op -> op.lines().stream())
+                            .limit(LINES_MAX)
+                            .toList();
             anomalies.add(new Anomaly(kind, -1, detail, lines));
         }
         findings.count(kind);

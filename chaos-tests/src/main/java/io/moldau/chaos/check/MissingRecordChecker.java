@@ -45,7 +45,8 @@ final class MissingRecordChecker {
                 List.of(
                         LineFilter.ofValue(records.key(), value),
                         LineFilter.ofOffset(records.key(), offset)),
-                "value %s of key %s was acknowledged%s but never read; the highest offset read is %s",
+                "value %s of key %s was acknowledged%s but never read; the highest offset read is"
+                        + " %s",
                 value,
                 records.key(),
                 offset == KeyRecords.ABSENT ? "" : " at offset " + offset,
@@ -67,7 +68,8 @@ final class MissingRecordChecker {
                         LineFilter.ofOffset(process, records.key(), from),
                         LineFilter.ofOffset(process, records.key(), to),
                         LineFilter.ofOffset(records.key(), skipped)),
-                "process %s read offset %s of key %s after offset %s and skipped value %s at offset %s",
+                "process %s read offset %s of key %s after offset %s and skipped value %s at offset"
+                        + " %s",
                 process,
                 to,
                 records.key(),

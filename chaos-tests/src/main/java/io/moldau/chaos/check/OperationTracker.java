@@ -28,10 +28,13 @@ final class OperationTracker {
     /// Tracks a client operation.
     ///
     /// @return the matching invocation, the operation itself if it is an invocation, or null if it
-    ///     is not valid at this point of the history
+    ///   is not valid at this point of the history
     @Nullable Operation track(Operation op) {
         if (retiredProcesses.get(op.process())) {
-            malformed(op, "process %s continues after an operation with an unknown outcome", op.process());
+            malformed(
+                    op,
+                    "process %s continues after an operation with an unknown outcome",
+                    op.process());
             return null;
         }
         return op.type() == Stage.INVOKE ? onInvocation(op) : onCompletion(op);
@@ -40,7 +43,11 @@ final class OperationTracker {
     private Operation onInvocation(Operation op) {
         var other = inFlight.put(op.process(), op);
         if (other != null) {
-            malformed(op, "process %s invokes an operation before operation %s has completed", op.process(), other.index());
+            malformed(
+                    op,
+                    "process %s invokes an operation before operation %s has completed",
+                    op.process(),
+                    other.index());
         }
         return op;
     }

@@ -25,8 +25,8 @@ final class PollChecker {
     private final KeyTable keys;
     private final SendChecker sends;
 
-    /// For each process, the last offset that it read of each key; [#NO_POSITION] if it may continue at
-    /// any offset.
+    /// For each process, the last offset that it read of each key; [#NO_POSITION] if it may
+    /// continue at any offset.
     private final Map<Integer, LongMap> positions = new HashMap<>();
 
     private long readRecords;
@@ -65,7 +65,8 @@ final class PollChecker {
         }
     }
 
-    private void onBatch(Operation op, LongMap positionsByKey, MicroOp.Batch batch, Set<MicroOp.Send> ownSends) {
+    private void onBatch(
+            Operation op, LongMap positionsByKey, MicroOp.Batch batch, Set<MicroOp.Send> ownSends) {
         var records = keys.of(batch.key());
         for (var record : batch.records()) {
             onRecord(op, records, record);
@@ -119,7 +120,9 @@ final class PollChecker {
         long key = records.key();
         long previousOffset = positionsByKey.get(key);
         positionsByKey.put(key, offset);
-        if (previousOffset == LongMap.ABSENT || previousOffset == NO_POSITION || offset == previousOffset + 1) {
+        if (previousOffset == LongMap.ABSENT
+                || previousOffset == NO_POSITION
+                || offset == previousOffset + 1) {
             return;
         }
         if (offset > previousOffset) {
@@ -140,7 +143,8 @@ final class PollChecker {
     }
 
     @FormatMethod
-    private void add(Kind kind, Operation op, LineFilter filter, String format, Object... arguments) {
+    private void add(
+            Kind kind, Operation op, LineFilter filter, String format, Object... arguments) {
         findings.add(kind, op.index(), List.of(filter), format, arguments);
     }
 

@@ -29,7 +29,8 @@ final class SendChecker {
     void onInvoke(Operation op) {
         for (var microOp : op.microOps()) {
             if (microOp instanceof Send(var key, var value)
-                    && (keys.of(key).setFlag(value, KeyRecords.INVOKED) & KeyRecords.INVOKED) != 0) {
+                    && (keys.of(key).setFlag(value, KeyRecords.INVOKED) & KeyRecords.INVOKED)
+                            != 0) {
                 findings.add(
                         Kind.MALFORMED_HISTORY,
                         op.index(),
@@ -109,7 +110,9 @@ final class SendChecker {
         long knownOffset = records.putOffsetIfAbsent(value, offset);
         if (knownOffset != KeyRecords.ABSENT
                 && knownOffset != offset
-                && (records.setFlag(value, KeyRecords.DUPLICATE_REPORTED) & KeyRecords.DUPLICATE_REPORTED) == 0) {
+                && (records.setFlag(value, KeyRecords.DUPLICATE_REPORTED)
+                                & KeyRecords.DUPLICATE_REPORTED)
+                        == 0) {
             findings.add(
                     Kind.DUPLICATE,
                     op.index(),

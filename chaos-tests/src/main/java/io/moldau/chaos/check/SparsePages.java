@@ -58,6 +58,8 @@ final class SparsePages<P> {
                 visitor.page(i, (P) dense[i]);
             }
         }
-        outlying.keySet().stream().sorted().forEach(number -> visitor.page(number, outlying.get(number)));
+        outlying.keySet().stream()
+                .sorted()
+                .forEach(number -> visitor.page(number, outlying.get(number)));
     }
 }

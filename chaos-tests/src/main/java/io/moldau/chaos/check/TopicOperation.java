@@ -6,7 +6,7 @@ import java.util.List;
 ///
 /// @param partitions the requested or described partition count; 0 if the topic does not exist
 /// @param endNanos [Long#MAX_VALUE] if the outcome is unknown: the operation may take effect at any
-///     time after its invocation, or never
+///   time after its invocation, or never
 /// @param lines the operation's lines in the history
 record TopicOperation(
         Request request,

@@ -69,8 +69,10 @@ final class TornTransactionChecker {
                     index,
                     List.of(
                             LineFilter.ofIndex(index),
-                            LineFilter.ofValue(transactions.get(readEntry), transactions.get(readEntry + 1))),
-                    "value %s of key %s is visible, but value %s of key %s from the same transaction is missing",
+                            LineFilter.ofValue(
+                                    transactions.get(readEntry), transactions.get(readEntry + 1))),
+                    "value %s of key %s is visible, but value %s of key %s from the same"
+                            + " transaction is missing",
                     transactions.get(readEntry + 1),
                     transactions.get(readEntry),
                     transactions.get(skippedEntry + 1),

@@ -70,7 +70,8 @@ final class AdminFaultInjector {
         }
     }
 
-    private static void alterReassignments(ActiveFault fault, Map<TopicPartition, List<Integer>> targets)
+    private static void alterReassignments(
+            ActiveFault fault, Map<TopicPartition, List<Integer>> targets)
             throws InterruptedException {
         var moves =
                 targets.entrySet().stream()
@@ -182,7 +183,9 @@ final class AdminFaultInjector {
                         .filter(voter -> targetIds.contains(voter.replicaId()))
                         .findFirst()
                         .or(() -> voters.stream().findFirst())
-                        .orElseThrow(() -> new FaultSkippedException("cannot describe the voters of the metadata quorum"));
+                        .orElseThrow(() ->
+                                new FaultSkippedException(
+                                        "cannot describe the voters of the metadata quorum"));
         fault.start("voter " + chosen.replicaId());
         try {
             var removalError =
@@ -192,7 +195,10 @@ final class AdminFaultInjector {
                                     .removeRaftVoter(
                                             chosen.replicaId(), chosen.replicaDirectoryId())
                                     .all());
-            fault.addDetail(removalError.isEmpty() ? "voter removed" : "voter removal failed: " + removalError);
+            fault.addDetail(
+                    removalError.isEmpty()
+                            ? "voter removed"
+                            : "voter removal failed: " + removalError);
             fault.awaitDuration();
         } finally {
             addBack(fault, chosen);

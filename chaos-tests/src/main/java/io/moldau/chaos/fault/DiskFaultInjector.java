@@ -12,8 +12,8 @@ import java.util.Set;
 /// The broker guarantees that records survive as long as a majority of their replicas do. A disk
 /// fault therefore affects only one node and has three preconditions: all replicas are in sync, the
 /// quorum has all its voters, and earlier corruption on other nodes has been detected. The last one
-/// is needed because a replica with undetected corruption is still in the ISR. The [FaultSchedule] ensures
-/// that no other process is down at the same time.
+/// is needed because a replica with undetected corruption is still in the ISR. The [FaultSchedule]
+/// ensures that no other process is down at the same time.
 final class DiskFaultInjector {
     private static final Duration IN_SYNC_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration SCRUB_TIMEOUT = Duration.ofSeconds(40);
@@ -27,7 +27,8 @@ final class DiskFaultInjector {
         String apply(Path data, ActiveFault fault) throws IOException;
     }
 
-    private static void awaitPreconditions(ActiveFault fault) throws IOException, InterruptedException {
+    private static void awaitPreconditions(ActiveFault fault)
+            throws IOException, InterruptedException {
         awaitScrubbed(fault);
         if (!fault.context().monitor().awaitInSync(IN_SYNC_TIMEOUT)) {
             throw new FaultSkippedException("not all replicas were in sync");
@@ -71,11 +72,17 @@ final class DiskFaultInjector {
     }
 
     /// Stops a node, cleanly or with SIGKILL, corrupts its data directory and restarts it.
-    static void corrupt(ActiveFault fault, boolean forceKill, Corruption corruption) throws Exception {
+    static void corrupt(ActiveFault fault, boolean forceKill, Corruption corruption)
+            throws Exception {
         onOneNode(fault, (cluster, id) -> corrupt(fault, cluster, id, forceKill, corruption));
     }
 
-    private static void corrupt(ActiveFault fault, ManagedCluster cluster, int id, boolean forceKill, Corruption corruption)
+    private static void corrupt(
+            ActiveFault fault,
+            ManagedCluster cluster,
+            int id,
+            boolean forceKill,
+            Corruption corruption)
             throws Exception {
         try {
             if (forceKill || fault.random().nextBoolean()) {
@@ -113,7 +120,8 @@ final class DiskFaultInjector {
                                 cluster,
                                 id,
                                 true,
-                                (data, _) -> LogCorruptor.restoreCopies(copies, data, fault.random()));
+                                (data, _) ->
+                                        LogCorruptor.restoreCopies(copies, data, fault.random()));
                     } finally {
                         ManagedCluster.delete(copies);
                     }
@@ -123,7 +131,12 @@ final class DiskFaultInjector {
     static void diskFull(ActiveFault fault) throws Exception {
         var context = fault.context();
         var cluster = context.managedCluster();
-        var disk = cluster.smallDisk().orElseThrow(() -> new FaultSkippedException("a size-limited file system is not available on this machine"));
+        var disk =
+                cluster.smallDisk()
+                        .orElseThrow(() ->
+                                new FaultSkippedException(
+                                        "a size-limited file system is not available on this"
+                                                + " machine"));
         int id = cluster.ids().getLast();
         var ids = context.reserve(Set.of(id));
         if (ids.isEmpty()) {

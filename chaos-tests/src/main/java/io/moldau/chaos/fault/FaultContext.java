@@ -37,9 +37,11 @@ public final class FaultContext {
         String crashOne(long seed);
     }
 
-    public FaultContext(ClusterControl nodes, ClusterMonitor monitor, RunClock clock, Clients clients) {
+    public FaultContext(
+            ClusterControl nodes, ClusterMonitor monitor, RunClock clock, Clients clients) {
         this.nodes = nodes;
-        this.managedCluster = nodes instanceof ManagedCluster managed ? Optional.of(managed) : Optional.empty();
+        this.managedCluster =
+                nodes instanceof ManagedCluster managed ? Optional.of(managed) : Optional.empty();
         this.monitor = monitor;
         this.clock = clock;
         this.clients = clients;
@@ -53,7 +55,8 @@ public final class FaultContext {
     ///
     /// @throws Skipped if the cluster is external
     ManagedCluster managedCluster() {
-        return managedCluster.orElseThrow(() -> new FaultSkippedException("not supported on an external cluster"));
+        return managedCluster.orElseThrow(
+                () -> new FaultSkippedException("not supported on an external cluster"));
     }
 
     ClusterMonitor monitor() {
@@ -109,7 +112,9 @@ public final class FaultContext {
                         .map(ClusterSample.PartitionSample::leaderId)
                         .filter(id -> nodes.ids().contains(id))
                         .toList();
-        return leaderIds.isEmpty() ? Optional.empty() : Optional.of(leaderIds.get(random.nextInt(leaderIds.size())));
+        return leaderIds.isEmpty()
+                ? Optional.empty()
+                : Optional.of(leaderIds.get(random.nextInt(leaderIds.size())));
     }
 
     /// Reserves and returns the nodes in `wanted` that no other fault has reserved. The caller must

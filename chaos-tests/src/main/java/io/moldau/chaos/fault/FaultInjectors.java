@@ -25,26 +25,34 @@ final class FaultInjectors {
             case TRUNCATE ->
                     fault ->
                             DiskFaultInjector.corrupt(
-                                    fault, false, (data, active) -> LogCorruptor.truncate(data, active.random()));
+                                    fault,
+                                    false,
+                                    (data, active) -> LogCorruptor.truncate(data, active.random()));
             case FLIP_BITS ->
                     fault ->
                             DiskFaultInjector.corrupt(
-                                    fault, false, (data, active) -> LogCorruptor.flipBits(data, active.random()));
+                                    fault,
+                                    false,
+                                    (data, active) -> LogCorruptor.flipBits(data, active.random()));
             case OLD_PIECE -> DiskFaultInjector::staleLog;
             case DELETE_INDEX ->
                     fault ->
                             DiskFaultInjector.corrupt(
                                     fault,
                                     false,
-                                    (data, active) -> LogCorruptor.deleteIndexes(data, active.random()));
+                                    (data, active) ->
+                                            LogCorruptor.deleteIndexes(data, active.random()));
             case POWER_LOSS ->
                     fault ->
                             DiskFaultInjector.corrupt(
                                     fault,
                                     true,
-                                    (data, active) -> LogCorruptor.loseUnsynced(data, active.random()));
+                                    (data, active) ->
+                                            LogCorruptor.loseUnsynced(data, active.random()));
             case DISK_LOSS ->
-                    fault -> DiskFaultInjector.corrupt(fault, true, (data, _) -> LogCorruptor.deleteAll(data));
+                    fault ->
+                            DiskFaultInjector.corrupt(
+                                    fault, true, (data, _) -> LogCorruptor.deleteAll(data));
             case DISK_FULL -> DiskFaultInjector::diskFull;
         };
     }

@@ -106,7 +106,8 @@ public final class FaultSchedule {
     private PlannedFault fault(FaultKind kind, long startDelayMs) {
         long spread = kind.durationMsMax() - kind.durationMsMin();
         long durationMs = kind.durationMsMin() + (spread == 0 ? 0 : random.nextLong(spread));
-        return new PlannedFault(kind, chooseTarget(kind), startDelayMs, durationMs, random.nextLong());
+        return new PlannedFault(
+                kind, chooseTarget(kind), startDelayMs, durationMs, random.nextLong());
     }
 
     private FaultTarget chooseTarget(FaultKind kind) {

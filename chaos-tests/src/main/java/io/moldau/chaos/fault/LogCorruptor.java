@@ -41,8 +41,8 @@ final class LogCorruptor {
     /// Returns the directories of the workload's partitions.
     private static List<Path> partitions(Path data) throws IOException {
         try (var entries = Files.list(data)) {
-            return entries.filter(
-                            directory -> directory.getFileName().toString().matches("chaos-.*-\\d+"))
+            return entries.filter(directory ->
+                            directory.getFileName().toString().matches("chaos-.*-\\d+"))
                     .filter(Files::isDirectory)
                     .sorted()
                     .toList();
@@ -236,10 +236,12 @@ final class LogCorruptor {
     }
 
     /// Returns the position of the first batch whose base offset is at least `recoveryPoint`.
-    private static long positionOf(FileChannel channel, long base, long recoveryPoint) throws IOException {
+    private static long positionOf(FileChannel channel, long base, long recoveryPoint)
+            throws IOException {
         long position = 0;
         var header = ByteBuffer.allocate(BATCH_HEADER_BYTES);
-        while (base < recoveryPoint && channel.read(header.clear(), position) == BATCH_HEADER_BYTES) {
+        while (base < recoveryPoint
+                && channel.read(header.clear(), position) == BATCH_HEADER_BYTES) {
             if (header.getLong(0) >= recoveryPoint) {
                 break;
             }

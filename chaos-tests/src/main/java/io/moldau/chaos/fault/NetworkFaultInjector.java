@@ -17,7 +17,8 @@ final class NetworkFaultInjector {
 
     private NetworkFaultInjector() {}
 
-    private static void holdAndRevert(ActiveFault fault, ImpairmentHandle handle) throws InterruptedException {
+    private static void holdAndRevert(ActiveFault fault, ImpairmentHandle handle)
+            throws InterruptedException {
         try (handle) {
             fault.awaitDuration();
         }
@@ -49,7 +50,8 @@ final class NetworkFaultInjector {
         holdAndRevert(fault, network.between(pair[0], pair[1], Impairment.PARTITION));
     }
 
-    private static void impairTargets(ActiveFault fault, Function<Set<Integer>, ImpairmentHandle> impair)
+    private static void impairTargets(
+            ActiveFault fault, Function<Set<Integer>, ImpairmentHandle> impair)
             throws InterruptedException {
         var group = fault.context().resolveTarget(fault.planned().target(), fault.random());
         fault.start(ActiveFault.describeNodes(group) + " <-> others");
@@ -71,7 +73,8 @@ final class NetworkFaultInjector {
         int delayMs = 1 + fault.random().nextInt(DELAY_MS_MAX);
         int jitterMs = fault.random().nextInt(JITTER_MS_MAX);
         fault.addDetail("%s to %s ms".formatted(delayMs, delayMs + jitterMs));
-        impairTargets(fault, group -> network.impairAround(group, Impairment.delay(delayMs, jitterMs)));
+        impairTargets(
+                fault, group -> network.impairAround(group, Impairment.delay(delayMs, jitterMs)));
     }
 
     static void throttle(ActiveFault fault) throws InterruptedException {
@@ -89,7 +92,9 @@ final class NetworkFaultInjector {
         var group = context.resolveTarget(fault.planned().target(), fault.random());
         fault.start(ActiveFault.describeNodes(group) + " <-> others");
         int resetCount = 0;
-        for (long ms = 0; ms <= fault.planned().durationMs() && !context.isStopped(); ms += RESET_INTERVAL_MS) {
+        for (long ms = 0;
+                ms <= fault.planned().durationMs() && !context.isStopped();
+                ms += RESET_INTERVAL_MS) {
             resetCount += group.stream().mapToInt(network::reset).sum();
             context.sleep(RESET_INTERVAL_MS);
         }

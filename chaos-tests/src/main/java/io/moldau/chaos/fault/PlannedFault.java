@@ -7,8 +7,9 @@ import java.util.Locale;
 /// @param startDelayMs the delay from the start of the episode
 /// @param durationMs the time from injecting the fault until reverting it
 /// @param seed the seed for the choices that are made at injection time, such as which bytes to
-///     corrupt
-public record PlannedFault(FaultKind kind, FaultTarget target, long startDelayMs, long durationMs, long seed) {
+///   corrupt
+public record PlannedFault(
+        FaultKind kind, FaultTarget target, long startDelayMs, long durationMs, long seed) {
     @Override
     public String toString() {
         return String.format(

@@ -41,8 +41,8 @@ final class ProcessFaultInjector {
         };
     }
 
-    private static void stopAndRestart(ActiveFault fault, Set<Integer> ids, Consumer<Integer> stopAction)
-            throws Exception {
+    private static void stopAndRestart(
+            ActiveFault fault, Set<Integer> ids, Consumer<Integer> stopAction) throws Exception {
         var nodes = fault.context().nodes();
         try {
             ParallelTasks.forEach(ids, stopAction);
@@ -110,7 +110,9 @@ final class ProcessFaultInjector {
             nodes.start(id);
         }
         if (!fault.context().monitor().awaitInSync(IN_SYNC_TIMEOUT)) {
-            fault.addDetail("replicas not in sync %s s after restarting node %s".formatted(IN_SYNC_TIMEOUT.toSeconds(), id));
+            fault.addDetail(
+                    "replicas not in sync %s s after restarting node %s"
+                            .formatted(IN_SYNC_TIMEOUT.toSeconds(), id));
         }
     }
 

@@ -74,9 +74,11 @@ final class BatchFuzzTarget implements FuzzTarget {
                 return "codec %s, %s: %s"
                         .formatted(codec, fault.error(), template(fault.message()));
             }
-            return "codec %s, accepted with %s records".formatted(codec, sizeClass(readWithKafka(batch)));
+            return "codec %s, accepted with %s records"
+                    .formatted(codec, sizeClass(readWithKafka(batch)));
         } catch (RuntimeException | Error e) {
-            throw new FuzzFailureException("batch validation threw an exception or accepted an unreadable batch", e);
+            throw new FuzzFailureException(
+                    "batch validation threw an exception or accepted an unreadable batch", e);
         }
     }
 

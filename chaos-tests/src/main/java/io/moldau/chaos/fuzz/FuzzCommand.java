@@ -38,13 +38,15 @@ public final class FuzzCommand implements Callable<Integer> {
     @Option(
             names = "--corpus",
             paramLabel = "DIR",
-            description = "Directory that keeps the inputs between runs (default: they are not kept).")
+            description =
+                    "Directory that keeps the inputs between runs (default: they are not kept).")
     private Path corpus;
 
     @Option(
             names = "--seed",
             paramLabel = "S",
-            description = "Seed for generating inputs. They also depend on the duration and the corpus.")
+            description =
+                    "Seed for generating inputs. They also depend on the duration and the corpus.")
     private Long seed;
 
     @Override
@@ -77,7 +79,8 @@ public final class FuzzCommand implements Callable<Integer> {
     }
 
     /// @return the number of failures found
-    private static int fuzz(FuzzTarget target, Path corpusDirectory, long seed, long nanos, PrintWriter out) {
+    private static int fuzz(
+            FuzzTarget target, Path corpusDirectory, long seed, long nanos, PrintWriter out) {
         var fuzzer = new Fuzzer(target, Corpus.open(corpusDirectory.resolve(target.name())), seed);
         long startNanos = System.nanoTime();
         var failure = fuzzer.run(startNanos + nanos, Long.MAX_VALUE);
@@ -90,7 +93,8 @@ public final class FuzzCommand implements Callable<Integer> {
                 fuzzer.inputs() / seconds,
                 fuzzer.corpusSize(),
                 fuzzer.newBehaviours());
-        fuzzer.unexpectedErrors().forEach((behaviour, count) -> out.printf("  %s times  %s%n", count, behaviour));
+        fuzzer.unexpectedErrors()
+                .forEach((behaviour, count) -> out.printf("  %s times  %s%n", count, behaviour));
         failure.ifPresent(found -> {
             out.println("chaos: FAILED  " + found.message());
             if (found.cause() != null) {

@@ -10,14 +10,14 @@ interface FuzzTarget extends AutoCloseable {
     /// Generates a valid or almost valid input.
     byte[] generate(Random random);
 
-    /// Mutates an input with [ByteMutations]. A target may then repair lengths or checksums, so that
-    /// its first check does not reject the input.
+    /// Mutates an input with [ByteMutations]. A target may then repair lengths or checksums, so
+    /// that its first check does not reject the input.
     byte[] mutate(byte[] input, Random random);
 
     /// Runs the target with one input.
     ///
     /// @return a short description of the behaviour, which is equal for inputs with equivalent
-    ///     behaviour
+    ///   behaviour
     /// @throws BrokenByInput if the target did something that no external input may cause
     String run(byte[] input);
 

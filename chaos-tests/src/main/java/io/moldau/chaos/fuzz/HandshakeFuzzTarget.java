@@ -73,7 +73,8 @@ final class HandshakeFuzzTarget implements FuzzTarget {
         settings.put("ssl.keystore.type", "PEM");
         settings.put(
                 "ssl.keystore.location",
-                Files.writeString(directory.resolve("node.pem"), SelfSignedCertificate.pem()).toString());
+                Files.writeString(directory.resolve("node.pem"), SelfSignedCertificate.pem())
+                        .toString());
         settings.put("sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256");
         settings.put(
                 "listener.name.sasl_plaintext.plain.sasl.jaas.config",
@@ -106,7 +107,10 @@ final class HandshakeFuzzTarget implements FuzzTarget {
     }
 
     private static byte[] withSelector(ListenerKind listener, byte[] payload) {
-        return ByteBuffer.allocate(1 + payload.length).put((byte) listener.selector).put(payload).array();
+        return ByteBuffer.allocate(1 + payload.length)
+                .put((byte) listener.selector)
+                .put(payload)
+                .array();
     }
 
     @Override
@@ -126,7 +130,9 @@ final class HandshakeFuzzTarget implements FuzzTarget {
             socket.setSoTimeout(RESPONSE_TIMEOUT_MS);
             socket.getOutputStream().write(input, 1, input.length - 1);
             socket.shutdownOutput();
-            return listener + ": " + classify(listener, socket.getInputStream().readNBytes(RESPONSE_BYTES_MAX));
+            return listener
+                    + ": "
+                    + classify(listener, socket.getInputStream().readNBytes(RESPONSE_BYTES_MAX));
         } catch (SocketTimeoutException e) {
             return listener + ": timeout";
         } catch (IOException e) {
@@ -141,7 +147,10 @@ final class HandshakeFuzzTarget implements FuzzTarget {
         }
         return switch (listener) {
             case LOGIN -> describeFrames(response);
-            case TLS -> response[0] == TLS_ALERT ? "alert " + response[ALERT_DESCRIPTION_OFFSET] : "hello";
+            case TLS ->
+                    response[0] == TLS_ALERT
+                            ? "alert " + response[ALERT_DESCRIPTION_OFFSET]
+                            : "hello";
             case NODE -> response[0] == 'M' ? "handshake" : "rejection";
         };
     }

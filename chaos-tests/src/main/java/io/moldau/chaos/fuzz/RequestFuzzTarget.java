@@ -108,7 +108,8 @@ final class RequestFuzzTarget implements FuzzTarget {
     /// Checks that the broker still serves clients on its first listener.
     static void probe(BrokerNode node) {
         if (node.failure().isDone()) {
-            throw new FuzzFailureException("the broker stopped with a fatal error: " + node.failure().join(), null);
+            throw new FuzzFailureException(
+                    "the broker stopped with a fatal error: " + node.failure().join(), null);
         }
         var probe = new ApiVersionsProbe("127.0.0.1", node.listeners().getFirst().port());
         for (int i = 0; i < 5; i++) {

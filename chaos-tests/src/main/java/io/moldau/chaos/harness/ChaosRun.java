@@ -62,9 +62,9 @@ public final class ChaosRun {
     /// The result of a run.
     ///
     /// @param recoveries a summary of how long it took after each episode until all replicas were
-    ///     in sync
+    ///   in sync
     /// @param longestStallNanos the longest stall of a `read_committed` consumer; 0 if none reached
-    ///     half a second
+    ///   half a second
     public record Result(RunReport report, String recoveries, long longestStallNanos) {}
 
     /// Ends the run early. Active faults are reverted, and the history so far is checked. May be
@@ -109,13 +109,16 @@ public final class ChaosRun {
             var progress = new ProgressReporter(clock, out, workload::recordFault);
             progress.print(
                     "%s nodes, %s, seed %s: workload started"
-                            .formatted(cluster.nodes().ids().size(), cluster.name(), config.seed()));
+                            .formatted(
+                                    cluster.nodes().ids().size(), cluster.name(), config.seed()));
             try (var sampler = new ClusterSampler(monitor, ticker(progress, workload, monitor))) {
-                faultContext = new FaultContext(cluster.nodes(), monitor, clock, workload::crashOne);
+                faultContext =
+                        new FaultContext(cluster.nodes(), monitor, clock, workload::crashOne);
                 injectFaults(cluster.nodes(), monitor, progress);
                 progress.print("all faults reverted; reading all records back");
                 var result = workload.finish(FINAL_READ_TIMEOUT);
-                checkStalls(result, workloadConfig.stallAllowance().plus(config.overriddenTimeouts()));
+                checkStalls(
+                        result, workloadConfig.stallAllowance().plus(config.overriddenTimeouts()));
                 return checkAndReport(cluster, progress, sampler, result);
             }
         }
@@ -127,7 +130,8 @@ public final class ChaosRun {
         return new ClusterMonitor(cluster.nodes().bootstrap(), security, names, clock);
     }
 
-    private static Runnable ticker(ProgressReporter progress, Workload workload, ClusterMonitor monitor) {
+    private static Runnable ticker(
+            ProgressReporter progress, Workload workload, ClusterMonitor monitor) {
         var ticks = new int[1];
         return () -> {
             if (++ticks[0] % STATUS_INTERVAL_S == 0) {
@@ -138,10 +142,13 @@ public final class ChaosRun {
 
     /// Injects faults until the configured duration has elapsed or a stop is requested. All faults
     /// are reverted on return.
-    private void injectFaults(ClusterControl nodes, ClusterMonitor monitor, ProgressReporter progress)
+    private void injectFaults(
+            ClusterControl nodes, ClusterMonitor monitor, ProgressReporter progress)
             throws InterruptedException {
         var nemesis = new Nemesis(faultContext, progress);
-        var schedule = FaultSchedule.of(config.seed(), ClusterUnderTest.supportedFaults(config.faults(), nodes));
+        var schedule =
+                FaultSchedule.of(
+                        config.seed(), ClusterUnderTest.supportedFaults(config.faults(), nodes));
         if (!monitor.awaitInSync(RECOVERY_TIMEOUT)) {
             problems.add("the cluster was not fully in sync before the first fault");
         }
@@ -154,14 +161,20 @@ public final class ChaosRun {
             boolean recovered = awaitRecovery(episode, nodes, monitor, progress);
             outages.add(new FaultSpan("episode", "", startNanos, clock.nanos(), ""));
             if (!recovered) {
-                problems.add("run aborted: the cluster did not recover from episode %s".formatted(episode.number()));
+                problems.add(
+                        "run aborted: the cluster did not recover from episode %s"
+                                .formatted(episode.number()));
                 return;
             }
             faultContext.sleep(episode.quietMs());
         }
     }
 
-    private boolean awaitRecovery(FaultEpisode episode, ClusterControl nodes, ClusterMonitor monitor, ProgressReporter progress)
+    private boolean awaitRecovery(
+            FaultEpisode episode,
+            ClusterControl nodes,
+            ClusterMonitor monitor,
+            ProgressReporter progress)
             throws InterruptedException {
         long fromNanos = System.nanoTime();
         if (nodes instanceof ManagedCluster managed) {
@@ -206,7 +219,8 @@ public final class ChaosRun {
                 problems.add(
                         String.format(
                                 Locale.ROOT,
-                                "a read_committed consumer stalled for %.1f s at offset %s of key %s, from second %.1f; no fault explains it",
+                                "a read_committed consumer stalled for %.1f s at offset %s of key"
+                                        + " %s, from second %.1f; no fault explains it",
                                 stall.nanos() / 1e9,
                                 stall.offset(),
                                 stall.key(),
@@ -215,14 +229,22 @@ public final class ChaosRun {
         }
     }
 
-    private Result checkAndReport(ClusterUnderTest cluster, ProgressReporter progress, ClusterSampler sampler, WorkloadResult result)
+    private Result checkAndReport(
+            ClusterUnderTest cluster,
+            ProgressReporter progress,
+            ClusterSampler sampler,
+            WorkloadResult result)
             throws IOException {
         var spans = progress.spans();
-        var checkResult = HistoryFileChecker.check(result.history(), result.metadataHistory(), spans);
+        var checkResult =
+                HistoryFileChecker.check(result.history(), result.metadataHistory(), spans);
         problems.addAll(progress.failures());
         problems.addAll(result.problems());
-        if (plannedFaults > 0 && spans.size() < Math.max(1, plannedFaults / PLANNED_PER_INJECTED_MAX)) {
-            problems.add("%s faults were planned, but only %s were injected".formatted(plannedFaults, spans.size()));
+        if (plannedFaults > 0
+                && spans.size() < Math.max(1, plannedFaults / PLANNED_PER_INJECTED_MAX)) {
+            problems.add(
+                    "%s faults were planned, but only %s were injected"
+                            .formatted(plannedFaults, spans.size()));
         } else if (plannedFaults == 0) {
             problems.add("no fault was injected");
         }
@@ -252,7 +274,8 @@ public final class ChaosRun {
         return new Result(report, recoveries.toString(), longestStallNanos);
     }
 
-    private RunReport.RunInfo runInfo(ClusterUnderTest cluster, ProgressReporter progress, WorkloadResult result) {
+    private RunReport.RunInfo runInfo(
+            ClusterUnderTest cluster, ProgressReporter progress, WorkloadResult result) {
         var skipped =
                 Stream.of(cluster.skipped(config.faults()), progress.skipped(), result.skipped())
                         .flatMap(List::stream)

@@ -60,7 +60,8 @@ public record ChaosRunConfig(
     ///
     /// @param name the display name, such as `Apache Kafka 4.3.1`
     /// @param commands the shell commands that stop and start its nodes
-    public record Target(String name, String bootstrap, Map<ExternalCluster.Action, String> commands) {
+    public record Target(
+            String name, String bootstrap, Map<ExternalCluster.Action, String> commands) {
         public Target {
             commands = Map.copyOf(commands);
         }

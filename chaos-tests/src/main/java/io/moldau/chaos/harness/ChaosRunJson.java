@@ -37,7 +37,11 @@ final class ChaosRunJson {
         fields.put("anomalies", counts(checkResult.counts()));
         fields.put(
                 "worstUnavailabilityS",
-                seconds(checkResult.unavailableIntervals().stream().mapToLong(UnavailableInterval::nanos).max().orElse(0)));
+                seconds(
+                        checkResult.unavailableIntervals().stream()
+                                .mapToLong(UnavailableInterval::nanos)
+                                .max()
+                                .orElse(0)));
         fields.put("recoveryP50S", seconds(checkResult.recoveryNanos(0.5)));
         fields.put("recoveryP99S", seconds(checkResult.recoveryNanos(0.99)));
         fields.put("recoveryMaxS", seconds(checkResult.recoveryNanos(1)));

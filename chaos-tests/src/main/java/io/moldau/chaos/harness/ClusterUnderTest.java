@@ -41,7 +41,8 @@ final class ClusterUnderTest implements AutoCloseable {
     private final Path baseDirectory;
     private final Optional<RunSecurity> security;
 
-    private ClusterUnderTest(ClusterControl nodes, String name, Path baseDirectory, Optional<RunSecurity> security) {
+    private ClusterUnderTest(
+            ClusterControl nodes, String name, Path baseDirectory, Optional<RunSecurity> security) {
         this.security = security;
         this.nodes = nodes;
         this.name = name;
@@ -49,14 +50,18 @@ final class ClusterUnderTest implements AutoCloseable {
     }
 
     static ClusterUnderTest start(ChaosRunConfig config) throws IOException {
-        return config.target().isPresent() ? connectExternal(config.target().get(), config) : startManaged(config);
+        return config.target().isPresent()
+                ? connectExternal(config.target().get(), config)
+                : startManaged(config);
     }
 
     private static ClusterUnderTest startManaged(ChaosRunConfig config) throws IOException {
         var baseDirectory = config.outputDirectory().resolve("nodes");
         ManagedCluster.delete(baseDirectory);
         var security =
-                config.secure() ? Optional.of(new RunSecurity(baseDirectory)) : Optional.<RunSecurity>empty();
+                config.secure()
+                        ? Optional.of(new RunSecurity(baseDirectory))
+                        : Optional.<RunSecurity>empty();
         var settings = new ArrayList<>(SETTINGS);
         settings.addAll(config.overrides());
         boolean needsSmallDisk = config.faults().contains(FaultKind.DISK_FULL);
@@ -83,7 +88,8 @@ final class ClusterUnderTest implements AutoCloseable {
         return version == null ? "(development)" : version;
     }
 
-    private static ClusterUnderTest connectExternal(ChaosRunConfig.Target target, ChaosRunConfig config) {
+    private static ClusterUnderTest connectExternal(
+            ChaosRunConfig.Target target, ChaosRunConfig config) {
         try (var monitor = new ClusterMonitor(target.bootstrap(), List.of(), RunClock.start())) {
             var ids =
                     ClusterMonitor.awaitResult(monitor.admin().describeCluster().nodes())

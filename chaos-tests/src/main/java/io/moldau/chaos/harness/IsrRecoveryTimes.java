@@ -33,7 +33,8 @@ final class IsrRecoveryTimes {
     public String toString() {
         return String.format(
                 Locale.ROOT,
-                "all replicas in sync again after p50 %.1f s, p99 %.1f s, at most %.1f s (%s times)",
+                "all replicas in sync again after p50 %.1f s, p99 %.1f s, at most %.1f s (%s"
+                        + " times)",
                 percentileSeconds(0.5),
                 percentileSeconds(0.99),
                 percentileSeconds(1),

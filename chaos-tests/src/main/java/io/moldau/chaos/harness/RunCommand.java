@@ -38,7 +38,8 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Starts a cluster of real processes, injects faults under load, and checks the clients' history for anomalies.",
+            "Starts a cluster of real processes, injects faults under load, and checks the clients'"
+                    + " history for anomalies.",
             "",
             "Exits with 0 if no anomaly was found and the run completed as planned."
         })
@@ -67,7 +68,9 @@ public final class RunCommand implements Callable<Integer> {
             names = "--rate",
             defaultValue = "500",
             paramLabel = "R",
-            description = "Maximum records per second of all producers combined (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Maximum records per second of all producers combined (default:"
+                            + " ${DEFAULT-VALUE}).")
     private int rate;
 
     @Option(
@@ -81,7 +84,8 @@ public final class RunCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "FAULT",
             description = {
-                "Inject only these faults, by name or by family (processes, links, admin, clients, disks):",
+                "Inject only these faults, by name or by family (processes, links, admin, clients,"
+                        + " disks):",
                 "kill, fast-restart, term, rolling, pause, clock, cut-one-way, cut, isolate, delay,"
                         + " throttle, swallow, reset, voters, reassign, elect, client-crash,"
                         + " truncate, flip-bits, old-piece, delete-index, power-loss, disk-loss,"
@@ -94,7 +98,8 @@ public final class RunCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "WORKLOAD",
             description =
-                    "Run only these workloads: assign, group, txn, metadata, librdkafka, kafka-python (default: all except txn).")
+                    "Run only these workloads: assign, group, txn, metadata, librdkafka,"
+                            + " kafka-python (default: all except txn).")
     private List<String> workloads = List.of();
 
     @Option(
@@ -114,7 +119,9 @@ public final class RunCommand implements Callable<Integer> {
     @Option(
             names = "--out",
             paramLabel = "DIR",
-            description = "Directory for the history, the report and the nodes' data (default: ./chaos-SEED).")
+            description =
+                    "Directory for the history, the report and the nodes' data (default:"
+                            + " ./chaos-SEED).")
     private Path out;
 
     @Option(names = "--keep", description = "Keep the nodes' directories even if the run passes.")
@@ -141,7 +148,9 @@ public final class RunCommand implements Callable<Integer> {
             names = "--format",
             defaultValue = "text",
             paramLabel = "FORMAT",
-            description = "Output format: text, or json for a single result line without progress output.")
+            description =
+                    "Output format: text, or json for a single result line without progress"
+                            + " output.")
     private Format format;
 
     @ArgGroup(exclusive = false, heading = "%nTo test an external cluster:%n")
@@ -171,22 +180,36 @@ public final class RunCommand implements Callable<Integer> {
         @Option(
                 names = "--kill-cmd",
                 paramLabel = "LINE",
-                description = "Shell command that sends SIGKILL to a node. In all commands, {id} is replaced with the node id.")
+                description =
+                        "Shell command that sends SIGKILL to a node. In all commands, {id} is"
+                                + " replaced with the node id.")
         private String kill;
 
-        @Option(names = "--stop-cmd", paramLabel = "LINE", description = "Shell command that sends SIGTERM to a node and waits until it exits.")
+        @Option(
+                names = "--stop-cmd",
+                paramLabel = "LINE",
+                description =
+                        "Shell command that sends SIGTERM to a node and waits until it exits.")
         private String stop;
 
         @Option(
                 names = "--start-cmd",
                 paramLabel = "LINE",
-                description = "Shell command that starts a node on its existing data. It may wait until the node is ready.")
+                description =
+                        "Shell command that starts a node on its existing data. It may wait until"
+                                + " the node is ready.")
         private String start;
 
-        @Option(names = "--pause-cmd", paramLabel = "LINE", description = "Shell command that sends SIGSTOP to a node.")
+        @Option(
+                names = "--pause-cmd",
+                paramLabel = "LINE",
+                description = "Shell command that sends SIGSTOP to a node.")
         private String pause;
 
-        @Option(names = "--resume-cmd", paramLabel = "LINE", description = "Shell command that sends SIGCONT to a node.")
+        @Option(
+                names = "--resume-cmd",
+                paramLabel = "LINE",
+                description = "Shell command that sends SIGCONT to a node.")
         private String resume;
 
         private ChaosRunConfig.Target target() {
@@ -249,7 +272,8 @@ public final class RunCommand implements Callable<Integer> {
         }
     }
 
-    private static void printResult(ChaosRun.Result result, ChaosRunConfig config, PrintWriter stdout) {
+    private static void printResult(
+            ChaosRun.Result result, ChaosRunConfig config, PrintWriter stdout) {
         var report = result.report();
         stdout.println();
         stdout.println(ReportText.of(report).strip());
@@ -267,12 +291,15 @@ public final class RunCommand implements Callable<Integer> {
 
     private ChaosRunConfig config() {
         if (nodes < 3 && external == null) {
-            throw usageError("--nodes must be at least 3: a smaller cluster cannot tolerate the loss of a node.");
+            throw usageError(
+                    "--nodes must be at least 3: a smaller cluster cannot tolerate the loss of a"
+                            + " node.");
         }
         if (secure && external != null) {
             throw usageError("--secure cannot be combined with --target.");
         }
-        long effectiveSeed = seed != null ? seed : ThreadLocalRandom.current().nextLong(1L << SEED_BITS);
+        long effectiveSeed =
+                seed != null ? seed : ThreadLocalRandom.current().nextLong(1L << SEED_BITS);
         var directory = out != null ? out : Path.of("chaos-" + effectiveSeed);
         return new ChaosRunConfig(
                 nodes,
@@ -319,7 +346,8 @@ public final class RunCommand implements Callable<Integer> {
         }
         var current = System.getProperty("moldau.executable");
         if (current == null && external == null) {
-            throw usageError("Cannot determine the moldau executable. Specify it with --executable FILE.");
+            throw usageError(
+                    "Cannot determine the moldau executable. Specify it with --executable FILE.");
         }
         return Path.of(current == null ? "moldau" : current).toAbsolutePath();
     }

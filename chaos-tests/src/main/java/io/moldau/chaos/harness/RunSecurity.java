@@ -39,7 +39,8 @@ final class RunSecurity {
     RunSecurity(Path directory) throws IOException {
         pem =
                 Files.writeString(
-                        Files.createDirectories(directory).resolve("node.pem"), SelfSignedCertificate.pem());
+                        Files.createDirectories(directory).resolve("node.pem"),
+                        SelfSignedCertificate.pem());
     }
 
     private static String secret() {
@@ -118,8 +119,7 @@ final class RunSecurity {
                 return;
             } catch (ExecutionException e) {
                 if (System.nanoTime() - deadlineNanos > 0) {
-                    throw new IllegalStateException(
-                            "cannot create the ACLs: " + e.getCause(), e);
+                    throw new IllegalStateException("cannot create the ACLs: " + e.getCause(), e);
                 }
                 Thread.sleep(RETRY_BACKOFF);
             }

@@ -143,9 +143,12 @@ final class EdnCursor {
     }
 
     private IllegalArgumentException syntaxError(String expected, @Nullable Throwable cause) {
-        var near = text.substring(Math.min(position, text.length()), Math.min(position + 20, text.length()));
+        var near =
+                text.substring(
+                        Math.min(position, text.length()), Math.min(position + 20, text.length()));
         return new IllegalArgumentException(
-                "column %s: expected %s, found '%s'".formatted(position + 1, expected, near), cause);
+                "column %s: expected %s, found '%s'".formatted(position + 1, expected, near),
+                cause);
     }
 
     private static boolean isWhitespace(char c) {

@@ -14,7 +14,7 @@ public final class HistoryReader {
     /// Passes every operation in `file` to `reader`, in file order.
     ///
     /// @throws IllegalArgumentException if a line is not a valid operation; the message has the
-    ///     line number and the reason
+    ///   line number and the reason
     public static void read(Path file, Consumer<Operation> reader) {
         try (var in = TextFile.lines(file)) {
             long lineNumber = 0;

@@ -56,7 +56,12 @@ public final class HistoryWriter implements AutoCloseable {
     /// Records a completion. Must be called after the operation has ended.
     ///
     /// @return the timestamp of the line
-    public long complete(int process, Stage type, String f, OperationValue value, OperationAnnotations annotations) {
+    public long complete(
+            int process,
+            Stage type,
+            String f,
+            OperationValue value,
+            OperationAnnotations annotations) {
         return write(process, type, f, value, annotations);
     }
 
@@ -66,7 +71,12 @@ public final class HistoryWriter implements AutoCloseable {
         complete(process, Stage.INFO, "crash", new OperationValue.None(), annotations);
     }
 
-    private long write(int process, Stage type, String f, OperationValue value, OperationAnnotations annotations) {
+    private long write(
+            int process,
+            Stage type,
+            String f,
+            OperationValue value,
+            OperationAnnotations annotations) {
         var body = new StringBuilder(64);
         OperationFormatter.body(body, process, type, f, value, annotations);
         return append(body.append('\n'));

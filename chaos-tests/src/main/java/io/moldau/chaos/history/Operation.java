@@ -9,10 +9,16 @@ import java.util.Locale;
 /// @param timeNanos the time since the start of the run, or -1 if the line has none
 /// @param process the client's process number, or [#NEMESIS] for a fault
 /// @param f the function: `send`, `poll`, `txn`, `assign`, `subscribe` or `crash`; metadata
-///     operations and faults have their own names
+///   operations and faults have their own names
 /// @param annotations the fields that only this project's clients write
 public record Operation(
-        long index, long timeNanos, int process, Stage type, String f, OperationValue value, OperationAnnotations annotations) {
+        long index,
+        long timeNanos,
+        int process,
+        Stage type,
+        String f,
+        OperationValue value,
+        OperationAnnotations annotations) {
     public static final int NEMESIS = -1;
 
     public enum Stage {

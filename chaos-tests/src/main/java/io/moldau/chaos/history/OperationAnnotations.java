@@ -6,12 +6,14 @@ import java.util.List;
 ///
 /// @param group `:group`, the consumer group of the process, or an empty string
 /// @param rebalances `:rebalance-log`, the partitions that were assigned and revoked during a poll,
-///     before it returned records
+///   before it returned records
 /// @param commits `:committed`, the offsets that the coordinator acknowledged before the line was
-///     written
+///   written
 /// @param error `:error`, the error that the client reported, or an empty string
-public record OperationAnnotations(String group, List<Rebalance> rebalances, List<Commit> commits, String error) {
-    public static final OperationAnnotations NONE = new OperationAnnotations("", List.of(), List.of(), "");
+public record OperationAnnotations(
+        String group, List<Rebalance> rebalances, List<Commit> commits, String error) {
+    public static final OperationAnnotations NONE =
+            new OperationAnnotations("", List.of(), List.of(), "");
 
     public OperationAnnotations {
         rebalances = List.copyOf(rebalances);

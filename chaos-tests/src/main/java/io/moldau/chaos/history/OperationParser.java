@@ -38,7 +38,7 @@ final class OperationParser {
     }
 
     /// @throws IllegalArgumentException if the line is not a valid operation; the message gives the
-    ///     reason
+    ///   reason
     static Operation parse(String line) {
         var parser = new OperationParser(line);
         parser.read();
@@ -79,7 +79,10 @@ final class OperationParser {
         }
         boolean unannotated =
                 group.isEmpty() && rebalances.isEmpty() && commits.isEmpty() && error.isEmpty();
-        var annotations = unannotated ? OperationAnnotations.NONE : new OperationAnnotations(group, rebalances, commits, error);
+        var annotations =
+                unannotated
+                        ? OperationAnnotations.NONE
+                        : new OperationAnnotations(group, rebalances, commits, error);
         return new Operation(index, timeNanos, process, type, f, value, annotations);
     }
 

@@ -5,7 +5,8 @@ import java.net.Socket;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// One connection through a [ProxyLink]: the socket of the connecting node and the socket to the target.
+/// One connection through a [ProxyLink]: the socket of the connecting node and the socket to the
+/// target.
 final class ProxyConnection {
     private final ProxyLink link;
     private final Socket source;

@@ -64,7 +64,9 @@ public final class ProxyLink implements AutoCloseable {
     private void removeImpairment(Impairment impairment) {
         shaper.remove(impairment);
         if (!shaper.current().blackhole()) {
-            connections.stream().filter(ProxyConnection::hasLostData).forEach(ProxyConnection::reset);
+            connections.stream()
+                    .filter(ProxyConnection::hasLostData)
+                    .forEach(ProxyConnection::reset);
         }
         if (shaper.current().allowsConnecting()) {
             probeTarget();

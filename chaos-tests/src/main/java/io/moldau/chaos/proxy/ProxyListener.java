@@ -140,7 +140,8 @@ final class ProxyListener {
                 return;
             }
         }
-        throw new IllegalStateException("failed to fill an accept backlog of size %s".formatted(BACKLOG));
+        throw new IllegalStateException(
+                "failed to fill an accept backlog of size %s".formatted(BACKLOG));
     }
 
     /// Opens a filler connection. Returns false if the backlog is full.

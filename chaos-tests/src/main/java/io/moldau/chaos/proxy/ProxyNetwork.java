@@ -38,7 +38,7 @@ public final class ProxyNetwork implements AutoCloseable {
 
     /// @param ports the inter-node port of each node, by node id
     /// @throws UncheckedIOException if these loopback addresses are not available or a port is in
-    ///     use
+    ///   use
     public static ProxyNetwork between(Map<Integer, Integer> ports) {
         var network = new ProxyNetwork(ports);
         try {
@@ -82,7 +82,8 @@ public final class ProxyNetwork implements AutoCloseable {
         var lines = new ArrayList<String>();
         lines.add(LOOPBACK + " " + hostName(source) + " localhost");
         machineName().ifPresent(name -> lines.add(LOOPBACK + " " + name));
-        others(source).forEach(target -> lines.add(linkHost(source, target) + " " + hostName(target)));
+        others(source)
+                .forEach(target -> lines.add(linkHost(source, target) + " " + hostName(target)));
         try {
             Files.createDirectories(file.toAbsolutePath().getParent());
             Files.write(file, lines);

@@ -38,7 +38,12 @@ final class ProxyPipe {
         record Reset(long dueNanos) implements Event {}
     }
 
-    ProxyPipe(TrafficShaper shaper, ProxyDirection direction, ProxyConnection connection, Socket from, Socket to) {
+    ProxyPipe(
+            TrafficShaper shaper,
+            ProxyDirection direction,
+            ProxyConnection connection,
+            Socket from,
+            Socket to) {
         this.shaper = shaper;
         this.direction = direction;
         this.connection = connection;

@@ -75,7 +75,8 @@ final class TrafficShaper {
 
     /// Blocks until `bytes` bytes may be forwarded and `dueNanos` has passed, or until the
     /// connection is closed.
-    void awaitPermit(ProxyDirection direction, int bytes, long dueNanos, ConnectionState connection) throws InterruptedException {
+    void awaitPermit(ProxyDirection direction, int bytes, long dueNanos, ConnectionState connection)
+            throws InterruptedException {
         lock.lock();
         try {
             // Bandwidth is reserved only once. Later callers wait until this reservation has
@@ -90,7 +91,9 @@ final class TrafficShaper {
                     reservedUntilNanos = reserveBandwidth(direction, bytes);
                 }
                 long untilNanos =
-                        current.bytesPerSecond() == 0 ? dueNanos : laterOf(reservedUntilNanos, dueNanos);
+                        current.bytesPerSecond() == 0
+                                ? dueNanos
+                                : laterOf(reservedUntilNanos, dueNanos);
                 long waitNanos = untilNanos - System.nanoTime();
                 if (waitNanos <= 0) {
                     return;

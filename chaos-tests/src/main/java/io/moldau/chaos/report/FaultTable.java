@@ -17,7 +17,7 @@ final class FaultTable {
 
     /// @param targets the targets, each with its count
     /// @param recovered true if the cluster recovered from at least one fault of this kind;
-    ///     otherwise the recovery times are undefined
+    ///   otherwise the recovery times are undefined
     record Row(
             String kind,
             String targets,
@@ -44,7 +44,8 @@ final class FaultTable {
 
     private static Row row(
             RunReport report, String kind, List<Integer> faults, Map<Integer, Long> nanos) {
-        var recoveryNanos = faults.stream().filter(nanos::containsKey).map(nanos::get).sorted().toList();
+        var recoveryNanos =
+                faults.stream().filter(nanos::containsKey).map(nanos::get).sorted().toList();
         return new Row(
                 kind,
                 targets(faults.stream().map(report.faults()::get).toList()),

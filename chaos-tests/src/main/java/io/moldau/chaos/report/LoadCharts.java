@@ -91,8 +91,7 @@ final class LoadCharts {
 
     /// Uses a logarithmic scale. A second without acknowledgements leaves a gap in the line.
     private void latency(Svg svg, double top) {
-        double maxMs =
-                Math.max(1_000, columns.stream().mapToDouble(Column::p99Ms).max().orElse(0));
+        double maxMs = Math.max(1_000, columns.stream().mapToDouble(Column::p99Ms).max().orElse(0));
         double decades = Math.log10(maxMs / LATENCY_MIN_MS);
         frame(svg, top, "latency");
         for (double ms = 1; ms <= maxMs; ms *= 10) {

@@ -48,7 +48,9 @@ final class PartitionTimeline {
         }
 
         private boolean isSameState(State other) {
-            return leaderId == other.leaderId && fullyReplicated == other.fullyReplicated && description.equals(other.description);
+            return leaderId == other.leaderId
+                    && fullyReplicated == other.fullyReplicated
+                    && description.equals(other.description);
         }
     }
 
@@ -117,7 +119,8 @@ final class PartitionTimeline {
     }
 
     private static String tooltip(String name, State state) {
-        var description = state.description().isEmpty() ? "node " + state.leaderId() : state.description();
+        var description =
+                state.description().isEmpty() ? "node " + state.leaderId() : state.description();
         return "%s %s: %s".formatted(Html.elapsedTime(state.nanos()), name, description);
     }
 

@@ -84,7 +84,9 @@ public final class ReportPage {
     private String headline() {
         if (!report.checkResult().anomalies().isEmpty()) {
             long total =
-                    report.checkResult().counts().values().stream().mapToLong(Long::longValue).sum();
+                    report.checkResult().counts().values().stream()
+                            .mapToLong(Long::longValue)
+                            .sum();
             return total == 1 ? "A guarantee was violated" : "Guarantees were violated";
         }
         return report.problems().isEmpty()
@@ -245,7 +247,9 @@ public final class ReportPage {
 
     private void faults() {
         out.append(
-                "<h2>Faults</h2>\n<p class=\"soft\">Recovery is the time from the start of a fault until every");
+                "<h2>Faults</h2>\n"
+                        + "<p class=\"soft\">Recovery is the time from the start of a fault until"
+                        + " every");
         out.append(" partition had acknowledged a record that was sent after it.</p>\n");
         out.append("<div class=\"card\"><table>\n<tr><th>kind</th><th>targets</th>");
         out.append("<th class=\"number\">times</th><th class=\"number\">recovery p50</th>");
@@ -296,9 +300,13 @@ public final class ReportPage {
         if (report.checkResult().unavailableIntervals().isEmpty()) {
             return;
         }
-        out.append("<h2>Longest unavailability</h2>\n<div class=\"card\"><table>\n<tr><th>partition</th>");
         out.append(
-                "<th class=\"number\">from</th><th class=\"number\">took no record for</th></tr>\n");
+                "<h2>Longest unavailability</h2>\n"
+                        + "<div class=\"card\"><table>\n"
+                        + "<tr><th>partition</th>");
+        out.append(
+                "<th class=\"number\">from</th><th class=\"number\">took no record"
+                        + " for</th></tr>\n");
         report.checkResult().unavailableIntervals().stream()
                 .limit(INTERVALS_SHOWN)
                 .forEach(interval -> {

@@ -15,7 +15,7 @@ import java.util.List;
 /// @param load one sample per second
 /// @param checkResult the anomalies and the unavailability in the history
 /// @param problems the reasons other than anomalies why the run failed; empty if it completed as
-///     planned
+///   planned
 public record RunReport(
         RunInfo info,
         List<FaultSpan> faults,

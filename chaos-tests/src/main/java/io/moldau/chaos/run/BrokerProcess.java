@@ -34,12 +34,12 @@ public final class BrokerProcess implements AutoCloseable {
     ///
     /// @param executable the `moldau` executable
     /// @param home the working directory, with one log file per start and, unless `--data` is
-    ///     given, `data/`
+    ///   given, `data/`
     /// @param port the listener port on 127.0.0.1
     /// @param arguments additional arguments of `moldau start`, such as `--override`, `key=value`
     /// @param environment variables that are added to the environment of this process
     /// @param prefix a wrapper command that runs the broker, for example with a lower resource
-    ///     limit
+    ///   limit
     /// @param bare whether to omit the address and the data directory from the command line
     public record Launch(
             Path executable,
@@ -108,7 +108,7 @@ public final class BrokerProcess implements AutoCloseable {
     /// Starts a broker and waits until it serves requests.
     ///
     /// @throws IllegalStateException if it exits or is not ready in time; the message has the end
-    ///     of its log
+    ///   of its log
     public static BrokerProcess start(Launch launch) {
         var broker = new BrokerProcess(launch);
         broker.start();
@@ -155,7 +155,7 @@ public final class BrokerProcess implements AutoCloseable {
     /// Waits until the broker responds on its port.
     ///
     /// @throws IllegalStateException if it exits or is not ready in time; the message has the end
-    ///     of its log
+    ///   of its log
     public void awaitServing() {
         var probe = new ApiVersionsProbe("127.0.0.1", launch.port());
         while (!probe.responds()) {
@@ -166,7 +166,8 @@ public final class BrokerProcess implements AutoCloseable {
             }
             if (System.nanoTime() - startNanos > START_TIMEOUT.toNanos()) {
                 kill();
-                throw new IllegalStateException("timed out waiting for the broker to start\n" + logTail());
+                throw new IllegalStateException(
+                        "timed out waiting for the broker to start\n" + logTail());
             }
         }
     }
@@ -185,7 +186,8 @@ public final class BrokerProcess implements AutoCloseable {
         process.destroy();
         if (!await(STOP_TIMEOUT)) {
             kill();
-            throw new IllegalStateException("timed out waiting for the broker to stop\n" + logTail());
+            throw new IllegalStateException(
+                    "timed out waiting for the broker to stop\n" + logTail());
         }
         return process.exitValue();
     }

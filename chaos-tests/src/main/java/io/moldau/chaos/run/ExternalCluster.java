@@ -27,7 +27,7 @@ public final class ExternalCluster implements ClusterControl {
     }
 
     /// @param commands the shell command for each supported action; `{id}` is replaced with the
-    ///     node id
+    ///   node id
     public ExternalCluster(String bootstrap, List<Integer> ids, Map<Action, String> commands) {
         this.bootstrap = bootstrap;
         this.ids = ids.stream().sorted().toList();
@@ -41,7 +41,8 @@ public final class ExternalCluster implements ClusterControl {
     private void run(Action action, int id) {
         var line =
                 Optional.ofNullable(commands.get(action))
-                        .orElseThrow(() -> new IllegalStateException("no command is configured for " + action))
+                        .orElseThrow(() ->
+                                new IllegalStateException("no command is configured for " + action))
                         .replace("{id}", Integer.toString(id));
         try {
             var process =
@@ -62,7 +63,8 @@ public final class ExternalCluster implements ClusterControl {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while waiting for '%s'".formatted(line), e);
+            throw new IllegalStateException(
+                    "interrupted while waiting for '%s'".formatted(line), e);
         }
     }
 

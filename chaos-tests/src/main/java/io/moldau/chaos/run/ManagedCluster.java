@@ -54,7 +54,7 @@ public final class ManagedCluster implements ClusterControl {
     /// @param overrides the settings of every node, as `key=value`
     /// @param smallDiskMb the size of the last node's separate disk, or 0 for none
     /// @param securityArguments the security options of every node; if there are any, clients use a
-    ///     SASL_SSL listener, and the plaintext listener serves only the startup probe
+    ///   SASL_SSL listener, and the plaintext listener serves only the startup probe
     public record Setup(
             Path executable,
             Path home,
@@ -73,7 +73,9 @@ public final class ManagedCluster implements ClusterControl {
         network =
                 ProxyNetwork.between(
                         ids.stream()
-                                .collect(Collectors.toMap(id -> id, id -> base + PEER_PORT_OFFSET + id)));
+                                .collect(
+                                        Collectors.toMap(
+                                                id -> id, id -> base + PEER_PORT_OFFSET + id)));
         smallDisk = setup.smallDiskMb() > 0 ? smallDisk(setup, ids.getLast()) : Optional.empty();
         ids.forEach(id -> nodes.put(id, BrokerProcess.of(launch(setup, id, base))));
     }
@@ -104,7 +106,8 @@ public final class ManagedCluster implements ClusterControl {
             }
         }
         throw new IllegalStateException(
-                "no %s free ports between %s and %s".formatted(PORT_BLOCK_SIZE, PORTS_FROM, PORTS_TO));
+                "no %s free ports between %s and %s"
+                        .formatted(PORT_BLOCK_SIZE, PORTS_FROM, PORTS_TO));
     }
 
     private Optional<SmallDisk> smallDisk(Setup setup, int id) {
@@ -292,7 +295,8 @@ public final class ManagedCluster implements ClusterControl {
             try {
                 nodes.get(id).close();
             } catch (IllegalStateException e) {
-                skipped.add("node %s did not stop at the end of the run and was killed".formatted(id));
+                skipped.add(
+                        "node %s did not stop at the end of the run and was killed".formatted(id));
             }
         }
         smallDisk.ifPresent(SmallDisk::close);

@@ -15,7 +15,7 @@ public final class ParallelTasks {
     /// Returns after all tasks have completed.
     ///
     /// @throws RuntimeException the exception of the first failed task, after all tasks have
-    ///     completed
+    ///   completed
     public static void forEach(Collection<Integer> ids, Consumer<Integer> task) {
         var failures = new ArrayList<RuntimeException>();
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -27,8 +27,7 @@ public final class ParallelTasks {
                 try {
                     future.join();
                 } catch (CompletionException e) {
-                    failures.add(
-                            e.getCause() instanceof RuntimeException cause ? cause : e);
+                    failures.add(e.getCause() instanceof RuntimeException cause ? cause : e);
                 }
             }
         }

@@ -12,8 +12,7 @@ import java.util.Locale;
 /// @param peakResidentBytes the peak resident set size
 /// @param threads the number of native threads
 /// @param openFiles the number of file descriptors, including sockets
-public record ProcessStats(
-        long residentBytes, long peakResidentBytes, int threads, int openFiles) {
+public record ProcessStats(long residentBytes, long peakResidentBytes, int threads, int openFiles) {
     public static ProcessStats of(long pid) {
         var proc = Path.of("/proc", Long.toString(pid));
         try (var descriptors = Files.list(proc.resolve("fd"))) {

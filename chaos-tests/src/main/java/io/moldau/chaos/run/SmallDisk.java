@@ -33,7 +33,8 @@ public final class SmallDisk implements AutoCloseable {
     }
 
     /// @return empty if the system does not permit the mount; the reason is added to `skipReasons`
-    public static Optional<SmallDisk> mount(Path mountPoint, int megabytes, List<String> skipReasons) {
+    public static Optional<SmallDisk> mount(
+            Path mountPoint, int megabytes, List<String> skipReasons) {
         try {
             Files.createDirectories(mountPoint);
             var script =
@@ -82,7 +83,9 @@ public final class SmallDisk implements AutoCloseable {
                 FileChannel.open(
                         hostPath(FILLER), StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
             while (remaining > 0) {
-                remaining -= file.write(block.clear().limit((int) Math.min(remaining, block.capacity())));
+                remaining -=
+                        file.write(
+                                block.clear().limit((int) Math.min(remaining, block.capacity())));
             }
         } catch (IOException full) {
             if (DiskErrorType.of(full) != DiskErrorType.FULL) {
@@ -125,7 +128,9 @@ public final class SmallDisk implements AutoCloseable {
         try {
             var mount = new ProcessBuilder(line).redirectErrorStream(true).start();
             var output = new String(mount.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            return mount.waitFor() == 0 ? "" : "mount failed with size=" + size + ": " + output.strip();
+            return mount.waitFor() == 0
+                    ? ""
+                    : "mount failed with size=" + size + ": " + output.strip();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
@@ -155,7 +160,8 @@ public final class SmallDisk implements AutoCloseable {
         holder.destroyForcibly();
         try {
             if (!holder.waitFor(10, TimeUnit.SECONDS)) {
-                throw new IllegalStateException("the process that holds the mount namespace did not exit");
+                throw new IllegalStateException(
+                        "the process that holds the mount namespace did not exit");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -2,8 +2,8 @@
 /// brokers, local clusters behind proxies, and external clusters that are controlled by shell
 /// commands. It also monitors them through Kafka's admin client and `/proc`.
 ///
-/// The package never runs a broker in this process, so any executable that accepts the same
-/// command line and implements the Kafka protocol can be tested.
+/// The package never runs a broker in this process, so any executable that accepts the same command
+/// line and implements the Kafka protocol can be tested.
 @NullMarked
 package io.moldau.chaos.run;
 

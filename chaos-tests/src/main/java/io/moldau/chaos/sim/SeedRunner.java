@@ -44,7 +44,11 @@ public final class SeedRunner {
     /// @param excludedFaults the faults to exclude from every scenario
     /// @param requiredWorkloads the workloads that a scenario must have; other seeds are skipped
     /// @param keepGoing whether to continue after a seed has failed
-    public SeedRunner(MutationHooks hooks, Set<SimFault> excludedFaults, Set<OptionalWorkload> requiredWorkloads, boolean keepGoing) {
+    public SeedRunner(
+            MutationHooks hooks,
+            Set<SimFault> excludedFaults,
+            Set<OptionalWorkload> requiredWorkloads,
+            boolean keepGoing) {
         this.hooks = hooks;
         this.excludedFaults = excludedFaults;
         this.requiredWorkloads = requiredWorkloads;
@@ -72,7 +76,8 @@ public final class SeedRunner {
     /// Returns the next scenario to run, or null if the run is over.
     private synchronized @Nullable Scenario next() {
         boolean isStopped =
-                (firstFailure.get() != null && !keepGoing) || Thread.currentThread().isInterrupted();
+                (firstFailure.get() != null && !keepGoing)
+                        || Thread.currentThread().isInterrupted();
         while (remaining > 0 && !isStopped) {
             var scenario = Scenario.of(nextSeed++, excludedFaults);
             if (requiredWorkloads.stream().allMatch(workload -> workload.isIn(scenario))) {
@@ -98,7 +103,9 @@ public final class SeedRunner {
             virtualMs.add(result.virtualMs());
             result.faultCounts()
                     .forEach((fault, occurrences) ->
-                            faultCounts.computeIfAbsent(fault, _ -> new LongAdder()).add(occurrences));
+                            faultCounts
+                                    .computeIfAbsent(fault, _ -> new LongAdder())
+                                    .add(occurrences));
             if (result.failed()) {
                 firstFailure.compareAndSet(null, result);
                 failedSeeds.add(scenario.seed());
@@ -175,9 +182,12 @@ public final class SeedRunner {
     public static SeedResult shrink(SeedResult failure, MutationHooks hooks) {
         var smallest = failure;
         for (var fault : failure.scenario().faults()) {
-            Set<SimFault> excludedFaults = EnumSet.complementOf(EnumSet.copyOf(smallest.scenario().faults()));
+            Set<SimFault> excludedFaults =
+                    EnumSet.complementOf(EnumSet.copyOf(smallest.scenario().faults()));
             excludedFaults.add(fault);
-            var result = Simulation.run(Scenario.of(failure.scenario().seed(), excludedFaults), hooks, false);
+            var result =
+                    Simulation.run(
+                            Scenario.of(failure.scenario().seed(), excludedFaults), hooks, false);
             if (result.failed()) {
                 smallest = result;
                 if (result.scenario().faults().isEmpty()) {

@@ -21,7 +21,8 @@ import picocli.CommandLine.Spec;
         name = "sim",
         mixinStandardHelpOptions = true,
         description = {
-            "Simulates clusters under faults, one per seed, on all cores, and checks for lost records and offset commits.",
+            "Simulates clusters under faults, one per seed, on all cores, and checks for lost"
+                    + " records and offset commits.",
             "Runs 10,000 seeds unless --seeds or --minutes is given."
         },
         exitCodeListHeading = "%nExit codes:%n",
@@ -43,7 +44,10 @@ public final class SimCommand implements Callable<Integer> {
     @Option(names = "--minutes", description = "Time limit in minutes.", paramLabel = "M")
     private Double minutes;
 
-    @Option(names = "--from", description = "First seed to run. Default: a random seed.", paramLabel = "S")
+    @Option(
+            names = "--from",
+            description = "First seed to run. Default: a random seed.",
+            paramLabel = "S")
     private Long first;
 
     @Option(names = "--seed", description = "Replays only this seed.", paramLabel = "S")
@@ -59,7 +63,8 @@ public final class SimCommand implements Callable<Integer> {
     @Option(
             names = "--with",
             split = ",",
-            description = "Runs only seeds that have all of these workloads: ${COMPLETION-CANDIDATES}.",
+            description =
+                    "Runs only seeds that have all of these workloads: ${COMPLETION-CANDIDATES}.",
             paramLabel = "WORKLOAD")
     private Set<OptionalWorkload> requiredWorkloads = EnumSet.noneOf(OptionalWorkload.class);
 
@@ -90,7 +95,8 @@ public final class SimCommand implements Callable<Integer> {
     }
 
     private int replay(PrintWriter out) {
-        var result = Simulation.run(Scenario.of(seed, excludedFaults), MutationHooks.PRODUCTION, trace);
+        var result =
+                Simulation.run(Scenario.of(seed, excludedFaults), MutationHooks.PRODUCTION, trace);
         var text = format == Format.JSON ? SimReport.json(result) : SimReport.text(result);
         out.print(text);
         out.flush();
@@ -106,7 +112,9 @@ public final class SimCommand implements Callable<Integer> {
                                 ? Duration.ofDays(365).toNanos()
                                 : (long) (minutes * 60e9));
         long firstSeed = first != null ? first : new SimRandom(startNanos, 0).next() >>> 24;
-        var runner = new SeedRunner(MutationHooks.PRODUCTION, excludedFaults, requiredWorkloads, keepGoing);
+        var runner =
+                new SeedRunner(
+                        MutationHooks.PRODUCTION, excludedFaults, requiredWorkloads, keepGoing);
         var report = new SimReport(runner, firstSeed, startNanos);
         var progress =
                 format == Format.TEXT

@@ -65,7 +65,8 @@ final class SimNemesis {
         mayLackData = new boolean[scenario.nodes() + 1][scenario.logCount()];
         scenario.faultIntervalsMs()
                 .forEach((fault, intervalMs) -> {
-                    randomByFault.put(fault, new SimRandom(scenario.seed(), fault.name().hashCode()));
+                    randomByFault.put(
+                            fault, new SimRandom(scenario.seed(), fault.name().hashCode()));
                     schedule(fault, intervalMs);
                 });
     }
@@ -126,7 +127,8 @@ final class SimNemesis {
             case SLOW_DISK -> node.slowDisk(random.between(100, 2000));
             case SNAPSHOT -> installSnapshot(node, random);
             case COORDINATOR -> injectCoordinatorFault(groups.coordinator(random), random);
-            case MEMBER_CRASH, MEMBER_PAUSE, MEMBER_LEAVE -> groups.injectMemberFault(fault, random);
+            case MEMBER_CRASH, MEMBER_PAUSE, MEMBER_LEAVE ->
+                    groups.injectMemberFault(fault, random);
         }
     }
 
@@ -279,7 +281,8 @@ final class SimNemesis {
     }
 
     private void loseData(SimNode node, SimRandom random, SimFault fault) {
-        boolean keepsAcknowledgedRecords = cluster.scenario().flushesBeforeAck() && fault == SimFault.POWER_LOSS;
+        boolean keepsAcknowledgedRecords =
+                cluster.scenario().flushesBeforeAck() && fault == SimFault.POWER_LOSS;
         if (!node.isAlive() || !(keepsAcknowledgedRecords || canLoseData(node.id()))) {
             return;
         }
@@ -289,7 +292,8 @@ final class SimNemesis {
             case DISK_LOSS -> node.loseDisk();
             default -> node.losePower();
         }
-        if (cluster.scenario().faultIntervalsMs().containsKey(SimFault.CRASH_LOOP) && random.chance(0.5)) {
+        if (cluster.scenario().faultIntervalsMs().containsKey(SimFault.CRASH_LOOP)
+                && random.chance(0.5)) {
             // The node may crash again before it has reported the loss.
             crashLoop(node, random, 2);
         } else {
@@ -351,7 +355,8 @@ final class SimNemesis {
                     };
             node.beginShutdown(stop);
             // The controlled shutdown times out.
-            cluster.scheduler().schedule(random.between(20, 600), () -> node.deliver(incarnation, stop));
+            cluster.scheduler()
+                    .schedule(random.between(20, 600), () -> node.deliver(incarnation, stop));
         }
     }
 
@@ -409,9 +414,11 @@ final class SimNemesis {
         if (cluster.scenario().mayLoseData() && cluster.partition(partition).reassigning()) {
             return;
         }
-        var target = random.chance(0.2) ? null : SimCluster.randomReplicas(cluster.scenario(), random);
+        var target =
+                random.chance(0.2) ? null : SimCluster.randomReplicas(cluster.scenario(), random);
         var reassignment =
-                new Reassignment(cluster.topicOf(partition), cluster.partitionOf(partition), target);
+                new Reassignment(
+                        cluster.topicOf(partition), cluster.partitionOf(partition), target);
         cluster.metadata().submit(new AlterReassignments(List.of(reassignment)));
     }
 

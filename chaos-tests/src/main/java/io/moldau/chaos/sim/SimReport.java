@@ -101,7 +101,8 @@ final class SimReport {
 
     private static String failureJson(SeedResult shrunk) {
         return ",\"seed\":%s,\"failure\":\"%s\",\"replay\":\"%s\""
-                .formatted(shrunk.scenario().seed(), escaped(shrunk.failure()), replayCommand(shrunk));
+                .formatted(
+                        shrunk.scenario().seed(), escaped(shrunk.failure()), replayCommand(shrunk));
     }
 
     /// Formats the result of a replayed seed.
@@ -162,6 +163,7 @@ final class SimReport {
                         .map(SimFault::name)
                         .collect(Collectors.joining(","));
         return "moldau chaos sim --seed %s%s --trace"
-                .formatted(shrunk.scenario().seed(), dropped.isEmpty() ? "" : " --without " + dropped);
+                .formatted(
+                        shrunk.scenario().seed(), dropped.isEmpty() ? "" : " --without " + dropped);
     }
 }

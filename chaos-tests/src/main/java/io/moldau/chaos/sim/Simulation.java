@@ -83,7 +83,9 @@ public final class Simulation {
         timeoutChecker = new TransactionTimeoutChecker(cluster);
         competingCommitter = new CompetingCommitter(cluster);
         for (int id = 0; id < scenario.transactionalProducers(); id++) {
-            transactionalProducers.add(new SimTransactionalProducer(id, cluster, atomicityChecker, timeoutChecker, competingCommitter));
+            transactionalProducers.add(
+                    new SimTransactionalProducer(
+                            id, cluster, atomicityChecker, timeoutChecker, competingCommitter));
         }
         for (int id = 0; id < scenario.standaloneConsumers(); id++) {
             consumers.add(new SimStandaloneConsumer(id, cluster));
@@ -145,7 +147,9 @@ public final class Simulation {
         transactionalProducers.forEach(SimTransactionalProducer::stop);
         competingCommitter.stop();
         String unmetCondition = "";
-        for (long ms = faultPhaseMs; ms < faultPhaseMs + RECOVERY_TIMEOUT_MS && unmetCondition != null; ms += STEP_MS) {
+        for (long ms = faultPhaseMs;
+                ms < faultPhaseMs + RECOVERY_TIMEOUT_MS && unmetCondition != null;
+                ms += STEP_MS) {
             nemesis.electUncleanLeadersIfAllowed();
             scheduler.runUntil(ms + 2 * STEP_MS);
             unmetCondition = unmetCondition();
@@ -185,7 +189,8 @@ public final class Simulation {
                 return "transactional producer %s has not finished".formatted(id);
             }
         }
-        var pendingTransaction = transactionalProducers.isEmpty() ? null : atomicityChecker.unmetCondition();
+        var pendingTransaction =
+                transactionalProducers.isEmpty() ? null : atomicityChecker.unmetCondition();
         if (pendingTransaction != null) {
             return pendingTransaction;
         }
@@ -210,10 +215,12 @@ public final class Simulation {
         var leader = cluster.node(partition.leader()).replica(logIndex);
         if (leader.activeLeaderEpoch() != partition.leaderEpoch()
                 || leader.highWatermark() != leader.logEndOffset()) {
-            return "node %s is not an active leader with a fully committed log: %s".formatted(partition.leader(), partition);
+            return "node %s is not an active leader with a fully committed log: %s"
+                    .formatted(partition.leader(), partition);
         }
         for (int id : partition.replicas()) {
-            if (!cluster.node(id).isAlive() || !cluster.node(id).replica(logIndex).hasCurrentTopicId()) {
+            if (!cluster.node(id).isAlive()
+                    || !cluster.node(id).replica(logIndex).hasCurrentTopicId()) {
                 return "node %s is down or does not have the current topic".formatted(id);
             }
             if (cluster.node(id).replica(logIndex).isOffline()) {
@@ -221,7 +228,8 @@ public final class Simulation {
             }
         }
         for (int id : partition.replicas()) {
-            if (cluster.scenario().has(SimFault.BIT_ROT) && mayBeCorrupt(cluster.node(id).replica(logIndex))) {
+            if (cluster.scenario().has(SimFault.BIT_ROT)
+                    && mayBeCorrupt(cluster.node(id).replica(logIndex))) {
                 return "node %s may have corruption to repair".formatted(id);
             }
         }
@@ -254,7 +262,8 @@ public final class Simulation {
             return "found %s, expected %s".formatted(bounds(replica), bounds(leader));
         }
         for (long offset = replica.logStartOffset(); offset < replica.logEndOffset(); offset++) {
-            if (replica.record(offset) != leader.record(offset) || replica.epoch(offset) != leader.epoch(offset)) {
+            if (replica.record(offset) != leader.record(offset)
+                    || replica.epoch(offset) != leader.epoch(offset)) {
                 return String.format(
                         Locale.ROOT,
                         "offset %s has record %x of epoch %s, expected %x of epoch %s",

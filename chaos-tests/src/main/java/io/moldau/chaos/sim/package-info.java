@@ -1,8 +1,8 @@
 /// Deterministic simulation of a cluster with fault injection, on one thread and in virtual time.
 ///
 /// This package runs one seed ([Simulation]), injects its faults ([SimNemesis]), runs many seeds in
-/// parallel ([SeedRunner]) and implements `moldau chaos sim`. Simulated code must not use the system
-/// clock or real files. The subpackages depend on each other as follows:
+/// parallel ([SeedRunner]) and implements `moldau chaos sim`. Simulated code must not use the
+/// system clock or real files. The subpackages depend on each other as follows:
 ///
 /// ```
 /// sim → sim.group, sim.client → sim.cluster

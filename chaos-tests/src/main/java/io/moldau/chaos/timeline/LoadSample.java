@@ -8,12 +8,12 @@ package io.moldau.chaos.timeline;
 /// @param failed the records that were definitely not written
 /// @param unknown the records whose outcome is unknown
 /// @param latencyP50Micros the median time from send to acknowledgement, or 0 if no record was
-///     acknowledged
+///   acknowledged
 /// @param latencyP99Micros the 99th percentile of that time
 /// @param latencyMaxMicros the maximum of that time
 /// @param polled the records that consumers received
 /// @param lag the acknowledged records that the slowest kind of consumer had not received by the
-///     end of the second
+///   end of the second
 public record LoadSample(
         int second,
         long sent,

@@ -77,7 +77,8 @@ final class FinalRead {
         try {
             var records = consumer.poll(POLL_TIMEOUT);
             var result = PollResults.valueOf(context.keys(), records);
-            context.history().complete(process, Stage.OK, "poll", result, OperationAnnotations.NONE);
+            context.history()
+                    .complete(process, Stage.OK, "poll", result, OperationAnnotations.NONE);
             context.meter().onPolled(records.count());
             for (var partition : records.partitions()) {
                 positions.put(partition, records.records(partition).getLast().offset() + 1);

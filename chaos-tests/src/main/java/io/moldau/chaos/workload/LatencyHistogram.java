@@ -42,7 +42,9 @@ final class LatencyHistogram {
             total += snapshot[i];
         }
         return new long[] {
-            quantile(snapshot, total, 0.5), quantile(snapshot, total, 0.99), quantile(snapshot, total, 1)
+            quantile(snapshot, total, 0.5),
+            quantile(snapshot, total, 0.99),
+            quantile(snapshot, total, 1)
         };
     }
 

@@ -18,7 +18,7 @@ final class LogEndOffsetCheck {
     ///
     /// @param timeout the time that a new leader may need to advance its high watermark
     /// @return true if all logs reached it; false if one did not, or if the brokers did not respond
-    ///     in time
+    ///   in time
     static boolean await(Consumer<?, ?> consumer, KeySpace keys, Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
         var ends = fetchEndOffsets(consumer, keys);
@@ -33,7 +33,8 @@ final class LogEndOffsetCheck {
         return true;
     }
 
-    private static Map<TopicPartition, Long> fetchEndOffsets(Consumer<?, ?> consumer, KeySpace keys) {
+    private static Map<TopicPartition, Long> fetchEndOffsets(
+            Consumer<?, ?> consumer, KeySpace keys) {
         try {
             return consumer.endOffsets(keys.partitions());
         } catch (KafkaException e) {

@@ -57,7 +57,9 @@ final class ManualAssignmentConsumer extends ClientThread {
     private void consumeUntilStopped(KafkaConsumer<byte[], byte[]> consumer, int process) {
         while (shouldContinue()) {
             assign(consumer, process);
-            int assignmentSeconds = ASSIGNMENT_SECONDS_MIN + random.nextInt(ASSIGNMENT_SECONDS_MAX - ASSIGNMENT_SECONDS_MIN + 1);
+            int assignmentSeconds =
+                    ASSIGNMENT_SECONDS_MIN
+                            + random.nextInt(ASSIGNMENT_SECONDS_MAX - ASSIGNMENT_SECONDS_MIN + 1);
             long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(assignmentSeconds);
             while (shouldContinue() && System.nanoTime() < deadlineNanos) {
                 if (!poll(consumer, process)) {
@@ -96,7 +98,8 @@ final class ManualAssignmentConsumer extends ClientThread {
         try {
             var records = consumer.poll(POLL_TIMEOUT);
             var result = PollResults.valueOf(context.keys(), records);
-            context.history().complete(process, Stage.OK, "poll", result, OperationAnnotations.NONE);
+            context.history()
+                    .complete(process, Stage.OK, "poll", result, OperationAnnotations.NONE);
             context.meter().onPolled(records.count());
             return true;
         } catch (KafkaException e) {

@@ -69,7 +69,8 @@ final class PartitionSender {
             microOps.add(new Send(key, values[i]));
         }
         context.meter().onSent(count);
-        startNanos = context.history().invoke(process, "send", new OperationValue.MicroOps(microOps));
+        startNanos =
+                context.history().invoke(process, "send", new OperationValue.MicroOps(microOps));
     }
 
     private void sendRecord(Producer<byte[], byte[]> producer, int index) {
@@ -123,8 +124,15 @@ final class PartitionSender {
             return;
         }
         var type = outcome();
-        var annotations = error.isEmpty() ? OperationAnnotations.NONE : OperationAnnotations.ofError(error);
-        context.history().complete(process, type, "send", new OperationValue.MicroOps(microOps(type)), annotations);
+        var annotations =
+                error.isEmpty() ? OperationAnnotations.NONE : OperationAnnotations.ofError(error);
+        context.history()
+                .complete(
+                        process,
+                        type,
+                        "send",
+                        new OperationValue.MicroOps(microOps(type)),
+                        annotations);
         if (type == Stage.INFO) {
             process = context.history().newProcess();
         }

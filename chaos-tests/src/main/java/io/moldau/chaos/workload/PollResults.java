@@ -16,7 +16,8 @@ final class PollResults {
     /// Describes an error and its cause.
     static OperationAnnotations failed(KafkaException failure) {
         var cause = failure.getCause();
-        return OperationAnnotations.ofError(cause == null ? failure.toString() : failure + ": " + cause);
+        return OperationAnnotations.ofError(
+                cause == null ? failure.toString() : failure + ": " + cause);
     }
 
     /// Converts the records partition by partition, in the order in which the consumer returned
@@ -27,7 +28,8 @@ final class PollResults {
             var polled =
                     records.records(partition).stream()
                             .map(record ->
-                                    new PolledRecord(record.offset(), KeySpace.valueOf(record.value())))
+                                    new PolledRecord(
+                                            record.offset(), KeySpace.valueOf(record.value())))
                             .toList();
             batches.add(new Batch(keys.key(partition), polled));
         }

@@ -6,8 +6,8 @@ import io.moldau.chaos.history.OperationValue;
 import java.time.Duration;
 import java.util.Random;
 
-/// A thread that drives a [PythonClientProcess], and replaces it after a crash or an operation with an
-/// unknown outcome.
+/// A thread that drives a [PythonClientProcess], and replaces it after a crash or an operation with
+/// an unknown outcome.
 abstract class PythonClientThread extends ClientThread {
     private static final Duration RETRY_BACKOFF = Duration.ofMillis(500);
     private static final Duration CLOSE_TIMEOUT =
@@ -53,7 +53,13 @@ abstract class PythonClientThread extends ClientThread {
     private void crash(int crashed) {
         context.history().invoke(crashed, "crash", new OperationValue.None());
         replace();
-        context.history().complete(crashed, Stage.INFO, "crash", new OperationValue.None(), OperationAnnotations.NONE);
+        context.history()
+                .complete(
+                        crashed,
+                        Stage.INFO,
+                        "crash",
+                        new OperationValue.None(),
+                        OperationAnnotations.NONE);
         process = context.history().newProcess();
         onReplaced();
     }

@@ -56,7 +56,8 @@ final class PythonConsumer extends PythonClientThread {
                         });
         var response = client.request("assign " + PythonClientProcess.joined(positions));
         boolean done = response.equals("assigned");
-        context().history()
+        context()
+                .history()
                 .complete(
                         process(),
                         done ? Stage.OK : Stage.INFO,
@@ -71,13 +72,26 @@ final class PythonConsumer extends PythonClientThread {
         context().history().invoke(process(), "poll", request);
         var response = client.request("poll " + POLL_MS);
         if (!response.startsWith("polled")) {
-            context().history().complete(process(), Stage.INFO, "poll", request, OperationAnnotations.ofError(response));
+            context()
+                    .history()
+                    .complete(
+                            process(),
+                            Stage.INFO,
+                            "poll",
+                            request,
+                            OperationAnnotations.ofError(response));
             return false;
         }
         var batches = batches(response);
         context().meter().onPolled(batches.stream().mapToInt(b -> b.records().size()).sum());
-        context().history()
-                .complete(process(), Stage.OK, "poll", OperationValue.of(new Polled(batches)), OperationAnnotations.NONE);
+        context()
+                .history()
+                .complete(
+                        process(),
+                        Stage.OK,
+                        "poll",
+                        OperationValue.of(new Polled(batches)),
+                        OperationAnnotations.NONE);
         return true;
     }
 

@@ -32,7 +32,8 @@ final class PythonProducer extends PythonClientThread {
         var sends = new ArrayList<MicroOp>();
         LongStream.of(values).forEach(value -> sends.add(new Send(key, value)));
         context().meter().onSent(values.length);
-        long startNanos = context().history().invoke(process(), "send", new OperationValue.MicroOps(sends));
+        long startNanos =
+                context().history().invoke(process(), "send", new OperationValue.MicroOps(sends));
         var partition = context().keys().partition(key);
         var response =
                 client.request(
@@ -73,8 +74,16 @@ final class PythonProducer extends PythonClientThread {
                         ? Stage.FAIL
                         : known == values.length ? Stage.OK : Stage.INFO;
         var error = parts.length == 2 ? parts[1] : validResponse ? "" : response;
-        var annotations = error.isEmpty() ? OperationAnnotations.NONE : OperationAnnotations.ofError(error);
-        context().history().complete(process(), type, "send", new OperationValue.MicroOps(microOps), annotations);
+        var annotations =
+                error.isEmpty() ? OperationAnnotations.NONE : OperationAnnotations.ofError(error);
+        context()
+                .history()
+                .complete(
+                        process(),
+                        type,
+                        "send",
+                        new OperationValue.MicroOps(microOps),
+                        annotations);
         return type != Stage.INFO;
     }
 

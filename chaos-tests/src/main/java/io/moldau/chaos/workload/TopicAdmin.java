@@ -147,12 +147,16 @@ final class TopicAdmin extends ClientThread {
         var request = new OperationValue.Other(Arrays.asList(topic, null));
         history.invoke(process, "describe-topic", request);
         try {
-            var description = admin.describeTopics(List.of(topic)).topicNameValues().get(topic).get();
-            var value = new OperationValue.Other(List.of(topic, (long) description.partitions().size()));
+            var description =
+                    admin.describeTopics(List.of(topic)).topicNameValues().get(topic).get();
+            var value =
+                    new OperationValue.Other(
+                            List.of(topic, (long) description.partitions().size()));
             history.complete(process, Stage.OK, "describe-topic", value, OperationAnnotations.NONE);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof UnknownTopicOrPartitionException) {
-                history.complete(process, Stage.OK, "describe-topic", request, OperationAnnotations.NONE);
+                history.complete(
+                        process, Stage.OK, "describe-topic", request, OperationAnnotations.NONE);
             } else {
                 var annotations = OperationAnnotations.ofError(e.getCause().toString());
                 history.complete(process, Stage.FAIL, "describe-topic", request, annotations);

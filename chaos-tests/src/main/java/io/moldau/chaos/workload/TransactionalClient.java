@@ -127,7 +127,8 @@ final class TransactionalClient extends ClientThread {
             requested.add(new Poll());
         }
         context.meter().onSent(sends.size());
-        long startNanos = context.history().invoke(process, "txn", new OperationValue.MicroOps(requested));
+        long startNanos =
+                context.history().invoke(process, "txn", new OperationValue.MicroOps(requested));
         var pendingSends = new ArrayList<PendingSend>();
         var polled = new ArrayList<MicroOp>();
         try {
@@ -179,7 +180,10 @@ final class TransactionalClient extends ClientThread {
     /// Aborts the transaction. It is recorded as failed even if the abort fails, because no commit
     /// was requested.
     private boolean abort(
-            KafkaProducer<byte[], byte[]> producer, int process, List<MicroOp> requested, Exception cause) {
+            KafkaProducer<byte[], byte[]> producer,
+            int process,
+            List<MicroOp> requested,
+            Exception cause) {
         boolean aborted = true;
         try {
             producer.abortTransaction();
@@ -187,8 +191,17 @@ final class TransactionalClient extends ClientThread {
             aborted = false;
         }
         context.meter().onFailed();
-        var annotations = cause == null ? OperationAnnotations.ofError("aborted by the workload") : OperationAnnotations.ofError(cause.toString());
-        context.history().complete(process, Stage.FAIL, "txn", new OperationValue.MicroOps(requested), annotations);
+        var annotations =
+                cause == null
+                        ? OperationAnnotations.ofError("aborted by the workload")
+                        : OperationAnnotations.ofError(cause.toString());
+        context.history()
+                .complete(
+                        process,
+                        Stage.FAIL,
+                        "txn",
+                        new OperationValue.MicroOps(requested),
+                        annotations);
         return aborted;
     }
 
@@ -204,7 +217,7 @@ final class TransactionalClient extends ClientThread {
     }
 
     /// @param fenced true if a successor has fenced the producer, in which case the commit must
-    ///     fail
+    ///   fail
     private boolean commit(
             KafkaProducer<byte[], byte[]> producer,
             int process,
@@ -238,7 +251,13 @@ final class TransactionalClient extends ClientThread {
             }
         }
         results.addAll(polled);
-        context.history().complete(process, Stage.OK, "txn", new OperationValue.MicroOps(results), OperationAnnotations.NONE);
+        context.history()
+                .complete(
+                        process,
+                        Stage.OK,
+                        "txn",
+                        new OperationValue.MicroOps(results),
+                        OperationAnnotations.NONE);
         return true;
     }
 }

@@ -25,7 +25,7 @@ final class TransactionalCommits implements AutoCloseable {
     }
 
     /// @throws KafkaException if the offsets may not have been committed; the next call uses a new
-    ///     producer
+    ///   producer
     void commit(Map<TopicPartition, OffsetAndMetadata> offsets, ConsumerGroupMetadata member) {
         try {
             if (producer == null) {

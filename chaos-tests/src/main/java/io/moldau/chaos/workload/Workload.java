@@ -132,7 +132,11 @@ public final class Workload implements AutoCloseable {
         fields.put(new Keyword("ended"), fault.endNanos());
         fields.put(new Keyword("said"), fault.details());
         history.complete(
-                Operation.NEMESIS, Stage.INFO, fault.kind(), new OperationValue.Other(fields), OperationAnnotations.NONE);
+                Operation.NEMESIS,
+                Stage.INFO,
+                fault.kind(),
+                new OperationValue.Other(fields),
+                OperationAnnotations.NONE);
     }
 
     /// Returns the sample of the last full second.

@@ -31,7 +31,8 @@ final class WorkloadClients implements AutoCloseable {
     private final List<TopicAdmin> admins = new ArrayList<>();
     private final List<String> skipped = new ArrayList<>();
 
-    WorkloadClients(WorkloadContext context, HistoryWriter metadataHistory, GroupProgress progress) {
+    WorkloadClients(
+            WorkloadContext context, HistoryWriter metadataHistory, GroupProgress progress) {
         this.context = context;
         this.metadataHistory = metadataHistory;
         this.progress = progress;
@@ -40,7 +41,9 @@ final class WorkloadClients implements AutoCloseable {
     void startProducers(int count, Random random) {
         double ratePerProducer = (double) context.config().recordsPerSecond() / count;
         for (int i = 0; i < count; i++) {
-            producers.add(new WorkloadProducer(context, "sender-" + i, ratePerProducer, random.nextLong()));
+            producers.add(
+                    new WorkloadProducer(
+                            context, "sender-" + i, ratePerProducer, random.nextLong()));
         }
     }
 
@@ -54,7 +57,8 @@ final class WorkloadClients implements AutoCloseable {
         var assignor = ASSIGNORS.get(random.nextInt(ASSIGNORS.size()));
         for (int i = 0; i < MEMBERS; i++) {
             members.add(
-                    WorkloadGroupMember.classic(context, "member-" + i, "chaos-group", assignor, progress));
+                    WorkloadGroupMember.classic(
+                            context, "member-" + i, "chaos-group", assignor, progress));
         }
     }
 
@@ -102,13 +106,16 @@ final class WorkloadClients implements AutoCloseable {
     }
 
     private void startPythonLibrary(String library, Random random) {
-        var producerProcess = PythonClientProcess.start(context.config(), library, library + "-sender");
+        var producerProcess =
+                PythonClientProcess.start(context.config(), library, library + "-sender");
         if (producerProcess.isEmpty()) {
-            skipped.add(library + ": the Python module is not installed (confluent_kafka or kafka)");
+            skipped.add(
+                    library + ": the Python module is not installed (confluent_kafka or kafka)");
             return;
         }
         var consumerProcess =
-                PythonClientProcess.start(context.config(), library, library + "-reader").orElseThrow();
+                PythonClientProcess.start(context.config(), library, library + "-reader")
+                        .orElseThrow();
         context.history().comment("client library: " + consumerProcess.version());
         var producer = new PythonProducer(context, library, library + "-sender", random.nextLong());
         producers.add(producer);

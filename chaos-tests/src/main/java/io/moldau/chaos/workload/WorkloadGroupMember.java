@@ -57,20 +57,33 @@ final class WorkloadGroupMember extends ClientThread {
 
     /// @param assignor the class name of the assignor, which all members of the group must use
     static WorkloadGroupMember classic(
-            WorkloadContext context, String name, String group, String assignor, GroupProgress progress) {
+            WorkloadContext context,
+            String name,
+            String group,
+            String assignor,
+            GroupProgress progress) {
         var settings = ClientSettings.classicMember(context.config(), name, group, assignor);
-        return new WorkloadGroupMember(context, settings, progress, null, Duration.ofNanos(Long.MAX_VALUE));
+        return new WorkloadGroupMember(
+                context, settings, progress, null, Duration.ofNanos(Long.MAX_VALUE));
     }
 
     /// A member with the KIP-848 protocol that commits its offsets in transactions.
     ///
-    /// @param membershipDuration after this time it leaves and joins again, which changes the epochs of the
-    ///   others
+    /// @param membershipDuration after this time it leaves and joins again, which changes the
+    ///   epochs of the others
     static WorkloadGroupMember transactional(
-            WorkloadContext context, String name, String group, GroupProgress progress, Duration membershipDuration) {
+            WorkloadContext context,
+            String name,
+            String group,
+            GroupProgress progress,
+            Duration membershipDuration) {
         var settings = ClientSettings.consumerProtocolMember(context.config(), name, group);
         return new WorkloadGroupMember(
-                context, settings, progress, new TransactionalCommits(context, name), membershipDuration);
+                context,
+                settings,
+                progress,
+                new TransactionalCommits(context, name),
+                membershipDuration);
     }
 
     private void run() {
@@ -107,7 +120,7 @@ final class WorkloadGroupMember extends ClientThread {
         }
 
         /// @return true if the consumer should close cleanly, or false if it should simulate a
-        ///     crash
+        ///   crash
         private boolean runUntilStopped() {
             subscribe();
             while (shouldContinue() && !isDueToLeave()) {
@@ -125,11 +138,12 @@ final class WorkloadGroupMember extends ClientThread {
         /// Counted from the first commit, because joining may take long on a busy machine.
         private boolean isDueToLeave() {
             return firstCommitNanos.isPresent()
-                    && System.nanoTime() - firstCommitNanos.getAsLong() > membershipDuration.toNanos();
+                    && System.nanoTime() - firstCommitNanos.getAsLong()
+                            > membershipDuration.toNanos();
         }
 
-        /// @param cleanShutdown true to leave the group; otherwise the coordinator removes the member
-        ///     after the session timeout
+        /// @param cleanShutdown true to leave the group; otherwise the coordinator removes the
+        ///   member after the session timeout
         private void close(boolean cleanShutdown) {
             var options =
                     cleanShutdown
@@ -152,7 +166,11 @@ final class WorkloadGroupMember extends ClientThread {
             var keys = LongStream.range(0, context.keys().size()).boxed().toList();
             context.history().invoke(process, "subscribe", new OperationValue.Keys(keys));
             consumer.subscribe(topics, this);
-            complete(Stage.OK, "subscribe", new OperationValue.Keys(keys), OperationAnnotations.ofGroup(group));
+            complete(
+                    Stage.OK,
+                    "subscribe",
+                    new OperationValue.Keys(keys),
+                    OperationAnnotations.ofGroup(group));
         }
 
         private boolean poll() {
@@ -167,7 +185,11 @@ final class WorkloadGroupMember extends ClientThread {
                 track(records);
                 var commits = uncommitted.isEmpty() ? List.<Commit>of() : commit(error);
                 var result = PollResults.valueOf(context.keys(), records);
-                complete(Stage.OK, "poll", result, new OperationAnnotations(group, pollRebalances, commits, error.toString()));
+                complete(
+                        Stage.OK,
+                        "poll",
+                        result,
+                        new OperationAnnotations(group, pollRebalances, commits, error.toString()));
                 return true;
             } catch (KafkaException e) {
                 complete(Stage.INFO, "poll", request, PollResults.failed(e));
@@ -212,7 +234,8 @@ final class WorkloadGroupMember extends ClientThread {
             return commits;
         }
 
-        private void complete(Stage type, String f, OperationValue value, OperationAnnotations annotations) {
+        private void complete(
+                Stage type, String f, OperationValue value, OperationAnnotations annotations) {
             context.history().complete(process, type, f, value, annotations);
         }
 

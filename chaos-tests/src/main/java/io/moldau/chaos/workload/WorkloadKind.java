@@ -47,7 +47,8 @@ public enum WorkloadKind {
                 .findFirst()
                 .orElseThrow(() ->
                         new IllegalArgumentException(
-                                "unknown workload '%s'; valid workloads are %s".formatted(label, labels())));
+                                "unknown workload '%s'; valid workloads are %s"
+                                        .formatted(label, labels())));
     }
 
     private static String labels() {

@@ -9,11 +9,11 @@ import java.util.List;
 ///
 /// @param history the history of the producers and consumers
 /// @param metadataHistory the history of the admin clients; it has no operations if that workload
-///     did not run
+///   did not run
 /// @param samples one sample per second
 /// @param skipped the requested workloads that were skipped, each with its reason
 /// @param finalReadComplete whether the final read reached the last acknowledged offset of every
-///     partition
+///   partition
 /// @param stalls the stalls of a `read_committed` consumer of all partitions
 /// @param problems errors that clients received and that fail the run
 public record WorkloadResult(

@@ -36,10 +36,17 @@ record PartialBatchFetchHandler(RequestHandler<FetchRequestData, FetchResponseDa
                     for (var topic : request.topics()) {
                         for (var fetchPartition : topic.partitions()) {
                             var empty = emptyIn(response, fetchPartition.partition());
-                            if (empty != null && remainingBytes > 0 && remainingBytes < request.maxBytes()) {
-                                int limitBytes = Math.min(remainingBytes, fetchPartition.partitionMaxBytes());
+                            if (empty != null
+                                    && remainingBytes > 0
+                                    && remainingBytes < request.maxBytes()) {
+                                int limitBytes =
+                                        Math.min(
+                                                remainingBytes, fetchPartition.partitionMaxBytes());
                                 return production
-                                        .handle(context, singlePartitionRequest(request, topic, fetchPartition))
+                                        .handle(
+                                                context,
+                                                singlePartitionRequest(
+                                                        request, topic, fetchPartition))
                                         .thenApply(more -> fill(response, empty, more, limitBytes));
                             }
                         }
@@ -61,7 +68,8 @@ record PartialBatchFetchHandler(RequestHandler<FetchRequestData, FetchResponseDa
     private static PartitionData emptyIn(FetchResponseData response, int partition) {
         for (var topic : response.responses()) {
             for (var partitionData : topic.partitions()) {
-                if (partitionData.partitionIndex() == partition && partitionData.records().sizeInBytes() == 0) {
+                if (partitionData.partitionIndex() == partition
+                        && partitionData.records().sizeInBytes() == 0) {
                     return partitionData;
                 }
             }
@@ -81,7 +89,10 @@ record PartialBatchFetchHandler(RequestHandler<FetchRequestData, FetchResponseDa
     }
 
     private static FetchResponseData fill(
-            FetchResponseData response, PartitionData empty, FetchResponseData more, int limitBytes) {
+            FetchResponseData response,
+            PartitionData empty,
+            FetchResponseData more,
+            int limitBytes) {
         var partitionData = more.responses().getFirst().partitions().getFirst();
         if (partitionData.records() instanceof RecordPayload payload) {
             var bytes = ByteBuffer.allocate(Math.min(payload.sizeInBytes(), limitBytes));

@@ -51,7 +51,8 @@ public enum ReplicationMutant implements MutationHooks {
     /// KAFKA-15608).
     COMPARES_EPOCHS(null, ReplicationMutant::sendsLatestEpoch),
     /// Acknowledges records before the sync that the topic requires.
-    ACKNOWLEDGES_BEFORE_THE_SYNC(ReplicationMutant::leaderAckingUnflushed, ReplicationMutant::followerAckingUnflushed),
+    ACKNOWLEDGES_BEFORE_THE_SYNC(
+            ReplicationMutant::leaderAckingUnflushed, ReplicationMutant::followerAckingUnflushed),
     /// Reports a sync as complete before the data is durable.
     LIES_ABOUT_SYNCS(null, null) {
         @Override
@@ -303,7 +304,8 @@ public enum ReplicationMutant implements MutationHooks {
 
     /// Returns a follower whose effects are rewritten by `change`.
     private static FollowerReplica withRewrittenEffects(
-            FollowerArgs args, BiFunction<FollowerEffect, ReplicaLog, List<FollowerEffect>> change) {
+            FollowerArgs args,
+            BiFunction<FollowerEffect, ReplicaLog, List<FollowerEffect>> change) {
         return new CorrectFollower(args) {
             @Override
             public List<FollowerEffect> step(FollowerEvent event, long nowMs) {
@@ -374,7 +376,8 @@ public enum ReplicationMutant implements MutationHooks {
 
     private static FollowerReplica followerAckingUnflushed(FollowerArgs args) {
         var log = new UnflushedAckLog(args.log());
-        return new CorrectFollower(new FollowerArgs(args.image(), log, args.settings(), args.nowMs()));
+        return new CorrectFollower(
+                new FollowerArgs(args.image(), log, args.settings(), args.nowMs()));
     }
 
     /// Reports all records as ackable, whether or not they are flushed.

@@ -69,11 +69,14 @@ class HistoryFileCheckerTest {
         // then
         assertThat(lost.detail())
                 .isEqualTo(
-                        "value 7 of key 1 was acknowledged at offset 0 but never read; the highest offset read is 1");
+                        "value 7 of key 1 was acknowledged at offset 0 but never read; the highest"
+                                + " offset read is 1");
         assertThat(lost.excerpt())
                 .containsExactly(
-                        "{:index 0, :time 1000000, :process 0, :type :invoke, :f :send, :value [[:send 1 7]]}",
-                        "{:index 1, :time 2000000, :process 0, :type :ok, :f :send, :value [[:send 1 [0 7]]]}");
+                        "{:index 0, :time 1000000, :process 0, :type :invoke, :f :send, :value"
+                                + " [[:send 1 7]]}",
+                        "{:index 1, :time 2000000, :process 0, :type :ok, :f :send, :value [[:send"
+                                + " 1 [0 7]]]}");
     }
 
     @Test
@@ -84,8 +87,10 @@ class HistoryFileCheckerTest {
         // then
         assertThat(skip.excerpt())
                 .containsExactly(
-                        "{:index 3, :time 6000000, :process 1, :type :ok, :f :poll, :value [[:poll {1 [[0 7] [1 8]]}]]}",
-                        "{:index 5, :time 8000000, :process 1, :type :ok, :f :poll, :value [[:poll {1 [[0 7]]}]]}");
+                        "{:index 3, :time 6000000, :process 1, :type :ok, :f :poll, :value [[:poll"
+                                + " {1 [[0 7] [1 8]]}]]}",
+                        "{:index 5, :time 8000000, :process 1, :type :ok, :f :poll, :value [[:poll"
+                                + " {1 [[0 7]]}]]}");
     }
 
     @Test
@@ -124,7 +129,8 @@ class HistoryFileCheckerTest {
     @Test
     void oneTopicCannotBeCreatedTwice() throws IOException {
         // when
-        var result = HistoryFileChecker.check(writeHistory(""), history("not-linearizable"), List.of());
+        var result =
+                HistoryFileChecker.check(writeHistory(""), history("not-linearizable"), List.of());
 
         // then
         assertThat(result.counts()).containsEntry("not-linearizable", 1L);
@@ -158,7 +164,9 @@ class HistoryFileCheckerTest {
         // then
         assertThat(result.anomalies()).isEmpty();
         assertThat(result.unavailableIntervals())
-                .containsExactly(new HistoryCheckResult.UnavailableInterval(1, 1_000_000_000L, 3_500_000_000L));
+                .containsExactly(
+                        new HistoryCheckResult.UnavailableInterval(
+                                1, 1_000_000_000L, 3_500_000_000L));
         assertThat(result.recoveries())
                 .containsExactly(
                         new HistoryCheckResult.Recovery(0, 2_600_000_000L),

@@ -59,7 +59,8 @@ class LinearizabilityCheckerPropertyTest {
         }
         return switch (request) {
             case CREATE -> Response.EXISTS;
-            case CREATE_PARTITIONS -> random.nextBoolean() ? Response.INVALID_PARTITIONS : Response.ABSENT;
+            case CREATE_PARTITIONS ->
+                    random.nextBoolean() ? Response.INVALID_PARTITIONS : Response.ABSENT;
             case DELETE, DESCRIBE -> Response.ABSENT;
         };
     }

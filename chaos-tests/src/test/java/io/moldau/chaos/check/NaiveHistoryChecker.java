@@ -143,7 +143,8 @@ final class NaiveHistoryChecker {
                 boolean readPast =
                         read.stream()
                                 .anyMatch(observation ->
-                                        observation.key() == one.key() && observation.offset() > one.offset());
+                                        observation.key() == one.key()
+                                                && observation.offset() > one.offset());
                 kinds.add(readPast ? Kind.LOST_WRITE : Kind.UNSEEN);
             }
         }

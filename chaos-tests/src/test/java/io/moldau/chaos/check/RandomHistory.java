@@ -106,7 +106,9 @@ final class RandomHistory {
             }
             var records = new ArrayList<PolledRecord>();
             for (int i = 0; i < 3 && position < log.size(); i++, position++) {
-                records.add(new PolledRecord(position, misbehaves() ? -nextValue++ : log.get(position)));
+                records.add(
+                        new PolledRecord(
+                                position, misbehaves() ? -nextValue++ : log.get(position)));
             }
             positions.put(processNumbers[client] + "/" + key, position);
             batches.add(new Batch(key, records));

@@ -68,7 +68,8 @@ public final class CompactedTopicReader implements AutoCloseable {
 
     /// Returns the latest value of each key.
     public Map<String, Long> latestValues() {
-        return latestValues.entrySet().stream().collect(toMap(Map.Entry::getKey, Map.Entry::getValue));
+        return latestValues.entrySet().stream()
+                .collect(toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
     public long count() {

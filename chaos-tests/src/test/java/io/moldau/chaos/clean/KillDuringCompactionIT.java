@@ -66,10 +66,13 @@ class KillDuringCompactionIT {
                 check(broker, producer, tailReader.readAll());
             }
         }
-        System.out.printf("killed the broker %s times, %s of them during a compaction%n", KILLS, killsDuringCompaction);
+        System.out.printf(
+                "killed the broker %s times, %s of them during a compaction%n",
+                KILLS, killsDuringCompaction);
     }
 
-    private static void check(BrokerProcess broker, KeyCounterProducer producer, CompactedTopicReader tailReader) {
+    private static void check(
+            BrokerProcess broker, KeyCounterProducer producer, CompactedTopicReader tailReader) {
         assertThat(producer.failures()).isEmpty();
         assertThat(tailReader.orderViolations()).isEmpty();
         try (var reader = new CompactedTopicReader(broker.bootstrap(), TOPIC)) {

@@ -83,7 +83,8 @@ class AuthenticationPluginsIT {
                 });
         jwks.start();
         classes = Files.createDirectory(directory.resolve("classes"));
-        var source = Files.writeString(directory.resolve("ListenerPrincipals.java"), BUILDER_SOURCE);
+        var source =
+                Files.writeString(directory.resolve("ListenerPrincipals.java"), BUILDER_SOURCE);
         var kafkaClients =
                 AcceptanceSupport.client("kafka-clients-3.9.1").resolve("kafka-clients-3.9.1.jar");
         int status =
@@ -109,7 +110,12 @@ class AuthenticationPluginsIT {
 
     private static BrokerProcess start(String mode, int oauthPort) {
         var home = directory.resolve(mode);
-        var launch = Launch.bare(AcceptanceSupport.executable(), home, AcceptanceSupport.freePort(), Map.of());
+        var launch =
+                Launch.bare(
+                        AcceptanceSupport.executable(),
+                        home,
+                        AcceptanceSupport.freePort(),
+                        Map.of());
         var options =
                 " oauth.jwks.endpoint.uri=\"http://127.0.0.1:%s/jwks\" oauth.valid.issuer.uri=\"%s\" oauth.check.access.token.type=\"false\";"
                         .formatted(jwks.getAddress().getPort(), TestTokens.ISSUER);
@@ -188,7 +194,8 @@ class AuthenticationPluginsIT {
             describeAcls(port, overPlain(tokens.token("ann", "kafka")));
             assertThatThrownBy(() -> describeAcls(port, bearer(tokens, "bob")))
                     .hasCauseInstanceOf(ClusterAuthorizationException.class);
-            for (var invalid : List.of(bearer(untrustedIssuer, "ann"), unsigned, unsignedOverPlain)) {
+            for (var invalid :
+                    List.of(bearer(untrustedIssuer, "ann"), unsigned, unsignedOverPlain)) {
                 assertThatThrownBy(() -> describeAcls(port, invalid))
                         .hasCauseInstanceOf(SaslAuthenticationException.class);
             }

@@ -180,7 +180,7 @@ sealed interface ClientLibrary {
     /// puts another Python first on the path.
     ///
     /// @param settings `key=value` pairs for the consumers; kafka-python also applies them to
-    ///     producers
+    ///   producers
     record Python(
             String name,
             String module,
@@ -207,7 +207,8 @@ sealed interface ClientLibrary {
 
         @Override
         public ClientProcess start(String member, String bootstrap) {
-            var commandLine = new ArrayList<>(List.of(PYTHON, extractScript(script).toString(), bootstrap));
+            var commandLine =
+                    new ArrayList<>(List.of(PYTHON, extractScript(script).toString(), bootstrap));
             commandLine.addAll(settings);
             return new DriverProcess(member, commandLine, environment, stderrFile(member));
         }
@@ -274,7 +275,9 @@ sealed interface ClientLibrary {
     }
 
     private static Path stderrFile(String member) {
-        return AcceptanceSupport.workDirectory().resolve("clients").resolve(member.replace(' ', '-') + ".err");
+        return AcceptanceSupport.workDirectory()
+                .resolve("clients")
+                .resolve(member.replace(' ', '-') + ".err");
     }
 
     /// Copies a driver script from the test resources to a file.

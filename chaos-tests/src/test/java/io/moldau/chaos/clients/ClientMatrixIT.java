@@ -52,7 +52,9 @@ class ClientMatrixIT {
 
     @BeforeAll
     void startBroker() {
-        broker = AcceptanceSupport.startBroker("client-matrix", "group.initial.rebalance.delay.ms=0");
+        broker =
+                AcceptanceSupport.startBroker(
+                        "client-matrix", "group.initial.rebalance.delay.ms=0");
     }
 
     @AfterAll
@@ -94,7 +96,9 @@ class ClientMatrixIT {
             }
         }
         assertThat(failures).isEmpty();
-        assertThat(topicsByClient.get(client.name())).as("topics written, at least the uncompressed one").isNotEmpty();
+        assertThat(topicsByClient.get(client.name()))
+                .as("topics written, at least the uncompressed one")
+                .isNotEmpty();
     }
 
     private void produceAndVerify(ClientLibrary client, String codec) throws Exception {
@@ -104,8 +108,10 @@ class ClientMatrixIT {
         switch (producerOf(client).produce(topic, codec, 0, RECORDS)) {
             case Outcome.Done() -> {
                 long elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-                KeyedTopicVerifier.assertComplete(KeyedTopicVerifier.read(broker.bootstrap(), topic), RECORDS);
-                assertThat(KeyedTopicVerifier.codecsOnDisk(broker.data(), topic)).containsExactly(codec);
+                KeyedTopicVerifier.assertComplete(
+                        KeyedTopicVerifier.read(broker.bootstrap(), topic), RECORDS);
+                assertThat(KeyedTopicVerifier.codecsOnDisk(broker.data(), topic))
+                        .containsExactly(codec);
                 topicsByClient.computeIfAbsent(client.name(), _ -> new ArrayList<>()).add(topic);
                 recordCountByTopic.put(topic, (long) RECORDS);
                 matrix.put(client.label(), codec, "ok %s ms".formatted(elapsedMs));
@@ -147,7 +153,8 @@ class ClientMatrixIT {
             group.awaitAllConsumed();
             group.removeMember();
             group.awaitAllConsumed();
-            assertThat(group.committedOffsets()).containsAllEntriesOf(nonEmptyPartitions(group.endOffsets()));
+            assertThat(group.committedOffsets())
+                    .containsAllEntriesOf(nonEmptyPartitions(group.endOffsets()));
             committedBefore.put(group(client), group.committedOffsets());
         }
         long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos);
@@ -181,7 +188,8 @@ class ClientMatrixIT {
             assertThat(group.receivedCount())
                     .as("records received: only the new ones")
                     .isEqualTo(unread);
-            assertThat(group.committedOffsets()).containsAllEntriesOf(nonEmptyPartitions(group.endOffsets()));
+            assertThat(group.committedOffsets())
+                    .containsAllEntriesOf(nonEmptyPartitions(group.endOffsets()));
         }
         matrix.put(client.label(), "after restart", "ok");
     }
@@ -195,9 +203,12 @@ class ClientMatrixIT {
     }
 
     private void produceMore(ClientProcess producer, String topic) {
-        long from = recordCountByTopic.merge(topic, (long) RECORDS_PER_STEP, Long::sum) - RECORDS_PER_STEP;
+        long from =
+                recordCountByTopic.merge(topic, (long) RECORDS_PER_STEP, Long::sum)
+                        - RECORDS_PER_STEP;
         var codec = topic.substring(topic.lastIndexOf('.') + 1);
-        assertThat(producer.produce(topic, codec, from, RECORDS_PER_STEP)).isEqualTo(new Outcome.Done());
+        assertThat(producer.produce(topic, codec, from, RECORDS_PER_STEP))
+                .isEqualTo(new Outcome.Done());
     }
 
     private static long sum(Map<String, Long> offsets) {

@@ -51,8 +51,8 @@ class ConsumerProtocolIT {
 
     static List<ClientLibrary> clients() {
         return Stream.of("4.4.0", "4.0.0", "3.9.1")
-                .<ClientLibrary>map(
-                        version -> new ClientLibrary.Java(version, List.of("group.protocol=consumer")))
+                .<ClientLibrary>map(version ->
+                        new ClientLibrary.Java(version, List.of("group.protocol=consumer")))
                 .filter(ClientLibrary::isSelected)
                 .toList();
     }
@@ -128,7 +128,10 @@ class ConsumerProtocolIT {
         // given
         var settings = List.of("group.protocol=consumer");
         var librdkafka = ClientLibrary.confluentPython(settings, Librdkafka.environment());
-        librdkafka.unavailableReason().or(Librdkafka::unavailableReason).ifPresent(Assumptions::abort);
+        librdkafka
+                .unavailableReason()
+                .or(Librdkafka::unavailableReason)
+                .ifPresent(Assumptions::abort);
         var topic = "c-and-java";
         var group = topic + ".group";
         TopicFixtures.create(broker.bootstrap(), topic, 4);

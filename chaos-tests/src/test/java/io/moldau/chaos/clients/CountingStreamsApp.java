@@ -19,7 +19,7 @@ final class CountingStreamsApp {
     private CountingStreamsApp() {}
 
     /// @param arguments the bootstrap address, the input topic, the output topic and the state
-    ///     directory
+    ///   directory
     public static void main(String[] arguments) {
         var settings = new Properties();
         settings.putAll(

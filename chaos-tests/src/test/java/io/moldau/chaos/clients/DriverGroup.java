@@ -98,7 +98,10 @@ final class DriverGroup implements AutoCloseable {
         await("received " + count)
                 .atMost(TIMEOUT)
                 .untilAsserted(() ->
-                        assertThat(memberHistories.stream().mapToInt(MemberHistory::receivedCount).sum())
+                        assertThat(
+                                        memberHistories.stream()
+                                                .mapToInt(MemberHistory::receivedCount)
+                                                .sum())
                                 .isGreaterThanOrEqualTo(count));
     }
 

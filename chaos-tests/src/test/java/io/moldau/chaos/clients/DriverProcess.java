@@ -24,7 +24,10 @@ final class DriverProcess implements ClientProcess {
     private final Path stderrFile;
 
     DriverProcess(
-            String name, List<String> commandLine, Map<String, String> environment, Path stderrFile) {
+            String name,
+            List<String> commandLine,
+            Map<String, String> environment,
+            Path stderrFile) {
         this.stderrFile = stderrFile;
         history = new MemberHistory(name);
         try {
@@ -56,7 +59,8 @@ final class DriverProcess implements ClientProcess {
                 }
             }
         } catch (IOException e) {
-            responses.add(new String[] {"failed", "0", "cannot read the output: " + e.getMessage()});
+            responses.add(
+                    new String[] {"failed", "0", "cannot read the output: " + e.getMessage()});
         }
         responses.offer(new String[] {"failed", "0", "the driver exited, see " + stderrFile});
     }
@@ -75,7 +79,9 @@ final class DriverProcess implements ClientProcess {
         try {
             var response = responses.poll(RESPONSE_TIMEOUT_S, TimeUnit.SECONDS);
             return response == null
-                    ? new String[] {"failed", "0", "timed out waiting for a response, see " + stderrFile}
+                    ? new String[] {
+                        "failed", "0", "timed out waiting for a response, see " + stderrFile
+                    }
                     : response;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -82,17 +82,24 @@ class ExactlyOnceIT {
     @ValueSource(strings = {"4.4.0", "3.9.1"})
     void streamsCountsEachRecordOnceWhileNodesAreKilled(String version) throws Exception {
         var name = "streams-" + version;
-        var store = AcceptanceSupport.cleanDirectory(AcceptanceSupport.workDirectory().resolve(name + "-store"));
+        var store =
+                AcceptanceSupport.cleanDirectory(
+                        AcceptanceSupport.workDirectory().resolve(name + "-store"));
 
         var results =
-                runApplication(name, javaCommandLine(CountingStreamsApp.class, "kafka-" + name), RECORDS, store.toString());
+                runApplication(
+                        name,
+                        javaCommandLine(CountingStreamsApp.class, "kafka-" + name),
+                        RECORDS,
+                        store.toString());
 
         assertConsecutiveValuesPerKey(results, RECORDS);
     }
 
     @Test
     void springForwardsEachRecordOnceWhileNodesAreKilled() throws Exception {
-        var recordsPerTransaction = Integer.toString(Math.ceilDiv(SPRING_RECORDS, MAX_SPRING_TRANSACTIONS));
+        var recordsPerTransaction =
+                Integer.toString(Math.ceilDiv(SPRING_RECORDS, MAX_SPRING_TRANSACTIONS));
 
         var results =
                 runApplication(
@@ -109,7 +116,11 @@ class ExactlyOnceIT {
         ClientLibrary.confluentPython().unavailableReason().ifPresent(Assumptions::abort);
         var script = ClientLibrary.extractScript("forwarding_confluent_kafka_python.py");
 
-        var results = runApplication("librdkafka", List.of(ClientLibrary.Python.PYTHON, script.toString()), RECORDS);
+        var results =
+                runApplication(
+                        "librdkafka",
+                        List.of(ClientLibrary.Python.PYTHON, script.toString()),
+                        RECORDS);
 
         assertConsecutiveValuesPerKey(results, RECORDS);
     }
@@ -153,9 +164,10 @@ class ExactlyOnceIT {
 
     /// Sends records through an application that reads one topic and writes another.
     ///
-    /// @param program the command line, to which the bootstrap address, the two topics and `extraArguments`
-    ///     are appended
-    private List<String> runApplication(String name, List<String> program, int records, String... extraArguments)
+    /// @param program the command line, to which the bootstrap address, the two topics and
+    ///   `extraArguments` are appended
+    private List<String> runApplication(
+            String name, List<String> program, int records, String... extraArguments)
             throws IOException {
         var input = createTopic("in-" + name, PARTITIONS);
         var output = createTopic("out-" + name, PARTITIONS);
@@ -179,12 +191,14 @@ class ExactlyOnceIT {
     private String createTopic(String name, int partitions) {
         var topicConfig = Map.of("min.insync.replicas", "2");
         TopicFixtures.create(
-                cluster.bootstrap(), new NewTopic(name, partitions, (short) NODES).configs(topicConfig));
+                cluster.bootstrap(),
+                new NewTopic(name, partitions, (short) NODES).configs(topicConfig));
         return name;
     }
 
     private static Path createDirectory(String name) throws IOException {
-        return Files.createDirectories(AcceptanceSupport.cleanDirectory(AcceptanceSupport.workDirectory().resolve(name)));
+        return Files.createDirectories(
+                AcceptanceSupport.cleanDirectory(AcceptanceSupport.workDirectory().resolve(name)));
     }
 
     private static List<String> javaCommandLine(Class<?> program, String jars) {
@@ -212,7 +226,8 @@ class ExactlyOnceIT {
     private List<String> readWhileKilling(Input input, String output, int records)
             throws IOException {
         var results = new ArrayList<String>();
-        try (var consumer = KeyedTopicVerifier.consumerOf(cluster.bootstrap(), output, "read_committed")) {
+        try (var consumer =
+                KeyedTopicVerifier.consumerOf(cluster.bootstrap(), output, "read_committed")) {
             input.send("key0", "1");
             await("the first output record")
                     .pollInSameThread()
@@ -221,7 +236,8 @@ class ExactlyOnceIT {
             long startNanos = System.nanoTime();
             long nextKill = startNanos + KILL_INTERVAL.toNanos() / 8;
             int kills = 0;
-            for (int sent = 1; results.size() < records && since(startNanos).compareTo(TIMEOUT) < 0; ) {
+            for (int sent = 1;
+                    results.size() < records && since(startNanos).compareTo(TIMEOUT) < 0; ) {
                 for (;
                         sent < Math.min(records, since(startNanos).toMillis() * RECORDS_PER_MS);
                         sent++) {

@@ -115,7 +115,9 @@ class GroupMigrationIT {
                 .untilAsserted(() ->
                         assertThat(
                                         GroupChecker.check(
-                                                allMembers.stream().map(MigrationGroupMember::history).toList(),
+                                                allMembers.stream()
+                                                        .map(MigrationGroupMember::history)
+                                                        .toList(),
                                                 endOffsets))
                                 .isEmpty());
     }

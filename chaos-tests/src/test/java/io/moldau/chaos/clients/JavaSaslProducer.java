@@ -13,7 +13,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 /// [SpringSaslProducer] for the input format.
 final class JavaSaslProducer {
     private static final String PASSWORD_JAAS_TEMPLATE =
-            "org.apache.kafka.common.security.MODULELoginModule required username=\"%s\" password=\"%s\";";
+            "org.apache.kafka.common.security.MODULELoginModule required username=\"%s\""
+                    + " password=\"%s\";";
 
     private JavaSaslProducer() {}
 
@@ -23,7 +24,8 @@ final class JavaSaslProducer {
         for (var line = lines.readLine(); line != null; line = lines.readLine()) {
             var words = line.split(" ", -1);
             var serializer = new StringSerializer();
-            try (var producer = new KafkaProducer<>(settings(words, arguments[0]), serializer, serializer)) {
+            try (var producer =
+                    new KafkaProducer<>(settings(words, arguments[0]), serializer, serializer)) {
                 producer.send(new ProducerRecord<>("logins", "kafka-clients"))
                         .get(20, TimeUnit.SECONDS);
             }
@@ -55,7 +57,8 @@ final class JavaSaslProducer {
         var template =
                 switch (mechanism) {
                     case "GSSAPI" ->
-                            "com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true storeKey=true principal=\"%s\" keyTab=\"%s\";";
+                            "com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true"
+                                    + " storeKey=true principal=\"%s\" keyTab=\"%s\";";
                     case "PLAIN" -> PASSWORD_JAAS_TEMPLATE.replace("MODULE", "plain.Plain");
                     default -> PASSWORD_JAAS_TEMPLATE.replace("MODULE", "scram.Scram");
                 };

@@ -120,7 +120,8 @@ final class KcatProcess implements ClientProcess {
                 onLine(line, System.currentTimeMillis());
             }
         } catch (IOException e) {
-            history.onEvent(new String[] {"failed", "0", "cannot read the output: " + e.getMessage()});
+            history.onEvent(
+                    new String[] {"failed", "0", "cannot read the output: " + e.getMessage()});
         }
     }
 
@@ -166,8 +167,7 @@ final class KcatProcess implements ClientProcess {
                 .during(IDLE)
                 .until(history::receivedCount, unchanged());
         var assignment = history.assignment();
-        member.toHandle()
-                .destroy(); // Unlike Process.destroy(), this keeps the output open.
+        member.toHandle().destroy(); // Unlike Process.destroy(), this keeps the output open.
         try {
             if (!member.waitFor(TIMEOUT_S, TimeUnit.SECONDS)) {
                 throw new IllegalStateException("kcat did not exit");

@@ -89,7 +89,10 @@ final class MemberHistory {
                 case Revoked revoked -> lastMs.keySet().removeAll(revoked.partitions());
                 case Received record -> {
                     var previousMs = lastMs.put(record.partition(), record.timeMs());
-                    longestMs = Math.max(longestMs, previousMs == null ? 0 : record.timeMs() - previousMs);
+                    longestMs =
+                            Math.max(
+                                    longestMs,
+                                    previousMs == null ? 0 : record.timeMs() - previousMs);
                 }
                 case Committed _ -> {
                     // Commits do not affect the pause.
@@ -111,6 +114,10 @@ final class MemberHistory {
     @Override
     public synchronized String toString() {
         return "%s owns %s, received %s%s"
-                .formatted(member, assignment, receivedCount, failures.isEmpty() ? "" : ", " + failures);
+                .formatted(
+                        member,
+                        assignment,
+                        receivedCount,
+                        failures.isEmpty() ? "" : ", " + failures);
     }
 }

@@ -39,7 +39,10 @@ final class PacedProducer implements AutoCloseable {
                     var _ =
                             producer.send(
                                     new ProducerRecord<>(
-                                            topic, partition, ClientDriver.keyOf(i), ClientDriver.valueOf(i)));
+                                            topic,
+                                            partition,
+                                            ClientDriver.keyOf(i),
+                                            ClientDriver.valueOf(i)));
                 }
             }
         } catch (InterruptedException e) {

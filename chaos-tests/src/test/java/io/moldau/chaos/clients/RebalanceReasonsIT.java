@@ -114,7 +114,8 @@ class RebalanceReasonsIT {
         settings.put("client.id", "dora");
         var lines = settings.entrySet().stream().map(Map.Entry::toString).sorted().toList();
         try (var dora =
-                new ClientLibrary.Java("4.4.0", lines).start("dora of " + group, cluster.bootstrap())) {
+                new ClientLibrary.Java("4.4.0", lines)
+                        .start("dora of " + group, cluster.bootstrap())) {
             dora.join(group, List.of(topic));
             awaitGroup(group, 2);
             dora.kill();

@@ -67,11 +67,13 @@ class RebalanceScenarioIT {
         var group = "edu-topic01-cg";
         TopicFixtures.create(broker.bootstrap(), topic, 3);
 
-        try (var spring = startMember(new ClientLibrary.Spring(List.of()), "spring", group, topic)) {
+        try (var spring =
+                startMember(new ClientLibrary.Spring(List.of()), "spring", group, topic)) {
             awaitAssignment(spring, "edu-topic01-0", "edu-topic01-1", "edu-topic01-2");
             assertThat(spring.history().log())
                     .containsExactly(
-                            "edu-topic01-cg: partitions assigned: [edu-topic01-0, edu-topic01-1, edu-topic01-2]");
+                            "edu-topic01-cg: partitions assigned: [edu-topic01-0, edu-topic01-1,"
+                                    + " edu-topic01-2]");
 
             var first = startMember(python, "python 1", group, topic);
             awaitAssignment(spring, "edu-topic01-0", "edu-topic01-1");
@@ -85,7 +87,8 @@ class RebalanceScenarioIT {
             var third = startMember(python, "python 3", group, topic);
             awaitMembers(group, 4);
             awaitAssignment(spring, "edu-topic01-0");
-            await().atMost(TIMEOUT).until(() -> membersWithPartitions(first, second, third).size() == 2);
+            await().atMost(TIMEOUT)
+                    .until(() -> membersWithPartitions(first, second, third).size() == 2);
             var pythons = new ArrayList<>(List.of(first, second, third));
             var idle =
                     pythons.stream()
@@ -109,7 +112,8 @@ class RebalanceScenarioIT {
             awaitAssignment(spring, "edu-topic01-0", "edu-topic01-1", "edu-topic01-2");
             assertThat(spring.history().log())
                     .endsWith(
-                            "edu-topic01-cg: partitions assigned: [edu-topic01-0, edu-topic01-1, edu-topic01-2]");
+                            "edu-topic01-cg: partitions assigned: [edu-topic01-0, edu-topic01-1,"
+                                    + " edu-topic01-2]");
         }
     }
 
@@ -124,16 +128,22 @@ class RebalanceScenarioIT {
         var settings = List.of("group.protocol=consumer");
         TopicFixtures.create(broker.bootstrap(), topic, 3);
 
-        try (var spring = startMember(new ClientLibrary.Spring(settings), "new spring", group, topic);
-                var pacedProducer = new PacedProducer(broker.bootstrap(), topic, 3, RECORD_INTERVAL)) {
+        try (var spring =
+                        startMember(
+                                new ClientLibrary.Spring(settings), "new spring", group, topic);
+                var pacedProducer =
+                        new PacedProducer(broker.bootstrap(), topic, 3, RECORD_INTERVAL)) {
             awaitAssignment(spring, topic + "-0", topic + "-1", topic + "-2");
             assertThat(spring.history().log())
                     .contains(
-                            "edu-topic02-cg: partitions assigned: [edu-topic02-0, edu-topic02-1, edu-topic02-2]");
+                            "edu-topic02-cg: partitions assigned: [edu-topic02-0, edu-topic02-1,"
+                                    + " edu-topic02-2]");
 
             var first = startMember(python, "new python 1", group, topic);
             awaitAssignmentSizes(spring, 2, first, 1);
-            var java = startMember(new ClientLibrary.Java("4.4.0", settings), "new java", group, topic);
+            var java =
+                    startMember(
+                            new ClientLibrary.Java("4.4.0", settings), "new java", group, topic);
             awaitAssignmentSizes(spring, 1, first, 1);
             awaitAssignmentSizes(spring, 1, java, 1);
             var assignmentBefore = spring.history().assignment();
@@ -182,7 +192,9 @@ class RebalanceScenarioIT {
                     int size = members.size();
                     await().atMost(TIMEOUT)
                             .until(() ->
-                                    membersWithPartitions(members.toArray(ClientProcess[]::new)).size() == size);
+                                    membersWithPartitions(members.toArray(ClientProcess[]::new))
+                                                    .size()
+                                            == size);
                     awaitMembers(group, size);
                 }
             }
@@ -192,13 +204,15 @@ class RebalanceScenarioIT {
             while (members.size() > 1) {
                 leave(members.removeFirst());
             }
-            awaitAssignment(members.getFirst(), "mixed-0", "mixed-1", "mixed-2", "mixed-3", "mixed-4");
+            awaitAssignment(
+                    members.getFirst(), "mixed-0", "mixed-1", "mixed-2", "mixed-3", "mixed-4");
         } finally {
             members.forEach(ClientProcess::close);
         }
     }
 
-    private ClientProcess startMember(ClientLibrary client, String name, String group, String topic) {
+    private ClientProcess startMember(
+            ClientLibrary client, String name, String group, String topic) {
         var member = client.start(name, broker.bootstrap());
         member.join(group, List.of(topic));
         return member;

@@ -85,7 +85,8 @@ class SaslMatrixIT {
                     "listener.name.%s.plain.sasl.jaas.config"
                             .formatted(protocol)
                             .toLowerCase(Locale.ROOT),
-                    "org.apache.kafka.common.security.plain.PlainLoginModule required user_shop=secret;");
+                    "org.apache.kafka.common.security.plain.PlainLoginModule required"
+                            + " user_shop=secret;");
         }
         settings.put("log.dir", directory.resolve("data").toString());
         settings.put("cluster.listen", "127.0.0.1:0");
@@ -129,7 +130,8 @@ class SaslMatrixIT {
 
     private static List<SaslCase> saslCases(List<String> mechanisms) {
         return node.listeners().stream()
-                .flatMap(listener -> mechanisms.stream().map(mechanism -> saslCase(listener, mechanism)))
+                .flatMap(listener ->
+                        mechanisms.stream().map(mechanism -> saslCase(listener, mechanism)))
                 .toList();
     }
 
@@ -137,7 +139,11 @@ class SaslMatrixIT {
         var address = "127.0.0.1:" + listener.port();
         return KERBEROS_MECHANISMS.contains(mechanism)
                 ? new SaslCase(
-                        listener.name(), address, mechanism, TestKerberosRealm.qualified("shop"), userKeytab.toString())
+                        listener.name(),
+                        address,
+                        mechanism,
+                        TestKerberosRealm.qualified("shop"),
+                        userKeytab.toString())
                 : new SaslCase(listener.name(), address, mechanism, "shop", "secret");
     }
 
@@ -174,14 +180,18 @@ class SaslMatrixIT {
                     ("kcat -P -t logins -b %s -X security.protocol=%s -X sasl.mechanisms=%s -X"
                                     + " ssl.ca.location=ca.pem -X sasl.username=shop -X"
                                     + " sasl.password=secret -X sasl.kerberos.kinit.cmd=true")
-                            .formatted(saslCase.address(), saslCase.protocol(), saslCase.mechanism()));
+                            .formatted(
+                                    saslCase.address(), saslCase.protocol(), saslCase.mechanism()));
         }
     }
 
     @Test
     void kafkaPythonAuthenticates() throws Exception {
         assertAuthenticates(
-                ClientLibrary.kafkaPython(), "/usr/bin/python3", "login_kafka_python.py", PASSWORD_MECHANISMS);
+                ClientLibrary.kafkaPython(),
+                "/usr/bin/python3",
+                "login_kafka_python.py",
+                PASSWORD_MECHANISMS);
     }
 
     @Test
@@ -190,7 +200,11 @@ class SaslMatrixIT {
         new ClientLibrary.Python("gssapi", "gssapi", "", "", List.of(), Map.of())
                 .unavailableReason()
                 .ifPresent(Assumptions::abort);
-        assertAuthenticates(ClientLibrary.kafkaPython(), "/usr/bin/python3", "login_kafka_python.py", KERBEROS_MECHANISMS);
+        assertAuthenticates(
+                ClientLibrary.kafkaPython(),
+                "/usr/bin/python3",
+                "login_kafka_python.py",
+                KERBEROS_MECHANISMS);
     }
 
     @Test
@@ -215,7 +229,8 @@ class SaslMatrixIT {
     /// KafkaJS does not support Kerberos.
     @Test
     void kafkaJsAuthenticates() throws Exception {
-        assertAuthenticates(new ClientLibrary.KafkaJs(), "node", "login_kafkajs.js", PASSWORD_MECHANISMS);
+        assertAuthenticates(
+                new ClientLibrary.KafkaJs(), "node", "login_kafkajs.js", PASSWORD_MECHANISMS);
     }
 
     @Test

@@ -167,7 +167,8 @@ final class SpringDriver extends ClientDriver {
         }
 
         private void updateAssignment(String event, String partitionList) {
-            var partitions = partitionList.isEmpty() ? Set.<String>of() : Set.of(partitionList.split(","));
+            var partitions =
+                    partitionList.isEmpty() ? Set.<String>of() : Set.of(partitionList.split(","));
             if (event.equals("assigned")) {
                 owned.addAll(partitions);
                 emit(event, String.join(",", owned));

@@ -23,7 +23,7 @@ final class SpringForwardingService {
     private SpringForwardingService() {}
 
     /// @param arguments the bootstrap address, the input topic, the output topic and the maximum
-    ///     number of records per transaction
+    ///   number of records per transaction
     public static void main(String[] arguments) {
         var bootstrap = arguments[0];
         int recordsPerTransaction = Integer.parseInt(arguments[3]);
@@ -38,8 +38,10 @@ final class SpringForwardingService {
         var properties = new ContainerProperties(arguments[1]);
         properties.setGroupId("forwarding-" + arguments[1]);
         properties.setKafkaAwareTransactionManager(new KafkaTransactionManager<>(producers));
-        MessageListener<String, String> recordListener = record -> forward(record, template, arguments[2]);
-        BatchMessageListener<String, String> batchListener = records -> records.forEach(recordListener::onMessage);
+        MessageListener<String, String> recordListener =
+                record -> forward(record, template, arguments[2]);
+        BatchMessageListener<String, String> batchListener =
+                records -> records.forEach(recordListener::onMessage);
         properties.setMessageListener(recordsPerTransaction == 1 ? recordListener : batchListener);
         if (recordsPerTransaction > 1) {
             properties.getKafkaConsumerProperties().setProperty("max.poll.records", arguments[3]);

@@ -37,7 +37,8 @@ class AcksTableIT {
     private static final int REPLICAS = 3;
     private static final int LEADER = 1;
     private static final List<String> ACKS = List.of("0", "1", "all");
-    private static final String GOLDEN_OUTPUT_DIRECTORY = System.getProperty("moldau.golden.record");
+    private static final String GOLDEN_OUTPUT_DIRECTORY =
+            System.getProperty("moldau.golden.record");
 
     /// How long to wait for accepted records to become readable. A record that takes longer counts
     /// as unreadable.
@@ -84,7 +85,8 @@ class AcksTableIT {
             }
         }
         readableCounts(bootstrap)
-                .forEach((topic, count) -> READABLE_COUNTS.put("%s,%s".formatted(alive, topic), count));
+                .forEach((topic, count) ->
+                        READABLE_COUNTS.put("%s,%s".formatted(alive, topic), count));
     }
 
     private static String topic(int minIsr) {
@@ -144,7 +146,8 @@ class AcksTableIT {
     private static void writeGoldenFiles() throws IOException {
         var directory = Files.createDirectories(Path.of(GOLDEN_OUTPUT_DIRECTORY));
         var results = new StringBuilder("alive,min.insync.replicas,acks,answer\n");
-        PRODUCE_RESULTS.forEach((combination, result) -> results.append(combination + "," + result + "\n"));
+        PRODUCE_RESULTS.forEach(
+                (combination, result) -> results.append(combination + "," + result + "\n"));
         Files.writeString(directory.resolve("acks-answers.csv"), results);
         var readable = new StringBuilder("alive,topic,readable\n");
         READABLE_COUNTS.forEach((row, count) -> readable.append(row + "," + count + "\n"));
@@ -154,7 +157,8 @@ class AcksTableIT {
     @ParameterizedTest(name = "{0} alive, min.insync.replicas={1}, acks={2}: {3}")
     @CsvFileSource(resources = "/cluster/acks-answers.csv", numLinesToSkip = 1)
     void produceResultMatchesKafka(int alive, int minIsr, String acks, String result) {
-        assertThat(PRODUCE_RESULTS).containsEntry("%s,%s,%s".formatted(alive, minIsr, acks), result);
+        assertThat(PRODUCE_RESULTS)
+                .containsEntry("%s,%s,%s".formatted(alive, minIsr, acks), result);
     }
 
     /// Below `min.insync.replicas`, no new record becomes readable, and earlier records stay

@@ -88,7 +88,9 @@ class AnyNodeIT {
         try (var producer =
                 new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
             for (int partition = 0; partition < 3; partition++) {
-                assertSendSucceeds(producer, new ProducerRecord<>("topic-" + (TOPICS - 1), partition, "k", "v"));
+                assertSendSucceeds(
+                        producer,
+                        new ProducerRecord<>("topic-" + (TOPICS - 1), partition, "k", "v"));
             }
         }
     }

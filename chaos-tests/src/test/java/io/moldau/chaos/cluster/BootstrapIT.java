@@ -52,7 +52,11 @@ class BootstrapIT {
 
         NodeLayout(String name, int size) {
             this.name = name;
-            this.ports = IntStream.range(0, size).map(_ -> AcceptanceSupport.freePort()).boxed().toList();
+            this.ports =
+                    IntStream.range(0, size)
+                            .map(_ -> AcceptanceSupport.freePort())
+                            .boxed()
+                            .toList();
         }
 
         String address(int id) {
@@ -131,14 +135,18 @@ class BootstrapIT {
     /// Asserts that records produced through one node reach three replicas and are readable through
     /// another node.
     private static void assertReplicates(ClusterView view, List<BrokerProcess> nodes) {
-        TopicFixtures.create(nodes.get(1).bootstrap(), new NewTopic("orders", PARTITIONS, (short) 3));
-        try (var producers = new IdempotentProducers(nodes.get(2).bootstrap(), "orders", PARTITIONS)) {
+        TopicFixtures.create(
+                nodes.get(1).bootstrap(), new NewTopic("orders", PARTITIONS, (short) 3));
+        try (var producers =
+                new IdempotentProducers(nodes.get(2).bootstrap(), "orders", PARTITIONS)) {
             producers.start(1);
             await().atMost(TIMEOUT).until(() -> producers.acknowledgedCount() > 100);
             assertThat(producers.failures()).isEmpty();
         }
         view.awaitFullIsr("orders");
-        assertThat(ProducedRecordReader.readBack(nodes.getFirst().bootstrap(), "orders", PARTITIONS))
+        assertThat(
+                        ProducedRecordReader.readBack(
+                                nodes.getFirst().bootstrap(), "orders", PARTITIONS))
                 .isNotEmpty();
     }
 
@@ -184,12 +192,15 @@ class BootstrapIT {
     void nodeWithAWipedDiskRejoinsAutomatically() throws Exception {
         // given
         var layout = new NodeLayout("wiped", 3);
-        IntStream.rangeClosed(1, 3).forEach(id -> add(layout.joining(id, layout.allAddresses())).launch());
+        IntStream.rangeClosed(1, 3)
+                .forEach(id -> add(layout.joining(id, layout.allAddresses())).launch());
         brokers.forEach(BrokerProcess::awaitServing);
         try (var view = new ClusterView(brokers.getFirst().bootstrap())) {
             view.awaitNodes(3);
             assertReplicates(view, brokers);
-            var before = ProducedRecordReader.readBack(brokers.getFirst().bootstrap(), "orders", PARTITIONS);
+            var before =
+                    ProducedRecordReader.readBack(
+                            brokers.getFirst().bootstrap(), "orders", PARTITIONS);
             var wiped = brokers.get(1);
             wiped.kill();
             deleteDataDirectory(wiped);
@@ -275,13 +286,16 @@ class BootstrapIT {
     void clusterRecoversAfterAllNodesAreKilled() throws Exception {
         // given
         var layout = new NodeLayout("blackout", 3);
-        IntStream.rangeClosed(1, 3).forEach(id -> add(layout.joining(id, layout.allAddresses())).launch());
+        IntStream.rangeClosed(1, 3)
+                .forEach(id -> add(layout.joining(id, layout.allAddresses())).launch());
         brokers.forEach(BrokerProcess::awaitServing);
         try (var view = new ClusterView(brokers.getFirst().bootstrap())) {
             view.awaitNodes(3);
             assertReplicates(view, brokers);
         }
-        var records = ProducedRecordReader.readBack(brokers.getFirst().bootstrap(), "orders", PARTITIONS).size();
+        var records =
+                ProducedRecordReader.readBack(brokers.getFirst().bootstrap(), "orders", PARTITIONS)
+                        .size();
         brokers.forEach(BrokerProcess::kill);
 
         // when

@@ -95,7 +95,8 @@ class CertificateRotationIT {
             assertThat(producers.failures()).isEmpty();
             assertThat(group.failures()).isEmpty();
             var history = new ArrayList<>(producers.history());
-            history.addAll(ProducedRecordReader.readBack(address, TOPIC, PARTITIONS, clientSecurity));
+            history.addAll(
+                    ProducedRecordReader.readBack(address, TOPIC, PARTITIONS, clientSecurity));
             assertThat(DeliveryChecker.check(history)).isEmpty();
         }
     }
@@ -111,7 +112,8 @@ class CertificateRotationIT {
         }
     }
 
-    private static Certificate serverCertificate(SSLSocketFactory socketFactory, int port) throws IOException {
+    private static Certificate serverCertificate(SSLSocketFactory socketFactory, int port)
+            throws IOException {
         try (var socket = (SSLSocket) socketFactory.createSocket("127.0.0.1", port)) {
             socket.startHandshake();
             return socket.getSession().getPeerCertificates()[0];

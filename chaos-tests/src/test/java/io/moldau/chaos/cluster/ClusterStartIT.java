@@ -83,7 +83,9 @@ class ClusterStartIT {
         try (var admin = Admin.create(fastRetrySettings);
                 var producer =
                         new KafkaProducer<>(
-                                fastRetrySettings, new StringSerializer(), new StringSerializer())) {
+                                fastRetrySettings,
+                                new StringSerializer(),
+                                new StringSerializer())) {
             await("a topic with three replicas")
                     .atMost(Duration.ofMinutes(1))
                     .pollDelay(Duration.ZERO)

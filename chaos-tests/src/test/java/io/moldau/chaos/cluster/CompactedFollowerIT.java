@@ -29,7 +29,9 @@ class CompactedFollowerIT {
 
     @Test
     void catchesUpAcrossOffsetGapsAndServesEveryLatestValue() {
-        try (var cluster = AcceptanceSupport.startCluster("compacted", 3, "log.cleaner.backoff.ms=100");
+        try (var cluster =
+                        AcceptanceSupport.startCluster(
+                                "compacted", 3, "log.cleaner.backoff.ms=100");
                 var view = new ClusterView(cluster.bootstrap())) {
             view.create(
                     new NewTopic(TOPIC, Map.of(0, List.of(OFFLINE_NODE, 2, 3)))

@@ -42,9 +42,12 @@ class ComposeIT {
                 view.awaitNodes(3);
             }
             TopicFixtures.create(external, new NewTopic("orders", 3, (short) 3));
-            assertThat(advertisedAddresses(external)).containsExactlyInAnyOrder(external.split(","));
-            assertThat(advertisedAddresses(internal)).containsExactlyInAnyOrder(internal.split(","));
-            assertThat(advertisedAddresses(internal)).allMatch(address -> !address.startsWith("127.0.0.1:"));
+            assertThat(advertisedAddresses(external))
+                    .containsExactlyInAnyOrder(external.split(","));
+            assertThat(advertisedAddresses(internal))
+                    .containsExactlyInAnyOrder(internal.split(","));
+            assertThat(advertisedAddresses(internal))
+                    .allMatch(address -> !address.startsWith("127.0.0.1:"));
             // Also verifies that each node shuts down in time.
             brokers.forEach(BrokerProcess::close);
         } finally {
@@ -119,6 +122,7 @@ class ComposeIT {
                 .matcher(hosts)
                 .replaceAll(match ->
                         ports.computeIfAbsent(
-                                match.group(), _ -> Integer.toString(AcceptanceSupport.freePort())));
+                                match.group(),
+                                _ -> Integer.toString(AcceptanceSupport.freePort())));
     }
 }

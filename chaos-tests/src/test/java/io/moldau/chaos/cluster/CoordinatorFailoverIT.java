@@ -69,6 +69,8 @@ class CoordinatorFailoverIT {
 
     private static void awaitCommits(StableGroup group) {
         long before = group.commitCount();
-        await("commits").atMost(RECOVERY_TIMEOUT).until(() -> group.commitCount() > before + 3 * MEMBERS);
+        await("commits")
+                .atMost(RECOVERY_TIMEOUT)
+                .until(() -> group.commitCount() > before + 3 * MEMBERS);
     }
 }

@@ -85,7 +85,8 @@ class DeployedNodesIT {
                         .collect(Collectors.joining(","));
         for (int i = 0; i < NODES; i++) {
             var host = "kafka_" + i;
-            Files.writeString(directory.resolve("certificates/names"), "subjectAltName=DNS:" + host);
+            Files.writeString(
+                    directory.resolve("certificates/names"), "subjectAltName=DNS:" + host);
             var keyStore = Files.writeString(directory.resolve(host + ".pem"), authority.issue());
             int port = AcceptanceSupport.freePort();
             var listeners =
@@ -116,7 +117,8 @@ class DeployedNodesIT {
                                             "ssl.keystore.type=PEM",
                                             "ssl.keystore.location=" + keyStore,
                                             "ssl.truststore.type=PEM",
-                                            "ssl.truststore.location=" + authority.caCertificateFile(),
+                                            "ssl.truststore.location="
+                                                    + authority.caCertificateFile(),
                                             "otel.metric.export.interval=2000",
                                             "otel.exporter.otlp.endpoint=http://otel_1:"
                                                     + collector.getAddress().getPort())));
@@ -183,7 +185,8 @@ class DeployedNodesIT {
     /// Starts the manifest's preStop command against the node's admin port.
     private Process preStop(int index) throws IOException {
         var manifest =
-                Files.readString(AcceptanceSupport.checkout().resolve("deploy/kubernetes/moldau.yaml"));
+                Files.readString(
+                        AcceptanceSupport.checkout().resolve("deploy/kubernetes/moldau.yaml"));
         int begin = manifest.indexOf("- |\n", manifest.indexOf("preStop:")) + "- |\n".length();
         var script = manifest.substring(begin, manifest.indexOf("- wait-until-safe"));
         return start(

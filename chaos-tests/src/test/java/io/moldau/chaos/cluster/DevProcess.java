@@ -31,7 +31,8 @@ final class DevProcess implements AutoCloseable {
     private static boolean areFree(int first) {
         return IntStream.range(0, NODES)
                 .allMatch(i ->
-                        FreePorts.isFree(first + i) && FreePorts.isFree(first + CLUSTER_PORT_OFFSET + i));
+                        FreePorts.isFree(first + i)
+                                && FreePorts.isFree(first + CLUSTER_PORT_OFFSET + i));
     }
 
     Process start() {

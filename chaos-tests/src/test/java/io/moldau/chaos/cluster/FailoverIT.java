@@ -62,7 +62,9 @@ class FailoverIT {
             try (producers;
                     var group =
                             new CommittingGroup(
-                                    cluster.bootstrap(), "bookkeeper", ReplicatedTopicCluster.TOPIC)) {
+                                    cluster.bootstrap(),
+                                    "bookkeeper",
+                                    ReplicatedTopicCluster.TOPIC)) {
                 producers.start(PRODUCERS);
                 for (int round = 1; round <= ROUNDS; round++) {
                     for (var fault : NodeFault.values()) {
@@ -74,7 +76,11 @@ class FailoverIT {
         }
     }
 
-    private static void injectAndRecover(NodeFault fault, ReplicatedTopicCluster cluster, IdempotentProducers producers, CommittingGroup group) {
+    private static void injectAndRecover(
+            NodeFault fault,
+            ReplicatedTopicCluster cluster,
+            IdempotentProducers producers,
+            CommittingGroup group) {
         awaitProgress(producers, group);
         cluster.awaitFullIsr();
         var node = cluster.node(targetNode(fault, cluster.view()));
@@ -87,7 +93,9 @@ class FailoverIT {
         cluster.awaitFullIsr();
         System.out.printf(
                 "%s: longest gap %s ms, full ISR after %s ms%n",
-                fault, gap.toMillis(), Duration.ofNanos(System.nanoTime() - revertNanos).toMillis());
+                fault,
+                gap.toMillis(),
+                Duration.ofNanos(System.nanoTime() - revertNanos).toMillis());
     }
 
     private static int targetNode(NodeFault fault, ClusterView view) {

@@ -116,7 +116,8 @@ final class InProcessCluster implements AutoCloseable {
     /// Performs a rolling restart with new settings.
     ///
     /// @param awaitRecovery blocks until the next node may be stopped
-    void rollingRestart(List<String> listeners, Map<String, String> settings, Runnable awaitRecovery) {
+    void rollingRestart(
+            List<String> listeners, Map<String, String> settings, Runnable awaitRecovery) {
         for (int i = 0; i < COUNT; i++) {
             stop(i);
             start(i, listeners, settings);

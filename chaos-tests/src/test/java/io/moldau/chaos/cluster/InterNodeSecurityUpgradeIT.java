@@ -122,7 +122,12 @@ class InterNodeSecurityUpgradeIT {
         try (var plaintextView = new ClusterView(nodes.getFirst().bootstrap())) {
             await().atMost(RECOVERY_TIMEOUT)
                     .until(() ->
-                            !plaintextView.admin().describeUserScramCredentials().users().get().isEmpty());
+                            !plaintextView
+                                    .admin()
+                                    .describeUserScramCredentials()
+                                    .users()
+                                    .get()
+                                    .isEmpty());
             plaintextView.awaitNodes(NODES);
             plaintextView.create(
                     new NewTopic(TOPIC, NODES, (short) NODES)

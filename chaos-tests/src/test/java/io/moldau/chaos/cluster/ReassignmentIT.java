@@ -47,7 +47,8 @@ class ReassignmentIT {
     private static final String LARGE = "archive";
     private static final String BUSY = "ledger";
     private static final List<Integer> TARGETS = List.of(4, 5);
-    private static final Duration REASSIGNMENT_TIMEOUT = Duration.ofSeconds(60 + 2 * BYTES / THROTTLE);
+    private static final Duration REASSIGNMENT_TIMEOUT =
+            Duration.ofSeconds(60 + 2 * BYTES / THROTTLE);
     private static final KafkaTools TOOLS = new KafkaTools("4.3.1");
 
     @Test
@@ -64,14 +65,17 @@ class ReassignmentIT {
             var bulk = new BulkTopicData(LARGE, PARTITIONS);
             var written = bulk.write(bootstrap, BYTES);
             var producers = new IdempotentProducers(bootstrap, BUSY, PARTITIONS);
-            var plan = Files.writeString(AcceptanceSupport.workDirectory().resolve("plan.json"), plan());
+            var plan =
+                    Files.writeString(
+                            AcceptanceSupport.workDirectory().resolve("plan.json"), plan());
 
             // when
             try (producers;
                     var group = new CommittingGroup(bootstrap, "readers", BUSY)) {
                 producers.start(2);
                 awaitProgress(producers, group);
-                var executed = runReassignTool(bootstrap, plan, "--execute", "--throttle", "" + THROTTLE);
+                var executed =
+                        runReassignTool(bootstrap, plan, "--execute", "--throttle", "" + THROTTLE);
                 assertThat(executed).contains("Successfully started partition reassignments");
                 var rates = measureRatesUntilReassigned(view);
                 var verified = runReassignTool(bootstrap, plan, "--verify");
@@ -174,7 +178,8 @@ class ReassignmentIT {
         return TARGETS.stream()
                 .collect(
                         Collectors.toMap(
-                                node -> node, node -> firstSamples.get(node).rate(lastSamples.get(node))));
+                                node -> node,
+                                node -> firstSamples.get(node).rate(lastSamples.get(node))));
     }
 
     private record Sample(long bytes, long nanos) {

@@ -32,12 +32,15 @@ final class ReplicatedTopicCluster implements AutoCloseable {
 
     static ReplicatedTopicCluster start(String name, int partitions) {
         return start(
-                AcceptanceSupport.cluster(name, NODES, "group.initial.rebalance.delay.ms=0"), partitions);
+                AcceptanceSupport.cluster(name, NODES, "group.initial.rebalance.delay.ms=0"),
+                partitions);
     }
 
     /// @param cluster a three-node cluster that has not been started
     static ReplicatedTopicCluster start(ClusterProcess cluster, int partitions) {
-        var fixture = new ReplicatedTopicCluster(cluster, new ClusterView(cluster.bootstrap()), partitions);
+        var fixture =
+                new ReplicatedTopicCluster(
+                        cluster, new ClusterView(cluster.bootstrap()), partitions);
         try {
             cluster.start();
             fixture.view.awaitNodes(NODES);

@@ -33,7 +33,8 @@ class RollingClusterSecretIT {
             // given
             nodes.start(LISTENERS, Map.of());
             var address = nodes.bootstrap("PLAINTEXT");
-            TopicFixtures.create(address, new NewTopic("orders", 3, (short) InProcessCluster.COUNT));
+            TopicFixtures.create(
+                    address, new NewTopic("orders", 3, (short) InProcessCluster.COUNT));
             var producers = new IdempotentProducers(address, "orders", 3);
             try (producers;
                     var view = new ClusterView(address)) {

@@ -25,11 +25,16 @@ class RollingRestartIT {
     @Test
     void causesNoFailedSendAndNoRebalance() {
         try (var cluster = ReplicatedTopicCluster.start("rolling", PARTITIONS)) {
-            var producers = new IdempotentProducers(cluster.bootstrap(), ReplicatedTopicCluster.TOPIC, PARTITIONS);
+            var producers =
+                    new IdempotentProducers(
+                            cluster.bootstrap(), ReplicatedTopicCluster.TOPIC, PARTITIONS);
             try (producers;
                     var group =
                             new StableGroup(
-                                    cluster.bootstrap(), "readers", ReplicatedTopicCluster.TOPIC, MEMBERS)) {
+                                    cluster.bootstrap(),
+                                    "readers",
+                                    ReplicatedTopicCluster.TOPIC,
+                                    MEMBERS)) {
                 producers.start(2);
                 awaitStable(group);
                 awaitProgress(producers, group);
@@ -68,7 +73,10 @@ class RollingRestartIT {
     }
 
     private static void restart(
-            ReplicatedTopicCluster cluster, int id, IdempotentProducers producers, StableGroup group) {
+            ReplicatedTopicCluster cluster,
+            int id,
+            IdempotentProducers producers,
+            StableGroup group) {
         await("node " + id + " is safe to stop")
                 .atMost(RECOVERY_TIMEOUT)
                 .until(() -> status(cluster.adminUri(id).resolve("/safe-to-stop")) == 200);

@@ -105,7 +105,8 @@ class RollingSecurityEnablementIT {
 
                 // when
                 try (var view = new ClusterView(plaintextBootstrap)) {
-                    nodes.rollingRestart(BOTH, secureSettings, () -> awaitRecovery(view, plaintextClients));
+                    nodes.rollingRestart(
+                            BOTH, secureSettings, () -> awaitRecovery(view, plaintextClients));
                     view.finalizeUpgrade();
                     addUsers(view.admin());
                     secureClients.start();
@@ -118,7 +119,10 @@ class RollingSecurityEnablementIT {
                             () -> awaitRecovery(view, secureClients));
                     allow(view.admin(), ResourceType.TOPIC, TOPIC);
                     allow(view.admin(), ResourceType.GROUP, GROUP);
-                    nodes.rollingRestart(SECURE_ONLY, authorizerSettings, () -> awaitRecovery(view, secureClients));
+                    nodes.rollingRestart(
+                            SECURE_ONLY,
+                            authorizerSettings,
+                            () -> awaitRecovery(view, secureClients));
                 }
             }
 
@@ -127,11 +131,14 @@ class RollingSecurityEnablementIT {
                 var history = new ArrayList<>(plaintextClients.producers.history());
                 history.addAll(secureClients.producers.history());
                 history.addAll(secureClients.group.acknowledgedCommits());
-                history.addAll(CommittedOffsetReader.fetch(finalView.admin(), GROUP, TOPIC, PARTITIONS));
-                history.addAll(ProducedRecordReader.readBack(secureBootstrap, TOPIC, PARTITIONS, admin));
+                history.addAll(
+                        CommittedOffsetReader.fetch(finalView.admin(), GROUP, TOPIC, PARTITIONS));
+                history.addAll(
+                        ProducedRecordReader.readBack(secureBootstrap, TOPIC, PARTITIONS, admin));
                 assertThat(DeliveryChecker.check(history)).isEmpty();
             }
-            assertThat(Stream.of(plaintextClients, secureClients).flatMap(Clients::failures)).isEmpty();
+            assertThat(Stream.of(plaintextClients, secureClients).flatMap(Clients::failures))
+                    .isEmpty();
         }
     }
 
@@ -144,8 +151,10 @@ class RollingSecurityEnablementIT {
         var credentialInfo = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_512, 4096);
         admin.alterUserScramCredentials(
                         List.of(
-                                new UserScramCredentialUpsertion("admin", credentialInfo, "admins-own"),
-                                new UserScramCredentialUpsertion("shop", credentialInfo, "shops-own")))
+                                new UserScramCredentialUpsertion(
+                                        "admin", credentialInfo, "admins-own"),
+                                new UserScramCredentialUpsertion(
+                                        "shop", credentialInfo, "shops-own")))
                 .all()
                 .get();
     }

@@ -69,7 +69,8 @@ class UnauthenticatedConnectionsIT {
     /// Matches a warning about a connection and captures the logger and the reason.
     private static final Pattern WARNING =
             Pattern.compile(
-                    ".* WARN +(peer|broker\\.net) +(?:.* reason=)?\"?(.+?)\"?(?: (?:leftOut|address)=.*)?");
+                    ".* WARN +(peer|broker\\.net) +(?:.* reason=)?\"?(.+?)\"?(?:"
+                            + " (?:leftOut|address)=.*)?");
 
     @TempDir Path directory;
     private final ByteArrayOutputStream log = new ByteArrayOutputStream();
@@ -92,7 +93,8 @@ class UnauthenticatedConnectionsIT {
     }
 
     @Test
-    void connectionsWithoutATrustedCertificateAreRejectedWithoutAffectingClients() throws Exception {
+    void connectionsWithoutATrustedCertificateAreRejectedWithoutAffectingClients()
+            throws Exception {
         // given
         var trustedCa = new OpenSslCertificateAuthority(directory.resolve("ours"));
         var untrustedCa = new OpenSslCertificateAuthority(directory.resolve("theirs"));
@@ -122,11 +124,17 @@ class UnauthenticatedConnectionsIT {
                             () -> {
                                 var attempts = new ConnectionAttempts();
                                 attempts.start(clientPort, sending(PLAINTEXT_REQUEST, 0));
-                                attempts.start(clientPort, sending(OVERSIZED_CLIENT_HELLO, 100_000));
+                                attempts.start(
+                                        clientPort, sending(OVERSIZED_CLIENT_HELLO, 100_000));
                                 attempts.start(clusterPort, sending(PLAINTEXT_REQUEST, 0));
-                                attempts.start(clusterPort, sending(OVERSIZED_CLIENT_HELLO, 100_000));
+                                attempts.start(
+                                        clusterPort, sending(OVERSIZED_CLIENT_HELLO, 100_000));
                                 attempts.start(clusterPort, handshaking(trustedCa.sslContext()), 4);
-                                attempts.start(clusterPort, handshaking(trustedCa.sslContext(untrustedCa.keyManagers())), 4);
+                                attempts.start(
+                                        clusterPort,
+                                        handshaking(
+                                                trustedCa.sslContext(untrustedCa.keyManagers())),
+                                        4);
                                 attempts.start(clientPort, sending(PARTIAL_TLS_HEADER, 0));
                                 attempts.start(clusterPort, sending(PARTIAL_TLS_HEADER, 0));
                                 return attempts;
@@ -185,7 +193,9 @@ class UnauthenticatedConnectionsIT {
     ///
     /// @return the elapsed time in minutes, rounded up
     private static long runUnderLoad(
-            String address, Map<String, Object> clientSecurity, Callable<ConnectionAttempts> startAttempts)
+            String address,
+            Map<String, Object> clientSecurity,
+            Callable<ConnectionAttempts> startAttempts)
             throws Exception {
         try (var view = new ClusterView(address, clientSecurity)) {
             view.create(new NewTopic(TOPIC, 3, (short) InProcessCluster.COUNT));
@@ -203,7 +213,8 @@ class UnauthenticatedConnectionsIT {
                     .isLessThan(
                             Duration.ofSeconds(5)
                                     .multipliedBy((long) AcceptanceSupport.loadFactor()));
-            assertThat(after.residentBytes() - before.residentBytes()).isLessThan(MAX_MEMORY_GROWTH_BYTES);
+            assertThat(after.residentBytes() - before.residentBytes())
+                    .isLessThan(MAX_MEMORY_GROWTH_BYTES);
             assertThat(after.openFiles()).isLessThan(before.openFiles() + ATTEMPTS_PER_KIND);
         }
         assertThat(producers.failures()).isEmpty();
@@ -220,7 +231,9 @@ class UnauthenticatedConnectionsIT {
                         .filter(Matcher::matches)
                         .map(line -> line.group(1) + ": " + line.group(2))
                         .toList();
-        assertThat(logged).containsOnly(lines).hasSizeLessThanOrEqualTo((int) minutes * lines.length);
+        assertThat(logged)
+                .containsOnly(lines)
+                .hasSizeLessThanOrEqualTo((int) minutes * lines.length);
     }
 
     private static ConnectionAttempt sending(byte[] bytes, int paddingBytes) {
@@ -248,7 +261,8 @@ class UnauthenticatedConnectionsIT {
         var _ = socket.getInputStream().readAllBytes();
     }
 
-    /// Runs [#ATTEMPTS_PER_KIND] attempts of each kind, at most [#MAX_CONCURRENT_ATTEMPTS] of them concurrently.
+    /// Runs [#ATTEMPTS_PER_KIND] attempts of each kind, at most [#MAX_CONCURRENT_ATTEMPTS] of them
+    /// concurrently.
     private static final class ConnectionAttempts {
         private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
         private final Semaphore permits = new Semaphore(MAX_CONCURRENT_ATTEMPTS);
@@ -258,8 +272,8 @@ class UnauthenticatedConnectionsIT {
             start(port, attempt, MAX_CONCURRENT_ATTEMPTS);
         }
 
-        /// @param maxConcurrency the maximum concurrency; low for CPU-intensive attempts, which would
-        ///     starve the nodes in this process
+        /// @param maxConcurrency the maximum concurrency; low for CPU-intensive attempts, which
+        ///   would starve the nodes in this process
         private void start(int port, ConnectionAttempt attempt, int maxConcurrency) {
             int permitsPerAttempt = MAX_CONCURRENT_ATTEMPTS / maxConcurrency;
             for (int i = 0; i < ATTEMPTS_PER_KIND; i++) {

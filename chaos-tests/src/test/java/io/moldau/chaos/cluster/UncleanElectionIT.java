@@ -54,7 +54,8 @@ class UncleanElectionIT {
             view.awaitLeader(UNCLEAN_TOPIC, 0, BEHIND);
             view.awaitLeader(CLEAN_TOPIC, 0, -1);
             send(cluster.bootstrap(), UNCLEAN_TOPIC, "after");
-            assertThat(read(cluster.bootstrap(), UNCLEAN_TOPIC, 2)).containsExactly("both-have-it", "after");
+            assertThat(read(cluster.bootstrap(), UNCLEAN_TOPIC, 2))
+                    .containsExactly("both-have-it", "after");
             assertThatThrownBy(() -> send(cluster.bootstrap(), CLEAN_TOPIC, "nobody-takes-it"))
                     .hasRootCauseInstanceOf(TimeoutException.class);
 
@@ -65,7 +66,8 @@ class UncleanElectionIT {
             view.awaitFullIsr(UNCLEAN_TOPIC);
             assertThat(read(cluster.bootstrap(), CLEAN_TOPIC, 2))
                     .containsExactly("both-have-it", "one-has-it");
-            assertThat(read(cluster.bootstrap(), UNCLEAN_TOPIC, 2)).containsExactly("both-have-it", "after");
+            assertThat(read(cluster.bootstrap(), UNCLEAN_TOPIC, 2))
+                    .containsExactly("both-have-it", "after");
         }
     }
 
@@ -92,7 +94,8 @@ class UncleanElectionIT {
                     view.admin()
                             .incrementalAlterConfigs(
                                     Map.of(
-                                            new ConfigResource(ConfigResource.Type.TOPIC, CLEAN_TOPIC),
+                                            new ConfigResource(
+                                                    ConfigResource.Type.TOPIC, CLEAN_TOPIC),
                                             List.of(allow)))
                             .all());
 

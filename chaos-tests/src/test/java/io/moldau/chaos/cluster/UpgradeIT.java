@@ -39,13 +39,19 @@ class UpgradeIT {
                     cluster.bootstrap(),
                     new NewTopic(TRANSFERS, 2, (short) 3)
                             .configs(Map.of("min.insync.replicas", "2")));
-            var producers = new IdempotentProducers(cluster.bootstrap(), ReplicatedTopicCluster.TOPIC, PARTITIONS);
-            var transactionalProducer = new NumberedTransactionProducer(cluster.bootstrap(), TRANSFERS, 2);
+            var producers =
+                    new IdempotentProducers(
+                            cluster.bootstrap(), ReplicatedTopicCluster.TOPIC, PARTITIONS);
+            var transactionalProducer =
+                    new NumberedTransactionProducer(cluster.bootstrap(), TRANSFERS, 2);
             try (producers;
                     transactionalProducer;
                     var group =
                             new StableGroup(
-                                    cluster.bootstrap(), "readers", ReplicatedTopicCluster.TOPIC, MEMBERS)) {
+                                    cluster.bootstrap(),
+                                    "readers",
+                                    ReplicatedTopicCluster.TOPIC,
+                                    MEMBERS)) {
                 producers.start(2);
                 if (release != Release.FIRST) {
                     transactionalProducer.start();
@@ -56,7 +62,9 @@ class UpgradeIT {
                                         && group.generations().size() == 1
                                         && group.assignmentCount() >= MEMBERS);
                 int assignments = group.assignmentCount();
-                var emptyGroups = new EmptyGroupOffsets(cluster.view().admin(), ReplicatedTopicCluster.TOPIC, PARTITIONS);
+                var emptyGroups =
+                        new EmptyGroupOffsets(
+                                cluster.view().admin(), ReplicatedTopicCluster.TOPIC, PARTITIONS);
                 emptyGroups.commitNextRound();
 
                 // when
@@ -83,7 +91,8 @@ class UpgradeIT {
             }
             cluster.verifyDelivery(producers);
             assertThat(transactionalProducer.failures()).isEmpty();
-            assertThat(transactionalProducer.readCommitted()).isEqualTo(transactionalProducer.expected());
+            assertThat(transactionalProducer.readCommitted())
+                    .isEqualTo(transactionalProducer.expected());
         }
     }
 
@@ -95,19 +104,25 @@ class UpgradeIT {
 
     /// Verifies that the offsets committed before this step, by either version, are still present,
     /// then commits new ones.
-    private static void verifyOffsets(EmptyGroupOffsets emptyGroups, StableGroup group, ReplicatedTopicCluster cluster)
+    private static void verifyOffsets(
+            EmptyGroupOffsets emptyGroups, StableGroup group, ReplicatedTopicCluster cluster)
             throws Exception {
         var history = new ArrayList<>(group.acknowledgedCommits());
         history.addAll(
                 CommittedOffsetReader.fetch(
-                        cluster.view().admin(), group.name(), ReplicatedTopicCluster.TOPIC, PARTITIONS));
+                        cluster.view().admin(),
+                        group.name(),
+                        ReplicatedTopicCluster.TOPIC,
+                        PARTITIONS));
         assertThat(DeliveryChecker.check(history)).isEmpty();
         assertThat(emptyGroups.fetch()).isEqualTo(emptyGroups.committed());
         emptyGroups.commitNextRound();
     }
 
     private static void awaitProgress(
-            IdempotentProducers producers, NumberedTransactionProducer transactionalProducer, StableGroup group) {
+            IdempotentProducers producers,
+            NumberedTransactionProducer transactionalProducer,
+            StableGroup group) {
         long now = System.nanoTime();
         long commits = group.commitCount();
         int transactions = transactionalProducer.committedCount();
@@ -116,7 +131,8 @@ class UpgradeIT {
                 .until(() ->
                         producers.allAcknowledgedSince(now)
                                 && (!transactionalProducer.isStarted()
-                                        || transactionalProducer.committedCount() > transactions + 1)
+                                        || transactionalProducer.committedCount()
+                                                > transactions + 1)
                                 && group.commitCount() > commits + MEMBERS);
     }
 }

@@ -7,7 +7,8 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
 
 /// An ACL for the client whose permissions are compared.
-record AclGrant(AclOperation operation, ResourceType type, String name, AclPermissionType permission) {
+record AclGrant(
+        AclOperation operation, ResourceType type, String name, AclPermissionType permission) {
 
     static AclGrant topic(AclOperation operation, String name) {
         return new AclGrant(operation, ResourceType.TOPIC, name, AclPermissionType.ALLOW);
@@ -18,11 +19,13 @@ record AclGrant(AclOperation operation, ResourceType type, String name, AclPermi
     }
 
     static AclGrant transactionalId(AclOperation operation, String name) {
-        return new AclGrant(operation, ResourceType.TRANSACTIONAL_ID, name, AclPermissionType.ALLOW);
+        return new AclGrant(
+                operation, ResourceType.TRANSACTIONAL_ID, name, AclPermissionType.ALLOW);
     }
 
     static AclGrant cluster(AclOperation operation) {
-        return new AclGrant(operation, ResourceType.CLUSTER, "kafka-cluster", AclPermissionType.ALLOW);
+        return new AclGrant(
+                operation, ResourceType.CLUSTER, "kafka-cluster", AclPermissionType.ALLOW);
     }
 
     AclGrant denied() {
@@ -30,7 +33,7 @@ record AclGrant(AclOperation operation, ResourceType type, String name, AclPermi
     }
 
     /// @param host the client's address, which identifies it because all clients have the same
-    ///     principal
+    ///   principal
     AclCreation forHost(String host) {
         return new AclCreation()
                 .setResourceType(type.code())

@@ -226,8 +226,7 @@ final class AclSteps {
         return generator.exactStep(
                 "admin",
                 ApiKeys.DELETE_ACLS,
-                (state, _) ->
-                        new DeleteAclsRequestData().setFilters(List.of(filter.apply(state))));
+                (state, _) -> new DeleteAclsRequestData().setFilters(List.of(filter.apply(state))));
     }
 
     RequestStep describe() {

@@ -63,7 +63,8 @@ final class AdminSteps {
     RequestStep describeConfigs() {
         byte type = generator.any(TOPIC, TOPIC, BROKER, (byte) 8, (byte) 32, (byte) 16, (byte) 0);
         var resource = type == TOPIC ? generator.topic() : generator.any("1", "", "7", "x");
-        var keys = generator.any(null, List.of("retention.ms", "no.such.setting"), List.<String>of());
+        var keys =
+                generator.any(null, List.of("retention.ms", "no.such.setting"), List.<String>of());
         boolean synonyms = generator.chance(0.5);
         boolean documentation = generator.chance(0.1);
         return generator.step(
@@ -122,7 +123,8 @@ final class AdminSteps {
         // has whitespace around it. Avoid that case: the topics would have different cleanup
         // policies, and all later responses would differ.
         var value = operation == 0 ? setting.getValue() : setting.getValue().replace(" ", "");
-        boolean validateOnly = generator.chance(0.2) || (operation == SUBTRACT && hasGeneratedPaddedList);
+        boolean validateOnly =
+                generator.chance(0.2) || (operation == SUBTRACT && hasGeneratedPaddedList);
         return generator.step(
                 "admin",
                 ApiKeys.INCREMENTAL_ALTER_CONFIGS,
@@ -147,7 +149,8 @@ final class AdminSteps {
     }
 
     RequestStep listConfigResources() {
-        var types = generator.any(List.<Byte>of(), List.of(TOPIC), List.of(BROKER), List.of((byte) 99));
+        var types =
+                generator.any(List.<Byte>of(), List.of(TOPIC), List.of(BROKER), List.of((byte) 99));
         return generator.step(
                 "admin",
                 ApiKeys.LIST_CONFIG_RESOURCES,
@@ -205,7 +208,8 @@ final class AdminSteps {
     }
 
     RequestStep describeTopicPartitions() {
-        var topics = generator.any(List.of("a"), List.of("b", "a"), List.of("none"), List.of("d", "b"));
+        var topics =
+                generator.any(List.of("a"), List.of("b", "a"), List.of("none"), List.of("d", "b"));
         int limit = generator.any(2000, 1, 2, 0);
         return generator.step(
                 "admin",
@@ -261,7 +265,8 @@ final class AdminSteps {
     RequestStep reassign() {
         var topic = generator.topic();
         int partition = generator.partition(topic);
-        var replicas = generator.any(List.of(1), null, List.of(1, 1), List.of(9), List.<Integer>of());
+        var replicas =
+                generator.any(List.of(1), null, List.of(1, 1), List.of(9), List.<Integer>of());
         return generator.step(
                 "admin",
                 ApiKeys.ALTER_PARTITION_REASSIGNMENTS,

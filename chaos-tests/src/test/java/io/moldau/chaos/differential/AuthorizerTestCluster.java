@@ -67,7 +67,8 @@ final class AuthorizerTestCluster implements AutoCloseable {
 
     /// The fields whose values depend on permissions. Of all other fields, only the presence of
     /// their array element is compared.
-    private static final Pattern AUTHORIZATION_FIELDS = Pattern.compile(".*(error_code|authorized_operations)");
+    private static final Pattern AUTHORIZATION_FIELDS =
+            Pattern.compile(".*(error_code|authorized_operations)");
 
     private final int port;
     private final RawClientConnection operator;
@@ -99,7 +100,8 @@ final class AuthorizerTestCluster implements AutoCloseable {
         for (var type :
                 List.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.TRANSACTIONAL_ID)) {
             for (var acl : Map.of("*", OPERATOR, "open", CLIENT).entrySet()) {
-                var all = new AclGrant(AclOperation.ALL, type, acl.getKey(), AclPermissionType.ALLOW);
+                var all =
+                        new AclGrant(AclOperation.ALL, type, acl.getKey(), AclPermissionType.ALLOW);
                 acls.add(all.forHost(acl.getValue()));
             }
         }
@@ -126,7 +128,9 @@ final class AuthorizerTestCluster implements AutoCloseable {
         operator.sendAndReceive(ApiKeys.CREATE_TOPICS, topics, (short) 7);
         var all = new MetadataRequestData().setTopics(null);
         while (ids.size() < NAMES.size()) {
-            var known = (MetadataResponseData) operator.sendAndReceive(ApiKeys.METADATA, all, (short) 12);
+            var known =
+                    (MetadataResponseData)
+                            operator.sendAndReceive(ApiKeys.METADATA, all, (short) 12);
             for (var topic : known.topics()) {
                 if (!topic.isInternal() && topic.partitions().getFirst().leaderId() >= 0) {
                     ids.put(topic.name(), topic.topicId());
@@ -140,7 +144,8 @@ final class AuthorizerTestCluster implements AutoCloseable {
         var request = new FindCoordinatorRequestData().setKey("shut").setKeyType(type.id());
         await().until(() ->
                 ((FindCoordinatorResponseData)
-                                        operator.sendAndReceive(ApiKeys.FIND_COORDINATOR, request, (short) 3))
+                                        operator.sendAndReceive(
+                                                ApiKeys.FIND_COORDINATOR, request, (short) 3))
                                 .errorCode()
                         == 0);
     }
@@ -157,7 +162,8 @@ final class AuthorizerTestCluster implements AutoCloseable {
                                                         new OffsetCommitRequestPartition()
                                                                 .setCommittedMetadata("")))));
         await().until(() ->
-                ((OffsetCommitResponseData) operator.sendAndReceive(ApiKeys.OFFSET_COMMIT, commit, (short) 8))
+                ((OffsetCommitResponseData)
+                                operator.sendAndReceive(ApiKeys.OFFSET_COMMIT, commit, (short) 8))
                         .topics().stream()
                                 .allMatch(topic -> topic.partitions().getFirst().errorCode() == 0));
     }
@@ -165,7 +171,8 @@ final class AuthorizerTestCluster implements AutoCloseable {
     Set<ApiKeys> supportedApis() {
         var versions =
                 (ApiVersionsResponseData)
-                        operator.sendAndReceive(ApiKeys.API_VERSIONS, new ApiVersionsRequestData(), (short) 0);
+                        operator.sendAndReceive(
+                                ApiKeys.API_VERSIONS, new ApiVersionsRequestData(), (short) 0);
         return versions.apiKeys().stream()
                 .map(key -> ApiKeys.forId(key.apiKey()))
                 .collect(Collectors.toSet());
@@ -189,9 +196,7 @@ final class AuthorizerTestCluster implements AutoCloseable {
     private void createAcls(List<AclCreation> acls) {
         if (!acls.isEmpty()) {
             operator.sendAndReceive(
-                    ApiKeys.CREATE_ACLS,
-                    new CreateAclsRequestData().setCreations(acls),
-                    (short) 3);
+                    ApiKeys.CREATE_ACLS, new CreateAclsRequestData().setCreations(acls), (short) 3);
         }
         awaitAclCount(permanentAclCount + acls.size());
     }
@@ -228,21 +233,30 @@ final class AuthorizerTestCluster implements AutoCloseable {
         long seen;
         do {
             var acls =
-                    (DescribeAclsResponseData) operator.sendAndReceive(ApiKeys.DESCRIBE_ACLS, all, (short) 3);
+                    (DescribeAclsResponseData)
+                            operator.sendAndReceive(ApiKeys.DESCRIBE_ACLS, all, (short) 3);
             seen = acls.resources().stream().mapToLong(each -> each.acls().size()).sum();
         } while (seen != count);
     }
 
     private Map<String, String> responseTo(PermissionCase permissionCase) {
-        var request = permissionCase.request().apply(name -> ids.getOrDefault(name, new Uuid(1, 1)));
+        var request =
+                permissionCase.request().apply(name -> ids.getOrDefault(name, new Uuid(1, 1)));
         try {
             var response =
-                    client.receive(client.send(permissionCase.key(), request, permissionCase.version()), TIMEOUT_MS);
+                    client.receive(
+                            client.send(permissionCase.key(), request, permissionCase.version()),
+                            TIMEOUT_MS);
             if (response.isPresent()) {
                 ResponseHeader.parse(
-                        response.get(), permissionCase.key().responseHeaderVersion(permissionCase.version()));
-                var schema = permissionCase.key().messageType.responseSchemas()[permissionCase.version()];
-                return MessageFields.of(schema.read(response.get()), names, new SequenceTimestamps(0));
+                        response.get(),
+                        permissionCase.key().responseHeaderVersion(permissionCase.version()));
+                var schema =
+                        permissionCase.key()
+                                .messageType
+                                .responseSchemas()[permissionCase.version()];
+                return MessageFields.of(
+                        schema.read(response.get()), names, new SequenceTimestamps(0));
             }
         } catch (SocketTimeoutException timeout) {
             return Map.of("", RecordedExchange.TIMED_OUT);

@@ -55,7 +55,8 @@ final class ClassicGroupPeers {
     /// The member id of the waiting client if its request has another one; otherwise empty.
     private String replacedId = "";
 
-    private record SentRequest(String client, ApiKeys key, short version, ApiMessage request, int correlationId) {}
+    private record SentRequest(
+            String client, ApiKeys key, short version, ApiMessage request, int correlationId) {}
 
     /// @param connections returns a client's connection
     /// @param disconnect closes a client's connection
@@ -91,7 +92,9 @@ final class ClassicGroupPeers {
                             && describeGroup().groupState().equals("CompletingRebalance");
             return waitsForLeader ? 0 : INDEPENDENT_WAIT_MS;
         }
-        return describeGroup().groupState().equals("PreparingRebalance") ? AMBIGUOUS_WAIT_MS : SHORT_WAIT_MS;
+        return describeGroup().groupState().equals("PreparingRebalance")
+                ? AMBIGUOUS_WAIT_MS
+                : SHORT_WAIT_MS;
     }
 
     /// Sends the requests that the group's state requires of the other members, at most once each.
@@ -143,7 +146,10 @@ final class ClassicGroupPeers {
 
     /// Reads a response that has arrived.
     private ApiMessage readResponse(SentRequest each) {
-        var response = connections.apply(each.client()).awaitResponse(each.correlationId(), each.key(), each.version());
+        var response =
+                connections
+                        .apply(each.client())
+                        .awaitResponse(each.correlationId(), each.key(), each.version());
         completed.add(each);
         if (response instanceof JoinGroupResponseData) {
             state.onResponse(each.client(), each.request(), response);
@@ -166,7 +172,9 @@ final class ClassicGroupPeers {
         var request = new DescribeGroupsRequestData().setGroups(List.of(state.onWire(group)));
         var response =
                 (DescribeGroupsResponseData)
-                        connections.apply("peers").sendAndReceive(ApiKeys.DESCRIBE_GROUPS, request, VERSION);
+                        connections
+                                .apply("peers")
+                                .sendAndReceive(ApiKeys.DESCRIBE_GROUPS, request, VERSION);
         return response.groups().getFirst();
     }
 

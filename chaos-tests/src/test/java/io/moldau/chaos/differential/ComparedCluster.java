@@ -64,7 +64,8 @@ final class ComparedCluster implements AutoCloseable {
         this.name = name;
         this.ports = listeners.plaintext();
         this.saslPorts = listeners.sasl();
-        this.connections = ports.stream().map(port -> new RawClientConnection(port, "settle")).toList();
+        this.connections =
+                ports.stream().map(port -> new RawClientConnection(port, "settle")).toList();
         var topics = new CreateTopicsRequestData.CreatableTopicCollection();
         topics.add(
                 new CreateTopicsRequestData.CreatableTopic()
@@ -168,7 +169,10 @@ final class ComparedCluster implements AutoCloseable {
                 (ApiVersionsResponseData)
                         connections
                                 .getFirst()
-                                .sendAndReceive(ApiKeys.API_VERSIONS, new ApiVersionsRequestData(), (short) 0);
+                                .sendAndReceive(
+                                        ApiKeys.API_VERSIONS,
+                                        new ApiVersionsRequestData(),
+                                        (short) 0);
         var versions = new EnumMap<ApiKeys, Versions>(ApiKeys.class);
         for (var api : response.apiKeys()) {
             if (ApiKeys.hasId(api.apiKey())) {
@@ -276,7 +280,8 @@ final class ComparedCluster implements AutoCloseable {
         }
         var request = new FindCoordinatorRequestData().setKey(keyOnWire).setKeyType(type.id());
         var response =
-                (FindCoordinatorResponseData) sendAndReceive(ApiKeys.FIND_COORDINATOR, request, (short) 2);
+                (FindCoordinatorResponseData)
+                        sendAndReceive(ApiKeys.FIND_COORDINATOR, request, (short) 2);
         return Math.max(0, response.nodeId() - 1);
     }
 
@@ -326,7 +331,8 @@ final class ComparedCluster implements AutoCloseable {
         }
     }
 
-    private static boolean isBehind(RawClientConnection node, String topicOnWire, int partition, long end) {
+    private static boolean isBehind(
+            RawClientConnection node, String topicOnWire, int partition, long end) {
         var fetchPartition = new FetchRequestData.FetchPartition().setPartition(partition);
         var topic =
                 new FetchRequestData.FetchTopic()
@@ -339,7 +345,8 @@ final class ComparedCluster implements AutoCloseable {
                                 new FetchRequestData().setTopics(List.of(topic)),
                                 FOLLOWER_FETCH_VERSION);
         var partitionData = response.responses().getFirst().partitions().getFirst();
-        return partitionData.errorCode() == Errors.NONE.code() && partitionData.highWatermark() < end;
+        return partitionData.errorCode() == Errors.NONE.code()
+                && partitionData.highWatermark() < end;
     }
 
     @Override

@@ -171,7 +171,8 @@ final class ConsumerGroupSteps {
         for (var client : clients) {
             var id = client + ++memberIds;
             steps.add(
-                    generator.groupStep(
+                    generator
+                            .groupStep(
                                     client,
                                     REGEX_GROUP,
                                     ApiKeys.CONSUMER_GROUP_HEARTBEAT,
@@ -183,7 +184,8 @@ final class ConsumerGroupSteps {
         }
         for (var client : clients) {
             steps.add(
-                    generator.groupStep(
+                    generator
+                            .groupStep(
                                     client,
                                     REGEX_GROUP,
                                     ApiKeys.CONSUMER_GROUP_HEARTBEAT,
@@ -197,7 +199,8 @@ final class ConsumerGroupSteps {
     }
 
     RequestStep describe() {
-        return describe(generator.any(List.of("g"), List.of("g"), List.of("g", "h"), List.of("none")));
+        return describe(
+                generator.any(List.of("g"), List.of("g"), List.of("g", "h"), List.of("none")));
     }
 
     private RequestStep describe(List<String> ids) {

@@ -84,7 +84,10 @@ final class DelegationTokenScenario implements AutoCloseable {
                 "group renewer",
                 options(-1).renewers(List.of(new KafkaPrincipal("Group", "g"))));
         create("ann", "for bob without an ACL", options(-1).owner(user("bob")));
-        create("root", "for bob by root", options(-1).owner(user("bob")).renewers(List.of(user("cid"))));
+        create(
+                "root",
+                "for bob by root",
+                options(-1).owner(user("bob")).renewers(List.of(user("cid"))));
         create("root", "group owner", options(-1).owner(new KafkaPrincipal("Group", "g")));
         create("", "anonymous owner", options(-1));
         create("ann", "1 ms lifetime", options(1).renewers(List.of(user("bob"))));
@@ -121,7 +124,8 @@ final class DelegationTokenScenario implements AutoCloseable {
         recordResult(
                 principal + " creates the token " + name,
                 () -> {
-                    var token = as(principal).createDelegationToken(options).delegationToken().get();
+                    var token =
+                            as(principal).createDelegationToken(options).delegationToken().get();
                     tokens.put(name, token);
                     return format(token.tokenInfo());
                 });
@@ -149,7 +153,8 @@ final class DelegationTokenScenario implements AutoCloseable {
                 "%s renews %s for %s ms".formatted(principal, name, periodMs),
                 () ->
                         fromNow(
-                                as(principal).renewDelegationToken(
+                                as(principal)
+                                        .renewDelegationToken(
                                                 tokens.get(name).hmac(),
                                                 new RenewDelegationTokenOptions()
                                                         .renewTimePeriodMs(periodMs))
@@ -203,7 +208,8 @@ final class DelegationTokenScenario implements AutoCloseable {
 
     /// A client that authenticated with a token has the owner's permissions, but may not send token
     /// requests.
-    private void authenticate(String description, String mechanism, String name, String password, boolean token) {
+    private void authenticate(
+            String description, String mechanism, String name, String password, boolean token) {
         var jaas =
                 "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"%s\" password=\"%s\" tokenauth=\"%s\";"
                         .formatted(name, password, token);
@@ -255,7 +261,8 @@ final class DelegationTokenScenario implements AutoCloseable {
                 "%s expires %s in %s ms".formatted(principal, name, periodMs),
                 () ->
                         fromNow(
-                                as(principal).expireDelegationToken(
+                                as(principal)
+                                        .expireDelegationToken(
                                                 tokens.get(name).hmac(),
                                                 new ExpireDelegationTokenOptions()
                                                         .expiryTimePeriodMs(periodMs))

@@ -47,7 +47,9 @@ class DelegationTokensIT {
         Assumptions.assumeTrue(
                 Files.isDirectory(AcceptanceSupport.client(KafkaNodes.JARS)),
                 "Maven could not download Apache Kafka, which the comparison requires");
-        var home = AcceptanceSupport.cleanDirectory(AcceptanceSupport.workDirectory().resolve("tokens-kafka"));
+        var home =
+                AcceptanceSupport.cleanDirectory(
+                        AcceptanceSupport.workDirectory().resolve("tokens-kafka"));
         int saslPort = AcceptanceSupport.freePort();
         try (var kafka = KafkaNodes.launch(home, 1, settingLines(), List.of(saslPort));
                 var moldau = startMoldau(directory)) {

@@ -16,10 +16,12 @@ record DescribedTargetAssignment(
         Map<String, Set<String>> partitions,
         boolean hasSharedTopic,
         boolean hasUnsubscribedMember) {
-    static final DescribedTargetAssignment NONE = new DescribedTargetAssignment(Map.of(), false, false);
+    static final DescribedTargetAssignment NONE =
+            new DescribedTargetAssignment(Map.of(), false, false);
 
     /// Describes the group as a super user.
-    static DescribedTargetAssignment of(ComparedCluster cluster, SequenceNames names, String group) {
+    static DescribedTargetAssignment of(
+            ComparedCluster cluster, SequenceNames names, String group) {
         var partitions = new TreeMap<String, Set<String>>();
         var subscribed = new HashSet<String>();
         boolean hasSharedTopic = false;

@@ -35,7 +35,8 @@ final class DifferenceFindings {
     /// @param report the report of the difference with all steps before it
     /// @param reproduces replays the steps and returns whether the difference recurs
     /// @param shrunkReport shrinks the sequence and returns its report
-    void add(String kind, String report, BooleanSupplier reproduces, Supplier<String> shrunkReport) {
+    void add(
+            String kind, String report, BooleanSupplier reproduces, Supplier<String> shrunkReport) {
         if (!tryStartInvestigation(kind, report)) {
             return;
         }

@@ -70,13 +70,16 @@ class DifferentialIT {
                 Files.isDirectory(AcceptanceSupport.client(KafkaNodes.JARS)),
                 "Maven could not download Apache Kafka, which the comparison requires");
         var name = "differential-" + nodeCount;
-        var home = AcceptanceSupport.cleanDirectory(AcceptanceSupport.workDirectory().resolve(name + "-kafka"));
+        var home =
+                AcceptanceSupport.cleanDirectory(
+                        AcceptanceSupport.workDirectory().resolve(name + "-kafka"));
         var saslPorts = ClusterListenerPorts.free(nodeCount).sasl();
         try (var moldau = MoldauNodes.launch(name, nodeCount, SETTINGS);
                 var kafka = KafkaNodes.launch(home, nodeCount, SETTINGS, saslPorts)) {
             var run =
                     new DifferentialRun(
-                            new ClusterListenerPorts(kafka.awaitServing(), saslPorts), moldau.awaitServing());
+                            new ClusterListenerPorts(kafka.awaitServing(), saslPorts),
+                            moldau.awaitServing());
             var report = run.execute(SEED, operations);
             System.out.println(report);
             assertThat(report.findings()).isEmpty();

@@ -83,7 +83,8 @@ final class DifferentialRun {
         long startNs = System.nanoTime();
         nextSeed.set(firstSeed);
         discoverVersions();
-        ParallelTasks.forEach(IntStream.range(0, WORKERS).boxed().toList(), _ -> work(targetOperations));
+        ParallelTasks.forEach(
+                IntStream.range(0, WORKERS).boxed().toList(), _ -> work(targetOperations));
         return new Report(
                 kafka.nodeCount(),
                 operations.get(),
@@ -128,7 +129,8 @@ final class DifferentialRun {
                 if (done % PROGRESS_OPERATIONS < result.compared()) {
                     System.out.println(done + " operations, " + findings.count() + " differences");
                 }
-                result.finding().ifPresent(finding -> investigate(comparison, seed, steps, finding));
+                result.finding()
+                        .ifPresent(finding -> investigate(comparison, seed, steps, finding));
             }
         }
     }
@@ -138,7 +140,8 @@ final class DifferentialRun {
         return comparison.run(steps, nextSequenceId.getAndIncrement(), times);
     }
 
-    private void investigate(SequenceComparison comparison, long seed, List<RequestStep> steps, Finding finding) {
+    private void investigate(
+            SequenceComparison comparison, long seed, List<RequestStep> steps, Finding finding) {
         var kind = finding.differences().getFirst().kind();
         var prefix = steps.subList(0, finding.index() + 1);
         findings.add(
@@ -146,7 +149,10 @@ final class DifferentialRun {
                 finding.format(kind, seed, kafka.nodeCount()),
                 () -> reproduces(comparison, prefix, kind),
                 () -> {
-                    var shrunk = SequenceShrinker.shrink(prefix, candidate -> showsDifference(comparison, candidate, kind));
+                    var shrunk =
+                            SequenceShrinker.shrink(
+                                    prefix,
+                                    candidate -> showsDifference(comparison, candidate, kind));
                     return run(comparison, shrunk)
                             .finding()
                             .orElse(finding)
@@ -154,11 +160,16 @@ final class DifferentialRun {
                 });
     }
 
-    private boolean reproduces(SequenceComparison comparison, List<RequestStep> steps, String kind) {
+    private boolean reproduces(
+            SequenceComparison comparison, List<RequestStep> steps, String kind) {
         return IntStream.range(0, REPLAYS).allMatch(_ -> showsDifference(comparison, steps, kind));
     }
 
-    private boolean showsDifference(SequenceComparison comparison, List<RequestStep> steps, String kind) {
-        return run(comparison, steps).finding().filter(replayed -> replayed.hasKind(kind)).isPresent();
+    private boolean showsDifference(
+            SequenceComparison comparison, List<RequestStep> steps, String kind) {
+        return run(comparison, steps)
+                .finding()
+                .filter(replayed -> replayed.hasKind(kind))
+                .isPresent();
     }
 }

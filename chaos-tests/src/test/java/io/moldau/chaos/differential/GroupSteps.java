@@ -69,7 +69,8 @@ final class GroupSteps {
         var group = group();
         var instance = generator.chance(0.15) ? generator.any("i", "j") : null;
         var type = generator.chance(0.95) ? "consumer" : generator.any("connect", "");
-        var protocols = generator.any(List.of("range"), List.of("range", "sticky"), List.of("other"));
+        var protocols =
+                generator.any(List.of("range"), List.of("range", "sticky"), List.of("other"));
         boolean hasMalformedMetadata = generator.chance(0.1);
         return join(group, client(), instance, type, protocols, hasMalformedMetadata);
     }
@@ -124,7 +125,8 @@ final class GroupSteps {
                 sync(group, client, 0, generator.chance(0.2)).exact());
     }
 
-    private RequestStep sync(String group, String client, int generationOffset, boolean hasUserData) {
+    private RequestStep sync(
+            String group, String client, int generationOffset, boolean hasUserData) {
         return generator.groupStep(
                 client,
                 group,
@@ -182,7 +184,8 @@ final class GroupSteps {
                 (state, _) ->
                         new HeartbeatRequestData()
                                 .setGroupId(state.onWire(group))
-                                .setGenerationId(state.member(group, client).generation() + generationOffset)
+                                .setGenerationId(
+                                        state.member(group, client).generation() + generationOffset)
                                 .setMemberId(state.member(group, client).id()));
     }
 
@@ -211,7 +214,8 @@ final class GroupSteps {
     }
 
     RequestStep describe() {
-        var groups = generator.any(List.of("g"), List.of("g", "h"), List.of("none"), List.<String>of());
+        var groups =
+                generator.any(List.of("g"), List.of("g", "h"), List.of("none"), List.<String>of());
         return generator.step(
                 "admin",
                 ApiKeys.DESCRIBE_GROUPS,
@@ -222,7 +226,8 @@ final class GroupSteps {
     }
 
     RequestStep list() {
-        var states = generator.any(List.<String>of(), List.of("Empty"), List.of("Stable", "nonsense"));
+        var states =
+                generator.any(List.<String>of(), List.of("Empty"), List.of("Stable", "nonsense"));
         var types = generator.any(List.<String>of(), List.of("classic"), List.of("consumer"));
         return generator.step(
                 "admin",
@@ -257,7 +262,9 @@ final class GroupSteps {
                 group,
                 topic,
                 generator.partitions(topic),
-                isMember ? OffsetCommitter.classic(client, generationOffset) : OffsetCommitter.NONE);
+                isMember
+                        ? OffsetCommitter.classic(client, generationOffset)
+                        : OffsetCommitter.NONE);
     }
 
     RequestStep commit(
@@ -325,7 +332,8 @@ final class GroupSteps {
         return fetchOffsets(group, topic, generator.partitions(topic), OffsetCommitter.NONE);
     }
 
-    RequestStep fetchOffsets(String group, String topic, List<Integer> partitions, OffsetCommitter committer) {
+    RequestStep fetchOffsets(
+            String group, String topic, List<Integer> partitions, OffsetCommitter committer) {
         boolean all = generator.chance(0.3);
         boolean requireStable = generator.chance(0.4);
         return generator.groupStep(

@@ -67,8 +67,8 @@ final class IntendedDifferences {
             return this;
         }
 
-        /// Documents a difference that [SequenceComparison] detects from the clusters' states, not from a
-        /// field.
+        /// Documents a difference that [SequenceComparison] detects from the clusters' states, not
+        /// from a field.
         Entry endsSequence(String api) {
             return rule(api, "(?!)", "", "");
         }
@@ -116,7 +116,9 @@ final class IntendedDifferences {
                     because("Moldau returns an error message where Kafka returns none.")
                             .rule(ANY, ".*error_message", "null|", SENTENCE),
                     because(
-                                    "Where Kafka fails with UNKNOWN_SERVER_ERROR, Moldau either handles the request successfully or returns a specific error code.")
+                                    "Where Kafka fails with UNKNOWN_SERVER_ERROR, Moldau either"
+                                            + " handles the request successfully or returns a specific"
+                                            + " error code.")
                             .rule(
                                     ANY,
                                     ERROR,
@@ -136,7 +138,9 @@ final class IntendedDifferences {
                                     "cluster_id|controller_id|brokers.*|topics\\[.*",
                                     ANY,
                                     ANY),
-                    because("If a request is invalid for several reasons, Moldau and Kafka may return the error codes of different reasons.")
+                    because(
+                                    "If a request is invalid for several reasons, Moldau and Kafka"
+                                            + " may return the error codes of different reasons.")
                             .rule(
                                     "OffsetCommit",
                                     ERROR,
@@ -236,22 +240,35 @@ final class IntendedDifferences {
                                     "INVALID_REPLICATION_FACTOR|TOPIC_ALREADY_EXISTS"
                                             + "|INVALID_TOPIC_EXCEPTION",
                                     "INVALID_(PARTITIONS|CONFIG|REPLICA_ASSIGNMENT)"),
-                    because("If a request names a topic or partition twice, the response may have two entries for it where Kafka's has one, or the reverse.")
+                    because(
+                                    "If a request names a topic or partition twice, the response"
+                                            + " may have two entries for it where Kafka's has one, or"
+                                            + " the reverse.")
                             .rule(
                                     "AddPartitionsToTxn|CreatePartitions|CreateTopics|DeleteTopics|DeleteRecords|ElectLeaders|ListOffsets|Metadata|OffsetCommit|OffsetDelete|Produce|TxnOffsetCommit",
                                     ".*#2\\]",
                                     NOTHING + "|" + SOMETHING,
                                     NOTHING + "|" + SOMETHING),
                     because(
-                                    "OffsetFetch sent to a node that is not the coordinator returns the error for each partition as well.")
+                                    "OffsetFetch sent to a node that is not the coordinator returns"
+                                            + " the error for each partition as well.")
                             .rule("OffsetFetch", "topics\\[.*", NOTHING, SOMETHING),
-                    because("A fetch from an offset that is out of range returns the log start offset with the error. Kafka returns -1.")
+                    because(
+                                    "A fetch from an offset that is out of range returns the log"
+                                            + " start offset with the error. Kafka returns -1.")
                             .rule("Fetch", ".*log_start_offset", "-1", "\\d+"),
-                    because("An absent `aborted_transactions`, `protocol_name` or `error_message` may be empty where Kafka returns null, or the reverse.")
+                    because(
+                                    "An absent `aborted_transactions`, `protocol_name` or"
+                                            + " `error_message` may be empty where Kafka returns null,"
+                                            + " or the reverse.")
                             .rule("Fetch", ".*aborted_transactions", EMPTY, EMPTY)
                             .rule("JoinGroup", "protocol_name", "null", "")
                             .rule("CreateAcls|DeleteAcls", ".*error_message", "null|", "null|"),
-                    because("A follower redirects a fetch outside its own offset range to the leader, with OFFSET_NOT_AVAILABLE or NOT_LEADER_OR_FOLLOWER. Kafka returns OFFSET_OUT_OF_RANGE.")
+                    because(
+                                    "A follower redirects a fetch outside its own offset range to"
+                                            + " the leader, with OFFSET_NOT_AVAILABLE or"
+                                            + " NOT_LEADER_OR_FOLLOWER. Kafka returns"
+                                            + " OFFSET_OUT_OF_RANGE.")
                             .rule(
                                     "Fetch",
                                     ERROR,
@@ -260,7 +277,10 @@ final class IntendedDifferences {
                             .rule("Fetch", ".*(high_watermark|stable_offset)", "-1", NUMBER)
                             .rule("Fetch", ".*current_leader\\..*", NOTHING, NUMBER)
                             .rule("Fetch", "node_endpoints\\[.*", NOTHING, SOMETHING),
-                    because("A lookup of the maximum timestamp (-3) ignores deleted records. Kafka may return an offset below the log start offset.")
+                    because(
+                                    "A lookup of the maximum timestamp (-3) ignores deleted"
+                                            + " records. Kafka may return an offset below the log start"
+                                            + " offset.")
                             .rule(
                                     "ListOffsets",
                                     "timestamp=-3",
@@ -268,7 +288,8 @@ final class IntendedDifferences {
                                     ANY,
                                     ANY),
                     because(
-                                    "A group that has neither members nor offsets is deleted immediately. Kafka keeps it for several minutes.")
+                                    "A group that has neither members nor offsets is deleted"
+                                            + " immediately. Kafka keeps it for several minutes.")
                             .rule("DescribeGroups", ERROR, "NONE", "GROUP_ID_NOT_FOUND")
                             .rule("DescribeGroups", ".*group_state", "Empty", "Dead")
                             .rule("DescribeGroups", ".*operations", NUMBER, "-2147483648")
@@ -280,7 +301,9 @@ final class IntendedDifferences {
                             .rule("ListGroups", "groups\\[.*", EMPTY_GROUP, NOTHING)
                             .rule("DeleteGroups|OffsetDelete", ERROR, "NONE", "GROUP_ID_NOT_FOUND")
                             .rule("OffsetDelete", "topics\\[.*", SOMETHING, NOTHING),
-                    because("After the leader of a classic group has left, Moldau and Kafka may choose different members as the new leader.")
+                    because(
+                                    "After the leader of a classic group has left, Moldau and Kafka"
+                                            + " may choose different members as the new leader.")
                             .rule("JoinGroup", "leader", MEMBER, MEMBER)
                             .thenDiverges()
                             .rule(
@@ -290,19 +313,26 @@ final class IntendedDifferences {
                                     NOTHING + "|" + SOMETHING)
                             .thenDiverges(),
                     because(
-                                    "A member of a classic group is described with the client id of its latest JoinGroup request. Kafka keeps the client id of the first.")
+                                    "A member of a classic group is described with the client id of"
+                                            + " its latest JoinGroup request. Kafka keeps the client id"
+                                            + " of the first.")
                             .rule("DescribeGroups", ".*members.*client_id", ".+", ".+"),
-                    because("While a classic group rebalances, its members are described with empty assignments. Kafka may return their previous assignments.")
+                    because(
+                                    "While a classic group rebalances, its members are described"
+                                            + " with empty assignments. Kafka may return their previous"
+                                            + " assignments.")
                             .rule("DescribeGroups", ".*member_assignment", "[0-9a-f]+", ""),
                     because(
-                                    "Offsets and transactions are stored in the metadata quorum, so the internal topics are empty.")
+                                    "Offsets and transactions are stored in the metadata quorum, so"
+                                            + " the internal topics are empty.")
                             .rule(
                                     "DescribeLogDirs",
                                     ".*(__consumer_offsets|__transaction_state).*partition_size",
                                     NUMBER,
                                     "0"),
                     because(
-                                    "In an error response, fields that have no meaning may hold different placeholder values than in Kafka.")
+                                    "In an error response, fields that have no meaning may hold"
+                                            + " different placeholder values than in Kafka.")
                             .rule(
                                     "CreateDelegationToken",
                                     FAILED,
@@ -342,14 +372,17 @@ final class IntendedDifferences {
                             .rule("JoinGroup", FAILED, "member_id", "", MEMBER)
                             .rule("OffsetDelete", FAILED, "topics\\[.*", NOTHING, SOMETHING),
                     because(
-                                    "An expired delegation token fails authentication. Kafka accepts it and closes the connection at the first request.")
+                                    "An expired delegation token fails authentication. Kafka"
+                                            + " accepts it and closes the connection at the first"
+                                            + " request.")
                             .rule(
                                     ANY,
                                     "",
                                     Pattern.quote(RecordedExchange.CLOSED),
                                     "\\(authentication failed: SASL_AUTHENTICATION_FAILED\\)"),
                     because(
-                                    "A SASL handshake on an authenticated connection starts a re-authentication even if sessions do not expire.")
+                                    "A SASL handshake on an authenticated connection starts a"
+                                            + " re-authentication even if sessions do not expire.")
                             .rule(
                                     "SaslHandshake",
                                     ERROR,
@@ -357,7 +390,8 @@ final class IntendedDifferences {
                                     "UNSUPPORTED_SASL_MECHANISM")
                             .rule("SaslHandshake", "mechanisms", "\\[\\]", "\\[SCRAM.*"),
                     because(
-                                    "One request may change a user's credentials for both SCRAM mechanisms; Kafka rejects that as a duplicate.")
+                                    "One request may change a user's credentials for both SCRAM"
+                                            + " mechanisms; Kafka rejects that as a duplicate.")
                             .rule(
                                     "AlterUserScramCredentials",
                                     "mechanism=1.*mechanism=2|mechanism=2.*mechanism=1",
@@ -376,14 +410,19 @@ final class IntendedDifferences {
                                     ERROR,
                                     "DUPLICATE_RESOURCE",
                                     "RESOURCE_NOT_FOUND|UNACCEPTABLE_CREDENTIAL|UNSUPPORTED_SASL_MECHANISM"),
-                    because("A zero topic id is authorized as the empty topic name, so the error may be TOPIC_AUTHORIZATION_FAILED where Kafka returns UNKNOWN_TOPIC_ID.")
+                    because(
+                                    "A zero topic id is authorized as the empty topic name, so the"
+                                            + " error may be TOPIC_AUTHORIZATION_FAILED where Kafka"
+                                            + " returns UNKNOWN_TOPIC_ID.")
                             .rule(
                                     "Produce|OffsetCommit|TxnOffsetCommit",
                                     ".*\\[none\\].*error_code",
                                     "UNKNOWN_TOPIC_ID",
                                     "TOPIC_AUTHORIZATION_FAILED"),
                     because(
-                                    "Only an open transaction has a start time and matches a duration filter. Kafka keeps the start time of the last transaction, or -1, which matches every filter.")
+                                    "Only an open transaction has a start time and matches a"
+                                            + " duration filter. Kafka keeps the start time of the last"
+                                            + " transaction, or -1, which matches every filter.")
                             .rule(
                                     "DescribeTransactions",
                                     "transaction_state=Complete",
@@ -397,10 +436,13 @@ final class IntendedDifferences {
                                     "\\(there\\).*transaction_state=(Empty|Complete.*)",
                                     NOTHING),
                     because(
-                                    "InitProducerId with an old epoch is rejected without effect. Kafka also aborts the current producer's transaction.")
+                                    "InitProducerId with an old epoch is rejected without effect."
+                                            + " Kafka also aborts the current producer's transaction.")
                             .endsSequence("InitProducerId"),
                     because(
-                                    "Aborting a transaction that has already timed out succeeds in every version. Kafka fences a producer of transaction version 1.")
+                                    "Aborting a transaction that has already timed out succeeds in"
+                                            + " every version. Kafka fences a producer of transaction"
+                                            + " version 1.")
                             .rule(
                                     "EndTxn",
                                     "committed=false.* => (?!.*producer_epoch)",
@@ -408,7 +450,9 @@ final class IntendedDifferences {
                                     "INVALID_PRODUCER_EPOCH|PRODUCER_FENCED",
                                     "NONE"),
                     because(
-                                    "Before transaction version 2, each group must be added to the transaction. Kafka only checks that the group's partition of `__consumer_offsets` was added.")
+                                    "Before transaction version 2, each group must be added to the"
+                                            + " transaction. Kafka only checks that the group's"
+                                            + " partition of `__consumer_offsets` was added.")
                             .rule(
                                     "TxnOffsetCommit",
                                     ERROR,
@@ -416,7 +460,9 @@ final class IntendedDifferences {
                                     "INVALID_TXN_STATE|TRANSACTION_ABORTABLE")
                             .thenDiverges(),
                     because(
-                                    "A `read_uncommitted` fetch returns the high watermark as the last stable offset, which avoids loading the producer state.")
+                                    "A `read_uncommitted` fetch returns the high watermark as the"
+                                            + " last stable offset, which avoids loading the producer"
+                                            + " state.")
                             .rule(
                                     "Fetch",
                                     "isolation_level=0",
@@ -424,7 +470,8 @@ final class IntendedDifferences {
                                     "\\d+",
                                     "\\d+"),
                     because(
-                                    "The fetch that exceeds a quota still returns its first batch. Kafka returns no partitions.")
+                                    "The fetch that exceeds a quota still returns its first batch."
+                                            + " Kafka returns no partitions.")
                             .rule(
                                     "Fetch",
                                     "=> \\{throttle_time_ms=\\(throttled",
@@ -440,7 +487,10 @@ final class IntendedDifferences {
                                     "NONE")
                             .thenDiverges(),
                     because(
-                                    "A classic member of a consumer group must rejoin only if its partitions change, and its heartbeat computes a pending target assignment. In Kafka it rejoins for every group epoch.")
+                                    "A classic member of a consumer group must rejoin only if its"
+                                            + " partitions change, and its heartbeat computes a pending"
+                                            + " target assignment. In Kafka it rejoins for every group"
+                                            + " epoch.")
                             .rule(
                                     "ConsumerGroupDescribe",
                                     "member_id=\\(id of [mno]\\)",
@@ -453,7 +503,9 @@ final class IntendedDifferences {
                             .rule("Heartbeat", "\\(target assignment\\)", ANY, ANY)
                             .thenDiverges(),
                     because(
-                                    "Converting a classic group always starts a new epoch. In Kafka it does not if the joining member subscribes to nothing.")
+                                    "Converting a classic group always starts a new epoch. In Kafka"
+                                            + " it does not if the joining member subscribes to"
+                                            + " nothing.")
                             .rule(
                                     "ConsumerGroupHeartbeat",
                                     "member_epoch=0, [^>]*subscribed_topic_names=\\[\\]",
@@ -462,10 +514,15 @@ final class IntendedDifferences {
                                     ANY)
                             .thenDiverges(),
                     because(
-                                    "A member that subscribes to nothing has no target assignment. Kafka's uniform assignor may give it partitions.")
+                                    "A member that subscribes to nothing has no target assignment."
+                                            + " Kafka's uniform assignor may give it partitions.")
                             .endsSequence("ConsumerGroupHeartbeat"),
                     because(
-                                    "A heartbeat with the member's previous epoch means that the member missed a response. It is accepted regardless of the partitions that it reports, and the assignment is sent again. The previous epoch is the one that the member reported when it received its current one.")
+                                    "A heartbeat with the member's previous epoch means that the"
+                                            + " member missed a response. It is accepted regardless of"
+                                            + " the partitions that it reports, and the assignment is"
+                                            + " sent again. The previous epoch is the one that the"
+                                            + " member reported when it received its current one.")
                             .rule(
                                     "ConsumerGroupHeartbeat",
                                     "\\(epoch\\)=previous",
@@ -487,21 +544,27 @@ final class IntendedDifferences {
                                     "null|" + NOTHING,
                                     ANY),
                     because(
-                                    "A heartbeat to a group that has become a classic group gets UNKNOWN_MEMBER_ID, so that the consumer rejoins. Kafka returns GROUP_ID_NOT_FOUND, which is fatal for the consumer.")
+                                    "A heartbeat to a group that has become a classic group gets"
+                                            + " UNKNOWN_MEMBER_ID, so that the consumer rejoins. Kafka"
+                                            + " returns GROUP_ID_NOT_FOUND, which is fatal for the"
+                                            + " consumer.")
                             .rule(
                                     "ConsumerGroupHeartbeat",
                                     "member_epoch=(?!0)[^>]* => ",
                                     ERROR,
                                     "GROUP_ID_NOT_FOUND",
                                     "UNKNOWN_MEMBER_ID"),
-                    because("If LeaveGroup names a member twice, the second entry gets UNKNOWN_MEMBER_ID. Kafka reports success for both.")
+                    because(
+                                    "If LeaveGroup names a member twice, the second entry gets"
+                                            + " UNKNOWN_MEMBER_ID. Kafka reports success for both.")
                             .rule(
                                     "LeaveGroup",
                                     ".*#2\\]\\.error_code",
                                     "NONE",
                                     "UNKNOWN_MEMBER_ID"),
                     because(
-                                    "ApiVersions with a node id but no cluster id is served without the check of KIP-1242.")
+                                    "ApiVersions with a node id but no cluster id is served without"
+                                            + " the check of KIP-1242.")
                             .rule(
                                     "ApiVersions",
                                     "cluster_id=null, node_id=(?!-1\\})",
@@ -510,7 +573,9 @@ final class IntendedDifferences {
                                     "NONE")
                             .thenDiverges(),
                     because(
-                                    "Request versions that do not define TRANSACTION_ABORTABLE get INVALID_TXN_STATE. Kafka sometimes returns TRANSACTION_ABORTABLE in these versions too.")
+                                    "Request versions that do not define TRANSACTION_ABORTABLE get"
+                                            + " INVALID_TXN_STATE. Kafka sometimes returns"
+                                            + " TRANSACTION_ABORTABLE in these versions too.")
                             .rule(
                                     "Produce",
                                     "^v([3-9]|10) ",
@@ -524,10 +589,14 @@ final class IntendedDifferences {
                                     "TRANSACTION_ABORTABLE",
                                     "INVALID_TXN_STATE"),
                     because(
-                                    "A duplicate batch has no log append time in a topic with `CreateTime`. Kafka returns the timestamp of the first copy.")
+                                    "A duplicate batch has no log append time in a topic with"
+                                            + " `CreateTime`. Kafka returns the timestamp of the first"
+                                            + " copy.")
                             .rule("Produce", ".*log_append_time_ms", "T\\+\\d+", "-1"),
                     because(
-                                    "A request must always name the producer's own transactional id. Kafka does not check it once the partition or group is in the transaction.")
+                                    "A request must always name the producer's own transactional"
+                                            + " id. Kafka does not check it once the partition or group"
+                                            + " is in the transaction.")
                             .rule(
                                     "Produce|TxnOffsetCommit",
                                     "transactional_id=(odd)?,",
@@ -548,7 +617,8 @@ final class IntendedDifferences {
                                     "\\d+",
                                     "-1"),
                     because(
-                                    "A quota entity that names a type twice is rejected. Kafka uses the last name.")
+                                    "A quota entity that names a type twice is rejected. Kafka uses"
+                                            + " the last name.")
                             .rule(
                                     "AlterClientQuotas",
                                     "user=cid",
@@ -556,7 +626,10 @@ final class IntendedDifferences {
                                     NOTHING + "|" + SOMETHING,
                                     NOTHING + "|" + SOMETHING),
                     because(
-                                    "The generation or epoch is higher than in Kafka after a consumer group has become a classic group. Kafka resets it in an empty group, and does not increment it when the last consumer leaves.")
+                                    "The generation or epoch is higher than in Kafka after a"
+                                            + " consumer group has become a classic group. Kafka resets"
+                                            + " it in an empty group, and does not increment it when"
+                                            + " the last consumer leaves.")
                             .rule(
                                     "JoinGroup",
                                     "\\(consumer group\\)=(Former|Empty)",
@@ -572,18 +645,24 @@ final class IntendedDifferences {
                                     "\\d+")
                             .thenDiverges(),
                     because(
-                                    "A rejected JoinGroup leaves an empty consumer group unchanged. Kafka deletes the group.")
+                                    "A rejected JoinGroup leaves an empty consumer group unchanged."
+                                            + " Kafka deletes the group.")
                             .endsSequence("JoinGroup"),
                     because("A deleted topic is removed from open transactions.")
                             .rule("DescribeTransactions", ".*topics\\[c\\]", SOMETHING, NOTHING),
                     because(
-                                    "No marker is written to a partition in which the transaction has no records, so later offsets are lower than in Kafka.")
+                                    "No marker is written to a partition in which the transaction"
+                                            + " has no records, so later offsets are lower than in"
+                                            + " Kafka.")
                             .endsSequence("EndTxn|InitProducerId"),
                     because(
-                                    "The server-side assignor may choose a different assignment, which is at least as balanced as Kafka's.")
+                                    "The server-side assignor may choose a different assignment,"
+                                            + " which is at least as balanced as Kafka's.")
                             .endsSequence("ConsumerGroupHeartbeat"),
                     because(
-                                    "A static member may join again with its current member id, as it does after it was fenced. Kafka returns UNRELEASED_INSTANCE_ID.")
+                                    "A static member may join again with its current member id, as"
+                                            + " it does after it was fenced. Kafka returns"
+                                            + " UNRELEASED_INSTANCE_ID.")
                             .rule(
                                     "ConsumerGroupHeartbeat",
                                     "member_epoch=0, instance_id=(?!null)",
@@ -591,27 +670,38 @@ final class IntendedDifferences {
                                     "UNRELEASED_INSTANCE_ID",
                                     "NONE")
                             .thenDiverges(),
-                    because("A member that waits for a new target assignment, or for another member to revoke partitions, gets a heartbeat interval of 500 ms. Kafka returns the configured interval.")
+                    because(
+                                    "A member that waits for a new target assignment, or for"
+                                            + " another member to revoke partitions, gets a heartbeat"
+                                            + " interval of 500 ms. Kafka returns the configured"
+                                            + " interval.")
                             .rule("ConsumerGroupHeartbeat", "heartbeat_interval_ms", "5000", "500"),
                     because(
-                                    "A regex subscription is resolved during the heartbeat. Kafka resolves it asynchronously, in a later group epoch.")
+                                    "A regex subscription is resolved during the heartbeat. Kafka"
+                                            + " resolves it asynchronously, in a later group epoch.")
                             .rule(
                                     "ConsumerGroupHeartbeat|ConsumerGroupDescribe",
                                     "group_ids?=\\[?r\\b",
                                     ".*(member|group|assignment)_epoch",
                                     "[1-9]\\d*",
                                     "[1-9]\\d*"),
-                    because("Any node may be reported as the controller or quorum leader, so the id may differ from Kafka's.")
+                    because(
+                                    "Any node may be reported as the controller or quorum leader,"
+                                            + " so the id may differ from Kafka's.")
                             .rule("Metadata|DescribeCluster", "controller_id", NODE, NODE)
                             .rule("DescribeQuorum", ".*leader_id", NODE, NODE),
-                    because("Removing an unknown voter returns VOTER_NOT_FOUND. Kafka may return NOT_LEADER_OR_FOLLOWER.")
+                    because(
+                                    "Removing an unknown voter returns VOTER_NOT_FOUND. Kafka may"
+                                            + " return NOT_LEADER_OR_FOLLOWER.")
                             .rule(
                                     "RemoveRaftVoter",
                                     ERROR,
                                     "NOT_LEADER_OR_FOLLOWER",
                                     "VOTER_NOT_FOUND"),
                     because(
-                                    "Groups lack the settings of features that Moldau does not have: share groups, Streams groups and background assignors.")
+                                    "Groups lack the settings of features that Moldau does not"
+                                            + " have: share groups, Streams groups and background"
+                                            + " assignors.")
                             .rule(
                                     "DescribeConfigs",
                                     "results\\[32/.*configs\\[((share|streams|errors\\.deadletterqueue)\\.[^]]*|consumer\\.assignor\\.offload\\.enable)\\]",
@@ -619,22 +709,30 @@ final class IntendedDifferences {
                                     NOTHING),
                     because("The documentation of a setting is Moldau's own text.")
                             .rule("DescribeConfigs", ".*documentation", ANY, ANY),
-                    because("The SUBTRACT operation of IncrementalAlterConfigs ignores whitespace around list elements. Kafka does not remove an element that has surrounding whitespace.")
+                    because(
+                                    "The SUBTRACT operation of IncrementalAlterConfigs ignores"
+                                            + " whitespace around list elements. Kafka does not remove"
+                                            + " an element that has surrounding whitespace.")
                             .rule(
                                     "DescribeConfigs",
                                     ".*cleanup\\.policy.*value",
                                     "(delete,compact|compact,delete)",
                                     "delete|compact|"),
-                    because("Topic and group settings that have no effect in Moldau do not list a broker setting as a synonym.")
+                    because(
+                                    "Topic and group settings that have no effect in Moldau do not"
+                                            + " list a broker setting as a synonym.")
                             .rule(
                                     "DescribeConfigs",
                                     ".*synonyms.log\\..*|results\\[32/(?!.*consumer\\.).*synonyms.*",
                                     SOMETHING,
                                     NOTHING),
-                    because("Broker settings and loggers differ from Kafka's. `settings.md` lists Moldau's settings.")
+                    because(
+                                    "Broker settings and loggers differ from Kafka's. `settings.md`"
+                                            + " lists Moldau's settings.")
                             .rule("DescribeConfigs", "results\\[[48]/.*configs.*", ANY, ANY),
                     because(
-                                    "APIs and features that Moldau does not support are not advertised, and feature levels are Moldau's own.")
+                                    "APIs and features that Moldau does not support are not"
+                                            + " advertised, and feature levels are Moldau's own.")
                             .rule("ApiVersions", "api_keys\\[\\d+\\]", SOMETHING, NOTHING)
                             .rule(
                                     "ApiVersions",
@@ -647,7 +745,8 @@ final class IntendedDifferences {
                                     NOTHING + "|" + SOMETHING,
                                     NOTHING + "|" + SOMETHING),
                     because(
-                                    "The metadata quorum is not a topic, so its offsets, epochs, timestamps and listeners differ from Kafka's.")
+                                    "The metadata quorum is not a topic, so its offsets, epochs,"
+                                            + " timestamps and listeners differ from Kafka's.")
                             .rule(
                                     "DescribeQuorum",
                                     ".*(high_watermark|leader_epoch|log_end_offset)",
@@ -692,7 +791,8 @@ final class IntendedDifferences {
     static List<ResponseDifference> unexplained(List<ResponseDifference> differences) {
         var divergentPrefixes =
                 differences.stream()
-                        .filter(each -> each.field().endsWith("error_code") && causesDivergence(each))
+                        .filter(each ->
+                                each.field().endsWith("error_code") && causesDivergence(each))
                         .map(each -> each.field().substring(0, each.field().lastIndexOf('.') + 1))
                         .toList();
         return differences.stream()

@@ -13,8 +13,8 @@ import java.nio.file.Path;
 final class KafkaLauncher {
     private KafkaLauncher() {}
 
-    /// Arguments: the properties file, the data directory, and the quorum options of
-    /// `kafka-storage format`, such as `--standalone`.
+    /// Arguments: the properties file, the data directory, and the quorum options of `kafka-storage
+    /// format`, such as `--standalone`.
     public static void main(String[] arguments) throws ReflectiveOperationException {
         var properties = arguments[0];
         if (!Files.exists(Path.of(arguments[1], "meta.properties"))) {

@@ -100,7 +100,8 @@ final class KafkaNodes implements AutoCloseable {
                     List.of(
                             "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
                             "-cp",
-                            AcceptanceSupport.classPath(KafkaLauncher.class, AcceptanceSupport.client(JARS)),
+                            AcceptanceSupport.classPath(
+                                    KafkaLauncher.class, AcceptanceSupport.client(JARS)),
                             KafkaLauncher.class.getName(),
                             properties.toString(),
                             data.toString(),
@@ -141,7 +142,8 @@ final class KafkaNodes implements AutoCloseable {
         for (var process : processes) {
             try {
                 if (!process.waitFor(STOP_TIMEOUT_S, TimeUnit.SECONDS)) {
-                    throw new IllegalStateException("timed out stopping the Kafka process " + process.pid());
+                    throw new IllegalStateException(
+                            "timed out stopping the Kafka process " + process.pid());
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

@@ -99,7 +99,8 @@ final class MessageFields {
         for (var field : struct.schema().fields()) {
             if (field.def.type instanceof TaggedFields tagged) {
                 ((Map<?, ?>) struct.get(field))
-                        .forEach((tag, value) -> addValue(path, tagged.fields().get(tag).name, value));
+                        .forEach((tag, value) ->
+                                addValue(path, tagged.fields().get(tag).name, value));
             } else {
                 addValue(path, field.def.name, struct.get(field));
             }
@@ -136,7 +137,8 @@ final class MessageFields {
     private boolean belongsToOtherSequence(Struct element) {
         return Arrays.stream(element.schema().fields())
                 .map(element::get)
-                .anyMatch(value -> value instanceof String text && names.belongsToOtherSequence(text));
+                .anyMatch(value ->
+                        value instanceof String text && names.belongsToOtherSequence(text));
     }
 
     private String identity(Struct element) {
@@ -188,7 +190,11 @@ final class MessageFields {
             case Integer port when name.equals("port") -> names.ofPort(port);
             case ByteBuffer bytes -> HexFormat.of().formatHex(Utils.toArray(bytes.duplicate()));
             case Object[] array when UNORDERED.contains(name) || name.equals("entity") ->
-                    Arrays.stream(array).map(each -> formatScalar(name, each)).sorted().toList().toString();
+                    Arrays.stream(array)
+                            .map(each -> formatScalar(name, each))
+                            .sorted()
+                            .toList()
+                            .toString();
             case Object[] array ->
                     Arrays.stream(array).map(each -> formatScalar(name, each)).toList().toString();
             default -> value.toString();

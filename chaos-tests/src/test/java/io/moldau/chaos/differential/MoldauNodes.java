@@ -53,6 +53,7 @@ final class MoldauNodes implements AutoCloseable {
 
     @Override
     public void close() {
-        ParallelTasks.forEach(IntStream.range(0, nodes.size()).boxed().toList(), i -> nodes.get(i).close());
+        ParallelTasks.forEach(
+                IntStream.range(0, nodes.size()).boxed().toList(), i -> nodes.get(i).close());
     }
 }

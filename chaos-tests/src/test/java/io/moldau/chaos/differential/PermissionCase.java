@@ -20,7 +20,9 @@ record PermissionCase(
 
     /// Returns the cases of every request that needs a permission.
     static List<PermissionCase> all() {
-        return Stream.concat(ClientPermissionCases.all().stream(), AdminPermissionCases.all().stream()).toList();
+        return Stream.concat(
+                        ClientPermissionCases.all().stream(), AdminPermissionCases.all().stream())
+                .toList();
     }
 
     /// Returns a case that is tried with no permission, with each needed permission missing in

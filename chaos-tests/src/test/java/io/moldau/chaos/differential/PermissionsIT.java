@@ -17,7 +17,9 @@ import org.junit.jupiter.api.condition.OS;
 
 /// Sends every request with each required permission missing in turn. Moldau must return the same
 /// errors, and omit the same resources, as Apache Kafka with its StandardAuthorizer.
-@EnabledOnOs(value = OS.LINUX, disabledReason = "other systems do not configure 127.0.0.2 by default")
+@EnabledOnOs(
+        value = OS.LINUX,
+        disabledReason = "other systems do not configure 127.0.0.2 by default")
 class PermissionsIT {
     /// The APIs that need no permission, because clients use them to authenticate.
     private static final Set<ApiKeys> UNAUTHENTICATED_APIS =
@@ -33,20 +35,27 @@ class PermissionsIT {
         Assumptions.assumeTrue(
                 Files.isDirectory(AcceptanceSupport.client(KafkaNodes.JARS)),
                 "Maven could not download Apache Kafka, which the comparison requires");
-        var home = AcceptanceSupport.cleanDirectory(AcceptanceSupport.workDirectory().resolve("permissions-kafka"));
+        var home =
+                AcceptanceSupport.cleanDirectory(
+                        AcceptanceSupport.workDirectory().resolve("permissions-kafka"));
         var settings = AuthorizerTestCluster.SETTINGS;
         try (var kafkaNode = KafkaNodes.launch(home, 1, settings);
                 var moldauNode =
-                        AcceptanceSupport.startBroker("permissions", settings.toArray(String[]::new));
+                        AcceptanceSupport.startBroker(
+                                "permissions", settings.toArray(String[]::new));
                 var kafka = new AuthorizerTestCluster(kafkaNode.awaitServing().getFirst());
                 var moldau = new AuthorizerTestCluster(moldauNode.port())) {
             kafka.prepare();
             moldau.prepare();
 
             var supported = moldau.supportedApis();
-            var cases = PermissionCase.all().stream().filter(each -> supported.contains(each.key()));
+            var cases =
+                    PermissionCase.all().stream().filter(each -> supported.contains(each.key()));
             assertThat(cases.map(PermissionCase::key))
-                    .containsAll(supported.stream().filter(key -> !UNAUTHENTICATED_APIS.contains(key)).toList());
+                    .containsAll(
+                            supported.stream()
+                                    .filter(key -> !UNAUTHENTICATED_APIS.contains(key))
+                                    .toList());
 
             var differences = new ArrayList<String>();
             for (var each : PermissionCase.all()) {

@@ -76,13 +76,17 @@ final class QuotaSteps {
         var secondType =
                 generator.chance(0.6)
                         ? null
-                        : generator.chance(0.8) ? "client-id" : generator.any("ip", "user", "other");
+                        : generator.chance(0.8)
+                                ? "client-id"
+                                : generator.any("ip", "user", "other");
         var secondName = generator.any(null, "p", "c", "t");
         var quotas =
                 IntStream.range(0, generator.any(1, 1, 2))
-                        .mapToObj(_ -> generator.any(generator.chance(0.85) ? QUOTAS : INVALID_QUOTAS))
+                        .mapToObj(_ ->
+                                generator.any(generator.chance(0.85) ? QUOTAS : INVALID_QUOTAS))
                         .toList();
-        return alter(user, secondType, secondName, quotas, generator.chance(0.2), generator.chance(0.1));
+        return alter(
+                user, secondType, secondName, quotas, generator.chance(0.2), generator.chance(0.1));
     }
 
     /// @param secondType the entity's type in addition to the user; null for none
@@ -130,7 +134,9 @@ final class QuotaSteps {
     RequestStep describe() {
         var user = generator.any(UserSteps.USERS);
         var secondType =
-                generator.chance(0.5) ? null : generator.any("client-id", "client-id", "ip", "user", "other");
+                generator.chance(0.5)
+                        ? null
+                        : generator.any("client-id", "client-id", "ip", "user", "other");
         byte matchType = generator.any((byte) 0, (byte) 1, (byte) 2, (byte) 2, (byte) 9);
         var match = (matchType == 0) == generator.chance(0.9) ? "p" : null;
         boolean isStrict = generator.chance(0.3);

@@ -41,7 +41,8 @@ final class RecordSteps {
             // Sequence numbers wrap around to 0, so the one before 0 is the largest.
             int sequence =
                     idempotent
-                            ? (producer.nextSequences().getOrDefault(partition, 0) + gap) & Integer.MAX_VALUE
+                            ? (producer.nextSequences().getOrDefault(partition, 0) + gap)
+                                    & Integer.MAX_VALUE
                             : -1;
             try (var builder =
                     MemoryRecords.builder(

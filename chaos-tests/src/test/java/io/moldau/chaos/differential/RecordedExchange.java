@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 /// A request to one cluster and its response.
 ///
 /// @param response the response's fields, or one unnamed field with the reason why there is no
-///     response
+///   response
 /// @param targets the target assignment of the request's consumer group after the request
 /// @param divergence why this and later responses cannot be compared; empty if they can
 record RecordedExchange(

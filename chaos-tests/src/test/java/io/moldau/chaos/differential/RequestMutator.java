@@ -53,7 +53,8 @@ final class RequestMutator {
         if (mutation.candidates.isEmpty()) {
             return body;
         }
-        mutation.mutateField(mutation.candidates.get(mutation.random.below(mutation.candidates.size())));
+        mutation.mutateField(
+                mutation.candidates.get(mutation.random.below(mutation.candidates.size())));
         var changed = ByteBuffer.allocate(schema.sizeOf(request));
         schema.write(changed, request);
         return changed.flip();

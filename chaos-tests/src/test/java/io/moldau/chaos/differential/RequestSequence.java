@@ -37,7 +37,8 @@ final class RequestSequence {
 
     /// @param versions the API versions that both clusters support
     static List<RequestStep> of(long seed, Map<ApiKeys, Versions> versions, int nodeCount) {
-        return new RequestSequence(new StepGenerator(new SimRandom(seed, 0), versions, nodeCount)).generateSteps();
+        return new RequestSequence(new StepGenerator(new SimRandom(seed, 0), versions, nodeCount))
+                .generateSteps();
     }
 
     /// A sequence uses only some of the features, so that its requests refer to the same state.
@@ -120,7 +121,15 @@ final class RequestSequence {
         if (generator.chance(0.4)) {
             var tokens = new TokenSteps(generator);
             steps.add(tokens.create().as("ann"));
-            users = List.of(RequestStep.SUPER_USER, "ann", "ann", "ann", "bob", "bob", RequestStep.TOKEN);
+            users =
+                    List.of(
+                            RequestStep.SUPER_USER,
+                            "ann",
+                            "ann",
+                            "ann",
+                            "bob",
+                            "bob",
+                            RequestStep.TOKEN);
             add(2, tokens::create);
             add(2, tokens::renew);
             add(2, tokens::expire);
@@ -153,7 +162,8 @@ final class RequestSequence {
         add(
                 1,
                 () ->
-                        generator.<Supplier<RequestStep>>any(
+                        generator
+                                .<Supplier<RequestStep>>any(
                                         List.of(groups::list, groups::delete, groups::describe))
                                 .get());
         addSeries(1, consumers::regexSubscription);

@@ -6,14 +6,14 @@ import org.apache.kafka.common.protocol.ApiMessage;
 /// One request of a sequence. It is built for each cluster from that cluster's earlier responses.
 ///
 /// @param client the client id, with a connection of its own; also the name of the producer or
-///     member that the response refers to
+///   member that the response refers to
 /// @param user the SCRAM user that the connection authenticates as, [#TOKEN] or [#SUPER_USER]
 /// @param about the resource whose leader or coordinator is the responsible node
-/// @param nodeOffset the node that receives the request: 0 is the responsible node, 1 the next one, and
-///     so on
+/// @param nodeOffset the node that receives the request: 0 is the responsible node, 1 the next one,
+///   and so on
 /// @param mutationSeed the seed with which one of the request's fields is mutated; 0 for none
 /// @param isImmediate whether the request is sent without waiting for a transaction with a short
-///     timeout to be aborted
+///   timeout to be aborted
 record RequestStep(
         String client,
         String user,
@@ -47,20 +47,39 @@ record RequestStep(
     }
 
     RequestStep about(About subject) {
-        return new RequestStep(client, user, subject, nodeOffset, key, version, mutationSeed, isImmediate, request);
+        return new RequestStep(
+                client,
+                user,
+                subject,
+                nodeOffset,
+                key,
+                version,
+                mutationSeed,
+                isImmediate,
+                request);
     }
 
     RequestStep withMutation(long seed) {
-        return new RequestStep(client, user, about, nodeOffset, key, version, seed, isImmediate, request);
+        return new RequestStep(
+                client, user, about, nodeOffset, key, version, seed, isImmediate, request);
     }
 
     RequestStep withVersion(long other) {
         return new RequestStep(
-                client, user, about, nodeOffset, key, (short) other, mutationSeed, isImmediate, request);
+                client,
+                user,
+                about,
+                nodeOffset,
+                key,
+                (short) other,
+                mutationSeed,
+                isImmediate,
+                request);
     }
 
     RequestStep as(String name) {
-        return new RequestStep(client, name, about, nodeOffset, key, version, mutationSeed, isImmediate, request);
+        return new RequestStep(
+                client, name, about, nodeOffset, key, version, mutationSeed, isImmediate, request);
     }
 
     /// Returns the same step, not mutated and sent to the responsible node.
@@ -69,6 +88,7 @@ record RequestStep(
     }
 
     RequestStep immediate() {
-        return new RequestStep(client, user, about, nodeOffset, key, version, mutationSeed, true, request);
+        return new RequestStep(
+                client, user, about, nodeOffset, key, version, mutationSeed, true, request);
     }
 }

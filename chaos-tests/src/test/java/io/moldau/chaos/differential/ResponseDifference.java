@@ -13,7 +13,7 @@ import org.apache.kafka.common.protocol.Errors;
 /// One field in which two responses to the same request differ.
 ///
 /// @param field a path such as `topics[a].partitions[0].error_code`; an array element that only one
-///     response has counts as one difference
+///   response has counts as one difference
 /// @param expected Apache Kafka's value
 /// @param actual Moldau's value
 /// @param request the request's fields
@@ -44,7 +44,9 @@ record ResponseDifference(
                     || isEmptyOnlyHere(field, actualValue, expected.response())) {
                 continue;
             }
-            var element = missingElement(field, expectedValue == null ? expected.response() : actual.response());
+            var element =
+                    missingElement(
+                            field, expectedValue == null ? expected.response() : actual.response());
             if ((expectedValue != null && actualValue != null) || element.equals(field)) {
                 differences.add(
                         of(
@@ -57,15 +59,20 @@ record ResponseDifference(
                         of(
                                 expected,
                                 element,
-                                expectedValue == null ? NOTHING : formatElement(element, expected.response()),
-                                actualValue == null ? NOTHING : formatElement(element, actual.response())));
+                                expectedValue == null
+                                        ? NOTHING
+                                        : formatElement(element, expected.response()),
+                                actualValue == null
+                                        ? NOTHING
+                                        : formatElement(element, actual.response())));
             }
         }
         return differences;
     }
 
     /// Returns the difference between the target assignments after a request, if there is one.
-    static Optional<ResponseDifference> ofTargets(RecordedExchange expected, RecordedExchange actual) {
+    static Optional<ResponseDifference> ofTargets(
+            RecordedExchange expected, RecordedExchange actual) {
         return expected.targets().equals(actual.targets())
                 ? Optional.empty()
                 : Optional.of(
@@ -76,7 +83,8 @@ record ResponseDifference(
                                 actual.targets().toString()));
     }
 
-    private static ResponseDifference of(RecordedExchange exchange, String field, String expected, String actual) {
+    private static ResponseDifference of(
+            RecordedExchange exchange, String field, String expected, String actual) {
         var step = exchange.step();
         return new ResponseDifference(
                 step.key(),
@@ -114,8 +122,7 @@ record ResponseDifference(
 
     /// Returns true if an array is empty here and has elements in the other response. Each of those
     /// elements is reported separately.
-    private static boolean isEmptyOnlyHere(
-            String field, String value, Map<String, String> other) {
+    private static boolean isEmptyOnlyHere(String field, String value, Map<String, String> other) {
         return "[]".equals(value)
                 && other.keySet().stream().anyMatch(each -> each.startsWith(field + "["));
     }

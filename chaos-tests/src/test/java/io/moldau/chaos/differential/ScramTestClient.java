@@ -76,7 +76,8 @@ record ScramTestClient(ScramMechanism mechanism, String name, String password, b
         }
     }
 
-    private static SaslAuthenticateResponseData send(RawClientConnection connection, String message) {
+    private static SaslAuthenticateResponseData send(
+            RawClientConnection connection, String message) {
         var request =
                 new SaslAuthenticateRequestData()
                         .setAuthBytes(message.getBytes(StandardCharsets.UTF_8));

@@ -35,7 +35,8 @@ final class SequenceComparison implements AutoCloseable {
         /// Formats the steps, the differences and the command that replays them.
         String format(String kind, long seed, int nodeCount) {
             var text = new StringBuilder("%s (%s node(s))\n".formatted(kind, nodeCount));
-            exchanges.forEach(each -> text.append("    ").append(each.formatRequest()).append('\n'));
+            exchanges.forEach(
+                    each -> text.append("    ").append(each.formatRequest()).append('\n'));
             differences.forEach(each -> text.append("  ").append(each).append('\n'));
             return text.append("  replay: ./mvnw verify -Dit.test=DifferentialIT -Dtest=None")
                     .append(" -Dsurefire.failIfNoSpecifiedTests=false")
@@ -54,8 +55,8 @@ final class SequenceComparison implements AutoCloseable {
 
     /// Runs each step on both clusters, until one differs or the clusters' states diverge.
     ///
-    /// @param sequenceId the prefix of the sequence's resource names; must not be reused on the same
-    ///     clusters
+    /// @param sequenceId the prefix of the sequence's resource names; must not be reused on the
+    ///   same clusters
     Result run(List<RequestStep> steps, long sequenceId, SequenceTimestamps times) {
         try (var kafka = new SequenceSession(reference, sequenceId, times);
                 var moldau = new SequenceSession(tested, sequenceId, times)) {
@@ -74,7 +75,8 @@ final class SequenceComparison implements AutoCloseable {
     }
 
     /// @return empty if the sequence continues
-    private static Optional<Result> compare(List<RecordedExchange> exchanges, RecordedExchange actual) {
+    private static Optional<Result> compare(
+            List<RecordedExchange> exchanges, RecordedExchange actual) {
         var expected = exchanges.getLast();
         int count = exchanges.size();
         var divergence = expected.divergence().or(actual::divergence);
@@ -91,7 +93,9 @@ final class SequenceComparison implements AutoCloseable {
         if (!unexplained.isEmpty()) {
             return Optional.of(
                     new Result(
-                            count, "unexplained difference", Optional.of(new Finding(exchanges, unexplained))));
+                            count,
+                            "unexplained difference",
+                            Optional.of(new Finding(exchanges, unexplained))));
         }
         return differences.stream()
                 .filter(IntendedDifferences::causesDivergence)

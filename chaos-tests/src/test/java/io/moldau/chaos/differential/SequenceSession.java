@@ -84,7 +84,8 @@ final class SequenceSession implements AutoCloseable {
         this.connections = new ClientConnections(cluster, state);
         this.transactions =
                 new TransactionTracker(
-                        cluster, (topic, index) -> state.leader(names.withoutPrefix(topic), index) - 1);
+                        cluster,
+                        (topic, index) -> state.leader(names.withoutPrefix(topic), index) - 1);
         cluster.saslPorts()
                 .forEach(port ->
                         names.register(
@@ -111,7 +112,8 @@ final class SequenceSession implements AutoCloseable {
                         step.client(),
                         step.user(),
                         Math.floorMod(
-                                responsibleNode(step.about()) + step.nodeOffset(), cluster.ports().size()));
+                                responsibleNode(step.about()) + step.nodeOffset(),
+                                cluster.ports().size()));
         if (request instanceof ConsumerGroupHeartbeatRequestData heartbeat) {
             state.consumers()
                     .nameOfOldEpoch(step.client(), heartbeat)
@@ -130,7 +132,8 @@ final class SequenceSession implements AutoCloseable {
         }
         // The broker mutes a throttled connection for some time, and a handshake starts a
         // re-authentication.
-        if (response.containsValue(MessageFields.THROTTLED) || step.key() == ApiKeys.SASL_HANDSHAKE) {
+        if (response.containsValue(MessageFields.THROTTLED)
+                || step.key() == ApiKeys.SASL_HANDSHAKE) {
             connections.disconnect(key);
         }
         var divergence = transactions.divergenceAfter(request, succeeded);
@@ -168,7 +171,9 @@ final class SequenceSession implements AutoCloseable {
             RequestStep step, ClientConnections.Key key, ConsumerGroupHeartbeatRequestData join) {
         var visible =
                 (MetadataResponseData)
-                        connections.get(key).sendAndReceive(ApiKeys.METADATA, ownTopics(), (short) 12);
+                        connections
+                                .get(key)
+                                .sendAndReceive(ApiKeys.METADATA, ownTopics(), (short) 12);
         boolean hasMatch =
                 visible.topics().stream()
                         .anyMatch(topic ->
@@ -236,7 +241,9 @@ final class SequenceSession implements AutoCloseable {
             peers.ifPresent(each -> awaitPeers(each, connection, initialWaitMs));
             var response = connection.receive(id, TIMEOUT_MS);
             if (response.isPresent()) {
-                return expectsResponse ? readResponse(step, request, response.get()) : Map.of("", RecordedExchange.NO_RESPONSE_EXPECTED);
+                return expectsResponse
+                        ? readResponse(step, request, response.get())
+                        : Map.of("", RecordedExchange.NO_RESPONSE_EXPECTED);
             }
         } catch (SocketTimeoutException e) {
             connections.disconnect(key);
@@ -258,7 +265,8 @@ final class SequenceSession implements AutoCloseable {
         };
     }
 
-    private Map<String, String> readResponse(RequestStep step, ApiMessage request, ByteBuffer response) {
+    private Map<String, String> readResponse(
+            RequestStep step, ApiMessage request, ByteBuffer response) {
         var key = step.key();
         short version = step.version();
         ResponseHeader.parse(response, key.responseHeaderVersion(version));
@@ -266,7 +274,8 @@ final class SequenceSession implements AutoCloseable {
                 AbstractResponse.parseResponse(
                         key, new ByteBufferAccessor(response.duplicate()), version);
         state.onResponse(step.client(), request, typed.data());
-        return MessageFields.of(key.messageType.responseSchemas()[version].read(response), names, times);
+        return MessageFields.of(
+                key.messageType.responseSchemas()[version].read(response), names, times);
     }
 
     /// Returns the other members of the group if the request may wait for them.
@@ -293,7 +302,8 @@ final class SequenceSession implements AutoCloseable {
                                 client));
     }
 
-    private static void awaitPeers(ClassicGroupPeers peers, RawClientConnection waiting, long initialWaitMs) {
+    private static void awaitPeers(
+            ClassicGroupPeers peers, RawClientConnection waiting, long initialWaitMs) {
         if (waiting.hasResponse(initialWaitMs)) {
             return;
         }
@@ -322,7 +332,8 @@ final class SequenceSession implements AutoCloseable {
                 cluster.awaitReassignments();
             }
             cluster.awaitMetadataPropagation();
-            state.onResponse("", request, cluster.sendAndReceive(ApiKeys.METADATA, ownTopics(), (short) 12));
+            state.onResponse(
+                    "", request, cluster.sendAndReceive(ApiKeys.METADATA, ownTopics(), (short) 12));
         }
         if (cluster.ports().size() > 1) {
             state.takeAppended()
@@ -353,7 +364,8 @@ final class SequenceSession implements AutoCloseable {
         for (var group : GROUPS) {
             var members =
                     Stream.concat(
-                                    state.members(group).values().stream().map(SequenceState.Member::id),
+                                    state.members(group).values().stream()
+                                            .map(SequenceState.Member::id),
                                     state.consumers().ids(group).stream())
                             .toList();
             if (!members.isEmpty()) {

@@ -68,7 +68,8 @@ final class SequenceState {
 
     /// @param joinRequest the JoinGroup request with which the member rejoins
     /// @param memberIds the ids of all members if this member is the group leader; otherwise empty
-    record Member(String id, int generation, JoinGroupRequestData joinRequest, List<String> memberIds) {
+    record Member(
+            String id, int generation, JoinGroupRequestData joinRequest, List<String> memberIds) {
         private static final Member NONE =
                 new Member("", -1, new JoinGroupRequestData(), List.of());
     }
@@ -143,11 +144,13 @@ final class SequenceState {
                             new Producer(
                                     ended.producerId(), ended.producerEpoch(), new HashMap<>()));
             case ConsumerGroupHeartbeatResponseData heartbeat ->
-                    consumers.onResponse(client, (ConsumerGroupHeartbeatRequestData) request, heartbeat);
+                    consumers.onResponse(
+                            client, (ConsumerGroupHeartbeatRequestData) request, heartbeat);
             case CreateDelegationTokenResponseData token when token.errorCode() == 0 -> {
                 tokens.add(new Token(token.tokenId(), ByteBuffer.wrap(token.hmac())));
                 names.register(token.tokenId(), "(token " + tokens.size() + ")");
-                names.register(HexFormat.of().formatHex(token.hmac()), "(HMAC " + tokens.size() + ")");
+                names.register(
+                        HexFormat.of().formatHex(token.hmac()), "(HMAC " + tokens.size() + ")");
             }
             case ProduceResponseData produced ->
                     onProduceResponse(client, (ProduceRequestData) request, produced);
@@ -175,7 +178,9 @@ final class SequenceState {
             topic.partitions()
                     .forEach(partition ->
                             leaders.put(
-                                    names.withoutPrefix(topic.name()) + "-" + partition.partitionIndex(),
+                                    names.withoutPrefix(topic.name())
+                                            + "-"
+                                            + partition.partitionIndex(),
                                     partition.leaderId()));
         }
     }
@@ -193,7 +198,8 @@ final class SequenceState {
     }
 
     /// Advances the log end offset and the producer's sequence number for each accepted batch.
-    private void onProduceResponse(String client, ProduceRequestData request, ProduceResponseData response) {
+    private void onProduceResponse(
+            String client, ProduceRequestData request, ProduceResponseData response) {
         var offsets = new HashMap<About.Partition, Long>();
         for (var topic : response.responses()) {
             for (var partition : topic.partitionResponses()) {
@@ -241,7 +247,8 @@ final class SequenceState {
         return ids == null ? List.of() : ids;
     }
 
-    private void onJoinGroupResponse(String client, JoinGroupRequestData request, JoinGroupResponseData response) {
+    private void onJoinGroupResponse(
+            String client, JoinGroupRequestData request, JoinGroupResponseData response) {
         var group = names.withoutPrefix(request.groupId());
         var members = groups.computeIfAbsent(group, _ -> new TreeMap<>());
         switch (Errors.forCode(response.errorCode())) {
@@ -266,7 +273,8 @@ final class SequenceState {
         }
     }
 
-    private static Member joinedMember(JoinGroupRequestData request, JoinGroupResponseData response) {
+    private static Member joinedMember(
+            JoinGroupRequestData request, JoinGroupResponseData response) {
         return new Member(
                 response.memberId(),
                 response.generationId(),

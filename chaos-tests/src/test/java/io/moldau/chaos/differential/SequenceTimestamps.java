@@ -4,7 +4,7 @@ package io.moldau.chaos.differential;
 /// clusters, and timestamps that a broker takes from its clock.
 ///
 /// @param originMs the base of the sequence's record timestamps, which are in the ten minutes after
-///     it
+///   it
 record SequenceTimestamps(long originMs) {
     private static final long SPAN_MS = 600_000;
     private static final double HOUR_MS = 3_600_000;

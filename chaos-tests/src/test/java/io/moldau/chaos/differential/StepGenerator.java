@@ -69,7 +69,8 @@ final class StepGenerator {
                 random.between(Math.max(from, range.from()), Math.min(to, range.to())));
     }
 
-    RequestStep transactionStep(String client, String id, ApiKeys key, RequestStep.Request request) {
+    RequestStep transactionStep(
+            String client, String id, ApiKeys key, RequestStep.Request request) {
         var step = step(client, key, request).about(new RequestStep.About.Transaction(id));
         return nodeCount > 1 ? step.withMutation(0) : step;
     }

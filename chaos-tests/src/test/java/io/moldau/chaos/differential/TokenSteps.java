@@ -12,8 +12,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /// Requests about delegation tokens.
 ///
-/// A period is either a number of whole hours, which [SequenceTimestamps] compares, or so short that it has
-/// passed before the next request. These requests are therefore never mutated.
+/// A period is either a number of whole hours, which [SequenceTimestamps] compares, or so short
+/// that it has passed before the next request. These requests are therefore never mutated.
 final class TokenSteps {
     private static final long HOUR_MS = TimeUnit.HOURS.toMillis(1);
 
@@ -106,8 +106,7 @@ final class TokenSteps {
                                                                 new DescribeDelegationTokenOwner()
                                                                         .setPrincipalType("User")
                                                                         .setPrincipalName(
-                                                                                state.onWire(
-                                                                                        user)))
+                                                                                state.onWire(user)))
                                                         .toList()));
     }
 }

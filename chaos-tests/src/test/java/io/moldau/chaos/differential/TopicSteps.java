@@ -58,7 +58,8 @@ final class TopicSteps {
     }
 
     RequestStep create() {
-        var name = generator.any("c", "c", "d", "a", "", "..", "a b", "c.d", "c_d", "x".repeat(250));
+        var name =
+                generator.any("c", "c", "d", "a", "", "..", "a b", "c.d", "c_d", "x".repeat(250));
         int partitions = generator.any(1, 2, generator.nodeCount() > 1 ? 1 : -1, 0, -2);
         var configs =
                 generator.any(List.of(Map.<String, String>of(), Map.of("retention.ms", "1000000")));

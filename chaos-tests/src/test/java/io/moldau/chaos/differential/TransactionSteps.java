@@ -81,13 +81,16 @@ final class TransactionSteps {
     RequestStep init() {
         var client = generator.any("t", "u", "v");
         boolean isValid = generator.chance(0.9);
-        boolean sendsEpoch = generator.chance(client.equals(current) || client.equals("v") ? 0.4 : 0.1);
+        boolean sendsEpoch =
+                generator.chance(client.equals(current) || client.equals("v") ? 0.4 : 0.1);
         if (isValid && !sendsEpoch && !client.equals("v")) {
             current = client;
         }
         return init(
                 client,
-                isValid ? TransactionTracker.LONG_TIMEOUT_MS : generator.any(0, -1, Integer.MAX_VALUE),
+                isValid
+                        ? TransactionTracker.LONG_TIMEOUT_MS
+                        : generator.any(0, -1, Integer.MAX_VALUE),
                 sendsEpoch);
     }
 
@@ -99,7 +102,9 @@ final class TransactionSteps {
                         ApiKeys.INIT_PRODUCER_ID,
                         (state, _) -> {
                             var producer =
-                                    sendsEpoch ? state.producer(client) : SequenceState.Producer.NONE;
+                                    sendsEpoch
+                                            ? state.producer(client)
+                                            : SequenceState.Producer.NONE;
                             return new InitProducerIdRequestData()
                                     .setTransactionalId(state.onWire(idOf(client)))
                                     .setTransactionTimeoutMs(timeoutMs)
@@ -208,7 +213,9 @@ final class TransactionSteps {
                                                 .setPartitionIndex(partition)
                                                 .setCommittedOffset(offset));
                     }
-                    var member = (version >= 3 ? committer : OffsetCommitter.NONE).identity(state, group);
+                    var member =
+                            (version >= 3 ? committer : OffsetCommitter.NONE)
+                                    .identity(state, group);
                     return new TxnOffsetCommitRequestData()
                             .setTransactionalId(state.onWire(idOf(client)))
                             .setProducerId(state.producer(client).id())
@@ -227,7 +234,9 @@ final class TransactionSteps {
         var group = generator.any("g", "h", "h");
         var topic = topic();
         var partitions = generator.partitions(topic);
-        var steps = new ArrayList<>(sendOffsets(client, group, topic, partitions, OffsetCommitter.NONE));
+        var steps =
+                new ArrayList<>(
+                        sendOffsets(client, group, topic, partitions, OffsetCommitter.NONE));
         switch (generator.below(5)) {
             case 0 -> steps.add(groups.deleteOffsets(group, topic, partitions));
             case 1 -> steps.add(groups.delete(List.of(group)));
@@ -235,7 +244,8 @@ final class TransactionSteps {
                 steps.addAll(sendOffsets("v", group, topic, partitions, OffsetCommitter.NONE));
                 steps.add(end("v", true));
             }
-            default -> steps.add(groups.commit("m", group, topic, partitions, OffsetCommitter.NONE));
+            default ->
+                    steps.add(groups.commit("m", group, topic, partitions, OffsetCommitter.NONE));
         }
         steps.add(end(client, generator.chance(0.8)));
         steps.add(groups.fetchOffsets(group, topic, partitions, OffsetCommitter.NONE));
@@ -283,7 +293,8 @@ final class TransactionSteps {
         steps.add(records.fetchCommitted(topic, generator.partitions(topic)));
         switch (generator.below(3)) {
             case 0 -> steps.addAll(send(client, topic));
-            case 1 -> steps.addAll(sendOffsets(client, "h", topic, List.of(0), OffsetCommitter.NONE));
+            case 1 ->
+                    steps.addAll(sendOffsets(client, "h", topic, List.of(0), OffsetCommitter.NONE));
             default -> steps.add(end(client, generator.chance(0.5)));
         }
         steps.add(init(client, TransactionTracker.LONG_TIMEOUT_MS, true));
@@ -313,7 +324,8 @@ final class TransactionSteps {
         long durationMs = generator.any(-1, -1, -1, 3_600_000);
         var pattern = generator.any(null, null, "", "[xz]", "(");
         // A mutated duration filter would make the response depend on timing.
-        return generator.transactionStep(
+        return generator
+                .transactionStep(
                         "admin",
                         "x",
                         ApiKeys.LIST_TRANSACTIONS,

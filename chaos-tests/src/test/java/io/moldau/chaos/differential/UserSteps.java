@@ -55,7 +55,8 @@ final class UserSteps {
                 .setIterations(ScramTestClient.ITERATIONS)
                 .setSalt(salt)
                 .setSaltedPassword(
-                        ScramTestClient.salted(mechanism, password, salt, ScramTestClient.ITERATIONS));
+                        ScramTestClient.salted(
+                                mechanism, password, salt, ScramTestClient.ITERATIONS));
     }
 
     RequestStep alter() {
@@ -77,7 +78,9 @@ final class UserSteps {
         boolean deletes = generator.chance(0.3);
         var password = generator.chance(0.8) ? PASSWORD : "other";
         int iterations =
-                generator.chance(0.8) ? ScramTestClient.ITERATIONS : generator.any(4095, 16_384, 16_385, -1);
+                generator.chance(0.8)
+                        ? ScramTestClient.ITERATIONS
+                        : generator.any(4095, 16_384, 16_385, -1);
         return (state, request) -> {
             var name = user.isEmpty() ? "" : state.onWire(user);
             if (deletes) {

@@ -106,8 +106,8 @@ class FullDiskIT {
     }
 
     /// Asserts that fetches, offset commits and metadata changes still succeed.
-    private static void assertOtherRequestsSucceed(Admin admin, LargeRecordProducer producer, int round)
-            throws Exception {
+    private static void assertOtherRequestsSucceed(
+            Admin admin, LargeRecordProducer producer, int round) throws Exception {
         assertThat(producer.missingOffsets(0)).isEmpty();
         var group = "reader-" + round;
         admin.alterConsumerGroupOffsets(group, Map.of(PARTITION, new OffsetAndMetadata(round)))

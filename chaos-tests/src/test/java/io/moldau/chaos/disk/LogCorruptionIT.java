@@ -61,8 +61,16 @@ class LogCorruptionIT {
                     .all()
                     .get();
             try (var producer = new LargeRecordProducer(cluster.bootstrap(), TOPIC, 100)) {
-                corruptAndVerify("the last segment is truncated", producer, false, LogCorruptionIT::truncateLastSegment);
-                corruptAndVerify("a bit in a middle segment is flipped", producer, true, LogCorruptionIT::flipBit);
+                corruptAndVerify(
+                        "the last segment is truncated",
+                        producer,
+                        false,
+                        LogCorruptionIT::truncateLastSegment);
+                corruptAndVerify(
+                        "a bit in a middle segment is flipped",
+                        producer,
+                        true,
+                        LogCorruptionIT::flipBit);
                 corruptAndVerify(
                         "a bit in the last segment is flipped",
                         producer,
@@ -73,12 +81,17 @@ class LogCorruptionIT {
                         producer,
                         true,
                         LogCorruptionIT::truncateMiddleSegment);
-                corruptAndVerify("all indexes are deleted", producer, false, LogCorruptionIT::deleteIndexes);
+                corruptAndVerify(
+                        "all indexes are deleted", producer, false, LogCorruptionIT::deleteIndexes);
             }
         }
     }
 
-    private void corruptAndVerify(String description, LargeRecordProducer producer, boolean needsRepair, Corruption corruption)
+    private void corruptAndVerify(
+            String description,
+            LargeRecordProducer producer,
+            boolean needsRepair,
+            Corruption corruption)
             throws Exception {
         long targetCount = producer.acknowledgedCount() + RECORDS_PER_ROUND;
         await("records").atMost(TIMEOUT).until(() -> producer.acknowledgedCount() >= targetCount);
@@ -95,7 +108,9 @@ class LogCorruptionIT {
         assertThat(partition().leader().id()).isNotEqualTo(TARGET_NODE);
         awaitIsr(Set.of(1, 2, 3));
         admin.electLeaders(ElectionType.PREFERRED, Set.of(PARTITION)).all().get();
-        await("the restarted node is the leader").atMost(TIMEOUT).until(() -> partition().leader().id() == TARGET_NODE);
+        await("the restarted node is the leader")
+                .atMost(TIMEOUT)
+                .until(() -> partition().leader().id() == TARGET_NODE);
         assertThat(producer.missingOffsets(0)).as(description).isEmpty();
         assertThat(producer.failures()).as(description).isEmpty();
         System.out.printf(

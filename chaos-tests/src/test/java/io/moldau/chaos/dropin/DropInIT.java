@@ -73,19 +73,23 @@ class DropInIT {
     @MethodSource("styles")
     void formsOneClusterWithKafkasAccess(Style style) throws Exception {
         // given
-        var directory = AcceptanceSupport.cleanDirectory(AcceptanceSupport.workDirectory().resolve("drop-in-" + style.name()));
+        var directory =
+                AcceptanceSupport.cleanDirectory(
+                        AcceptanceSupport.workDirectory().resolve("drop-in-" + style.name()));
         var deployment = new DropInDeployment(style.name(), directory, style.subnet());
 
         // when
         for (int id : deployment.nodes()) {
-            processes.add(DropInNodeProcess.start(BROKER, deployment.home(id), deployment.node(id)));
+            processes.add(
+                    DropInNodeProcess.start(BROKER, deployment.home(id), deployment.node(id)));
         }
 
         // then
         assertOneCluster(deployment);
         assertThat(accessOf(deployment.anonymousClient(deployment.brokers())))
                 .isEqualTo(style.anonymous());
-        assertThat(admitsUnauthenticatedNode(deployment)).isEqualTo(style.admitsUnauthenticatedNodes());
+        assertThat(admitsUnauthenticatedNode(deployment))
+                .isEqualTo(style.admitsUnauthenticatedNodes());
     }
 
     private void assertOneCluster(DropInDeployment deployment) throws Exception {
@@ -121,7 +125,8 @@ class DropInIT {
         }
     }
 
-    private static List<Integer> brokersOf(DropInDeployment deployment, int bootstrap) throws Exception {
+    private static List<Integer> brokersOf(DropInDeployment deployment, int bootstrap)
+            throws Exception {
         try (var admin = Admin.create(deployment.authenticatedClient(List.of(bootstrap)))) {
             var cluster = admin.describeCluster(new DescribeClusterOptions().timeoutMs(3000));
             return cluster.nodes().get().stream().map(Node::id).sorted().toList();
@@ -146,7 +151,9 @@ class DropInIT {
     private boolean admitsUnauthenticatedNode(DropInDeployment deployment) throws Exception {
         var unauthenticatedNode =
                 DropInNodeProcess.start(
-                        BROKER, deployment.home(DropInDeployment.UNAUTHENTICATED_NODE_ID), deployment.unauthenticatedNode());
+                        BROKER,
+                        deployment.home(DropInDeployment.UNAUTHENTICATED_NODE_ID),
+                        deployment.unauthenticatedNode());
         processes.add(unauthenticatedNode);
         int broker = deployment.brokers().getFirst();
         await("the node without credentials is listed or rejected")
@@ -154,7 +161,8 @@ class DropInIT {
                 .ignoreExceptionsInstanceOf(ExecutionException.class)
                 .until(() ->
                         wasRejected(unauthenticatedNode)
-                                || brokersOf(deployment, broker).contains(DropInDeployment.UNAUTHENTICATED_NODE_ID));
+                                || brokersOf(deployment, broker)
+                                        .contains(DropInDeployment.UNAUTHENTICATED_NODE_ID));
         return brokersOf(deployment, broker).contains(DropInDeployment.UNAUTHENTICATED_NODE_ID);
     }
 

@@ -21,7 +21,7 @@ record DropInNodeProcess(Process process, Path log) implements AutoCloseable {
     }
 
     /// @param settings environment variables, whose names are upper case, and lines of the settings
-    ///     file
+    ///   file
     static DropInNodeProcess start(Broker broker, Path home, Map<String, String> settings)
             throws IOException {
         Map<String, String> environment = new LinkedHashMap<>();

@@ -16,7 +16,8 @@ class AdminFaultInjectorTest {
         return new ArrayDeque<>(List.of(given));
     }
 
-    private static boolean addUntilConfirmed(ArrayDeque<String> responses) throws InterruptedException {
+    private static boolean addUntilConfirmed(ArrayDeque<String> responses)
+            throws InterruptedException {
         return AdminFaultInjector.addUntilConfirmed(
                 () -> responses.size() > 1 ? responses.removeFirst() : responses.getFirst(), 0);
     }
@@ -24,7 +25,9 @@ class AdminFaultInjectorTest {
     @Test
     void addsAVoterUntilTheLeaderConfirmsIt() throws InterruptedException {
         // A removal that was still in flight removes the voter again.
-        var responses = responses("TimeoutException", DUPLICATE_VOTER, DUPLICATE_VOTER, "", DUPLICATE_VOTER);
+        var responses =
+                responses(
+                        "TimeoutException", DUPLICATE_VOTER, DUPLICATE_VOTER, "", DUPLICATE_VOTER);
 
         assertThat(addUntilConfirmed(responses)).isTrue();
         assertThat(responses).containsExactly(DUPLICATE_VOTER);

@@ -79,7 +79,8 @@ class FaultScheduleTest {
             assertThat(episode.faults())
                     .allSatisfy(fault -> {
                         assertThat(fault.durationMs())
-                                .isBetween(fault.kind().durationMsMin(), fault.kind().durationMsMax());
+                                .isBetween(
+                                        fault.kind().durationMsMin(), fault.kind().durationMsMax());
                         assertThat(fault.startDelayMs()).isBetween(0L, 17_500L);
                     });
         }
@@ -106,7 +107,8 @@ class FaultScheduleTest {
         var schedule = FaultSchedule.of(5, kinds);
         long before =
                 IntStream.range(0, 100)
-                        .filter(_ -> schedule.next().faults().getFirst().kind().family() == Family.LINK)
+                        .filter(_ ->
+                                schedule.next().faults().getFirst().kind().family() == Family.LINK)
                         .count();
 
         assertThat(before).isBetween(30L, 70L);
@@ -124,7 +126,9 @@ class FaultScheduleTest {
     private static long durationMs(FaultEpisode episode) {
         return episode.faults().stream()
                 .mapToLong(fault ->
-                        fault.startDelayMs() + fault.durationMs() + STARTUP_MS * starts(fault.kind()))
+                        fault.startDelayMs()
+                                + fault.durationMs()
+                                + STARTUP_MS * starts(fault.kind()))
                 .max()
                 .orElse(0);
     }

@@ -175,7 +175,9 @@ class LogCorruptorTest {
 
         // when
         var description =
-                List.of(LogCorruptor.truncate(data, new Random(1)), LogCorruptor.flipBits(data, new Random(1)));
+                List.of(
+                        LogCorruptor.truncate(data, new Random(1)),
+                        LogCorruptor.flipBits(data, new Random(1)));
 
         // then
         assertThat(description).allMatch(line -> line.endsWith(" in 0 partitions"));

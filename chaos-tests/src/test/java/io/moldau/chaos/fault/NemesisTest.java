@@ -143,7 +143,9 @@ class NemesisTest {
         // given
         var episodeThread =
                 Thread.ofVirtual()
-                        .start(() -> runEpisode(fault(FaultKind.PAUSE, FaultTarget.MINORITY, AN_HOUR_MS)));
+                        .start(() ->
+                                runEpisode(
+                                        fault(FaultKind.PAUSE, FaultTarget.MINORITY, AN_HOUR_MS)));
         nodes.firstCall.await();
 
         // when
@@ -161,7 +163,9 @@ class NemesisTest {
     void skipsAFaultWhoseNodeIsReserved() throws InterruptedException {
         // given
         var episodeThread =
-                Thread.ofVirtual().start(() -> runEpisode(fault(FaultKind.PAUSE, FaultTarget.ALL, AN_HOUR_MS)));
+                Thread.ofVirtual()
+                        .start(() ->
+                                runEpisode(fault(FaultKind.PAUSE, FaultTarget.ALL, AN_HOUR_MS)));
         nodes.firstCall.await();
 
         // when
@@ -192,7 +196,10 @@ class NemesisTest {
 
     @Test
     void skipsUnsupportedFaultsOnAnExternalCluster() {
-        assertThat(runEpisode(fault(FaultKind.CUT, FaultTarget.ONE, 0), fault(FaultKind.DISK_LOSS, FaultTarget.ONE, 0)))
+        assertThat(
+                        runEpisode(
+                                fault(FaultKind.CUT, FaultTarget.ONE, 0),
+                                fault(FaultKind.DISK_LOSS, FaultTarget.ONE, 0)))
                 .isEmpty();
         assertThat(listener.events)
                 .containsExactlyInAnyOrder(

@@ -24,7 +24,9 @@ class FuzzIT {
                 Path.of(
                         System.getProperty(
                                 "moldau.fuzz.corpus",
-                                AcceptanceSupport.workDirectory().resolve("fuzz-corpus").toString()));
+                                AcceptanceSupport.workDirectory()
+                                        .resolve("fuzz-corpus")
+                                        .toString()));
 
         // when
         var run =

@@ -39,7 +39,9 @@ class FuzzerTest {
         @Override
         public String run(byte[] input) {
             int matched = 0;
-            while (matched < MAGIC.length && matched < input.length && input[matched] == MAGIC[matched]) {
+            while (matched < MAGIC.length
+                    && matched < input.length
+                    && input[matched] == MAGIC[matched]) {
                 matched++;
             }
             if (matched == MAGIC.length) {
@@ -55,7 +57,9 @@ class FuzzerTest {
     @Test
     void findsTheMagicPrefixIncrementallyAndSavesTheInput() {
         // when
-        var failure = new Fuzzer(new MagicPrefixTarget(), Corpus.open(directory), 7).run(NO_DEADLINE, 2_000_000);
+        var failure =
+                new Fuzzer(new MagicPrefixTarget(), Corpus.open(directory), 7)
+                        .run(NO_DEADLINE, 2_000_000);
 
         // then
         assertThat(failure).isPresent();
@@ -108,7 +112,10 @@ class FuzzerTest {
         try (var handshakes = HandshakeFuzzTarget.start(directory.resolve("doors"))) {
             // when
             var fuzzer =
-                    new Fuzzer(handshakes, Corpus.open(directory.resolve("corpus")), System.nanoTime());
+                    new Fuzzer(
+                            handshakes,
+                            Corpus.open(directory.resolve("corpus")),
+                            System.nanoTime());
             var failure = fuzzer.run(NO_DEADLINE, Long.getLong("fuzz.inputs", 200));
 
             // then

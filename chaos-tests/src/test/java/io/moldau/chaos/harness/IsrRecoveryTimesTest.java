@@ -17,7 +17,8 @@ class IsrRecoveryTimesTest {
         assertThat(recoveries.percentileSeconds(0.99)).isEqualTo(99);
         assertThat(recoveries)
                 .hasToString(
-                        "all replicas in sync again after p50 50.0 s, p99 99.0 s, at most 100.0 s (100 times)");
+                        "all replicas in sync again after p50 50.0 s, p99 99.0 s, at most 100.0 s"
+                                + " (100 times)");
     }
 
     @Test

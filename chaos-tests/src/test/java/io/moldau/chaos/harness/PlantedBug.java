@@ -24,7 +24,7 @@ import javax.tools.ToolProvider;
 /// @param faults the faults that expose the bug
 /// @param expectedAnomalies the expected anomalies, of which at least one must be reported
 /// @param settings the broker settings, as `KEY=VALUE`, that are needed to expose the bug within a
-///     minute
+///   minute
 record PlantedBug(
         String label,
         String source,
@@ -41,7 +41,8 @@ record PlantedBug(
                     new PlantedBug(
                             "acknowledges before replication",
                             PARTITION + "Appends.java",
-                            "if (endOffset <= (all ? replica.highWatermark() : keeper.promisedEnd())) {",
+                            "if (endOffset <= (all ? replica.highWatermark() :"
+                                    + " keeper.promisedEnd())) {",
                             "if (endOffset <= keeper.promisedEnd()) {",
                             List.of("isolate", "kill"),
                             List.of("lost-write"),
@@ -71,15 +72,18 @@ record PlantedBug(
                     new PlantedBug(
                             "lets consumers read beyond the high watermark",
                             PARTITION + "Partition.java",
-                            "log(), highWatermark(), leadership(), !replica.leads(), replica::mayReadAt);",
-                            "log(), log().logEndOffset(), leadership(), !replica.leads(), replica::mayReadAt);",
+                            "log(), highWatermark(), leadership(), !replica.leads(),"
+                                    + " replica::mayReadAt);",
+                            "log(), log().logEndOffset(), leadership(), !replica.leads(),"
+                                    + " replica::mayReadAt);",
                             List.of("isolate", "pause"),
                             List.of("inconsistent-offsets", "aborted-read", "unseen"),
                             List.of()),
                     new PlantedBug(
                             "does not truncate the divergent log of a former leader",
                             REPLICATION + "LeaderReplica.java",
-                            "return here.epoch() < lastFetchedEpoch || here.endOffset() < fetchOffset ? here : null;",
+                            "return here.epoch() < lastFetchedEpoch || here.endOffset() <"
+                                    + " fetchOffset ? here : null;",
                             "return null;",
                             List.of("isolate", "cut", "elect"),
                             List.of("inconsistent-offsets", "lost-write"),
@@ -129,7 +133,8 @@ record PlantedBug(
 
     private Path changedSource(Path directory) throws IOException {
         var file = AcceptanceSupport.checkout().resolve(source);
-        var changed = Files.createDirectories(directory.resolve("source")).resolve(file.getFileName());
+        var changed =
+                Files.createDirectories(directory.resolve("source")).resolve(file.getFileName());
         return Files.writeString(changed, changedText(AcceptanceSupport.checkout()));
     }
 

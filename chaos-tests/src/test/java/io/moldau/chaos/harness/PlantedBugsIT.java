@@ -41,7 +41,8 @@ class PlantedBugsIT {
     @MethodSource("bugs")
     void isDetectedAsTheExpectedAnomaly(PlantedBug bug) throws Exception {
         // given
-        var directory = AcceptanceSupport.workDirectory().resolve("planted-" + PlantedBug.ALL.indexOf(bug));
+        var directory =
+                AcceptanceSupport.workDirectory().resolve("planted-" + PlantedBug.ALL.indexOf(bug));
         ManagedCluster.delete(directory);
         Files.createDirectories(directory);
         var config = config(bug, directory);
@@ -53,7 +54,8 @@ class PlantedBugsIT {
         assertThat(counts).containsAnyElementsOf(bug.expectedAnomalies());
     }
 
-    private static List<String> runUntilFound(PlantedBug bug, ChaosRunConfig config) throws Exception {
+    private static List<String> runUntilFound(PlantedBug bug, ChaosRunConfig config)
+            throws Exception {
         var out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
         List<String> found = List.of();
         for (int attempt = 1; attempt <= TRIES; attempt++) {

@@ -22,14 +22,16 @@ final class PlantedTransactionBugs {
                     bug(
                             "lets pending offsets overwrite later commits and deletions",
                             METADATA + "PendingOffsets.java",
-                            "return image.featureLevel() >= ClusterImage.ORDERED_TRANSACTIONS_LEVEL;",
+                            "return image.featureLevel() >="
+                                    + " ClusterImage.ORDERED_TRANSACTIONS_LEVEL;",
                             "return image.featureLevel() < 0;",
                             "but the last writes are"),
                     bug(
                             "does not look for transactions that only a leader's log has",
                             TXN + "LogReconciler.java",
                             "if (partition.hasOpenTransaction(transaction.producer())) {",
-                            "if (partition.hasOpenTransaction(transaction.producer()) && id == null) {",
+                            "if (partition.hasOpenTransaction(transaction.producer()) && id =="
+                                    + " null) {",
                             "is still open after"),
                     bug(
                             "checks timeouts every ten seconds",

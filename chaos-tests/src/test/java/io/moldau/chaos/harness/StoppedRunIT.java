@@ -26,7 +26,9 @@ class StoppedRunIT {
         // given
         var out = AcceptanceSupport.workDirectory().resolve("stopped-run");
         ManagedCluster.delete(out);
-        var stdout = Files.createDirectories(AcceptanceSupport.workDirectory()).resolve("stopped-run.json");
+        var stdout =
+                Files.createDirectories(AcceptanceSupport.workDirectory())
+                        .resolve("stopped-run.json");
         var run = start(out, stdout);
         await().atMost(TIMEOUT)
                 .until(() -> sizeOf(out.resolve("history.edn")) > HISTORY_BYTES || !run.isAlive());

@@ -73,7 +73,8 @@ class HistoryPropertyTest {
         var records = Combinators.combine(NUMBERS, Arbitraries.longs()).as(PolledRecord::new);
         var batches = Combinators.combine(KEYS, records.list().ofMaxSize(3)).as(Batch::new);
         Arbitrary<MicroOp> send = Combinators.combine(KEYS, Arbitraries.longs()).as(Send::new);
-        Arbitrary<MicroOp> sent = Combinators.combine(KEYS, Arbitraries.longs(), NUMBERS).as(Sent::new);
+        Arbitrary<MicroOp> sent =
+                Combinators.combine(KEYS, Arbitraries.longs(), NUMBERS).as(Sent::new);
         Arbitrary<MicroOp> polled = batches.list().ofMaxSize(3).map(Polled::new);
         return Arbitraries.oneOf(List.of(send, sent, Arbitraries.just(new Poll()), polled));
     }

@@ -29,7 +29,12 @@ class HistoryTest {
         try (var history = HistoryWriter.open(file, () -> nanos.addAndGet(1_000_000))) {
             int process = history.newProcess();
             history.invoke(process, "send", OperationValue.of(new Send(1, 7)));
-            history.complete(process, Stage.OK, "send", OperationValue.of(new Sent(1, 7, 0)), OperationAnnotations.NONE);
+            history.complete(
+                    process,
+                    Stage.OK,
+                    "send",
+                    OperationValue.of(new Sent(1, 7, 0)),
+                    OperationAnnotations.NONE);
         }
 
         // then
@@ -78,8 +83,9 @@ class HistoryTest {
         // when
         var op =
                 HistoryReader.parse(
-                        "#jepsen.history.Op{:type :ok, :f :send, :error nil, :value [[:send 3 [nil 7]] [:poll nil]],"
-                                + " :time 5N, :process 12, :node \"n1\", :poll-ms 1000, :deps #{1 2}, :index 4}");
+                        "#jepsen.history.Op{:type :ok, :f :send, :error nil, :value [[:send 3 [nil"
+                                + " 7]] [:poll nil]], :time 5N, :process 12, :node \"n1\", :poll-ms"
+                                + " 1000, :deps #{1 2}, :index 4}");
 
         // then
         assertThat(op.index()).isEqualTo(4);

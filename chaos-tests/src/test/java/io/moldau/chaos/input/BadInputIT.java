@@ -50,15 +50,14 @@ class BadInputIT {
             TopicFixtures.create(broker.bootstrap(), TOPIC, 1);
             produce(broker, "before");
             var input = new BadInput(new Random(SEED), TOPIC);
-            send(
-                    broker,
-                    input,
-                    INPUTS / 10); // Warm-up: class loading and pools are not growth.
+            send(broker, input, INPUTS / 10); // Warm-up: class loading and pools are not growth.
             var before = broker.stats();
             send(broker, input, INPUTS);
             openIdleConnections(broker);
             var after = broker.stats();
-            System.out.printf("before: %s%nafter:  %s%nclosed by the broker: %s%n", before, after, closedByBroker);
+            System.out.printf(
+                    "before: %s%nafter:  %s%nclosed by the broker: %s%n",
+                    before, after, closedByBroker);
 
             assertThat(broker.isAlive()).isTrue();
             assertThat(after.residentBytes() - before.residentBytes())

@@ -26,7 +26,8 @@ class AssembledClassesIT {
         var classLoadLog = directory.resolve("loaded");
         var launch =
                 AcceptanceSupport.launch("assembled")
-                        .withEnvironment(Map.of("MOLDAU_JVM_OPTS", "-Xlog:class+load:" + classLoadLog));
+                        .withEnvironment(
+                                Map.of("MOLDAU_JVM_OPTS", "-Xlog:class+load:" + classLoadLog));
 
         // when
         try (var broker = BrokerProcess.start(launch)) {

@@ -42,7 +42,12 @@ class StartIT {
     @Test
     void rejectsAnAddressInUse() throws Exception {
         try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            var run = start("--listen", "127.0.0.1:" + taken.getLocalPort(), "--data", dataDirectory());
+            var run =
+                    start(
+                            "--listen",
+                            "127.0.0.1:" + taken.getLocalPort(),
+                            "--data",
+                            dataDirectory());
 
             assertThat(run.status()).isEqualTo(ADDRESS_IN_USE);
             assertThat(run.message()).contains("127.0.0.1:" + taken.getLocalPort());
@@ -104,7 +109,9 @@ class StartIT {
     private Run start(String... arguments) throws IOException, InterruptedException {
         var command =
                 new ArrayList<>(
-                        List.of(AcceptanceSupport.launch("refused").executable().toString(), "start"));
+                        List.of(
+                                AcceptanceSupport.launch("refused").executable().toString(),
+                                "start"));
         command.addAll(List.of(arguments));
         var output = directory.resolve("output.txt").toFile();
         var process =

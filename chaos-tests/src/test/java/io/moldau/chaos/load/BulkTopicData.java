@@ -88,7 +88,8 @@ public final class BulkTopicData {
                             .toList();
             consumer.assign(topicPartitions);
             var endOffsets = consumer.endOffsets(topicPartitions);
-            while (topicPartitions.stream().anyMatch(tp -> consumer.position(tp) < endOffsets.get(tp))) {
+            while (topicPartitions.stream()
+                    .anyMatch(tp -> consumer.position(tp) < endOffsets.get(tp))) {
                 for (var record : consumer.poll(POLL)) {
                     accumulate(record.partition(), record.value(), recordCounts, checksums);
                 }

@@ -13,7 +13,8 @@ public final class CommittedOffsetReader {
 
     /// Fetches the offsets from the group's coordinator. A partition without a committed offset is
     /// reported as -1.
-    public static List<DeliveryEvent> fetch(Admin admin, String group, String topic, int partitionCount) {
+    public static List<DeliveryEvent> fetch(
+            Admin admin, String group, String topic, int partitionCount) {
         try {
             var positions =
                     admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get();

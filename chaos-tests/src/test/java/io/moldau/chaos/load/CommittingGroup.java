@@ -30,8 +30,7 @@ public final class CommittingGroup implements AutoCloseable {
         settings.put("bootstrap.servers", bootstrap);
         settings.put("group.id", group);
         settings.put(
-                "group.instance.id",
-                group + "-member"); // Rejoins without delay after a crash.
+                "group.instance.id", group + "-member"); // Rejoins without delay after a crash.
         settings.put("auto.offset.reset", "earliest");
         settings.put("enable.auto.commit", "false");
         settings.put("reconnect.backoff.max.ms", "100");

@@ -59,7 +59,9 @@ public final class DeliveryChecker {
                     sends.put(new RecordId(send.partition(), send.producer(), send.value()), send);
             case Found record -> onFound(record);
             case Committed commit ->
-                    acknowledgedCommits.put(new ClientPartition(commit.group(), commit.partition()), commit.offset());
+                    acknowledgedCommits.put(
+                            new ClientPartition(commit.group(), commit.partition()),
+                            commit.offset());
             case Resumed resumed -> onResumed(resumed);
         }
     }
@@ -83,9 +85,12 @@ public final class DeliveryChecker {
     }
 
     private void onResumed(Resumed resumed) {
-        Long acknowledgedOffset = acknowledgedCommits.get(new ClientPartition(resumed.group(), resumed.partition()));
+        Long acknowledgedOffset =
+                acknowledgedCommits.get(new ClientPartition(resumed.group(), resumed.partition()));
         if (acknowledgedOffset != null && resumed.offset() < acknowledgedOffset) {
-            report(Kind.COMMIT_WENT_BACK, "%s, acknowledged commit was %s".formatted(resumed, acknowledgedOffset));
+            report(
+                    Kind.COMMIT_WENT_BACK,
+                    "%s, acknowledged commit was %s".formatted(resumed, acknowledgedOffset));
         }
     }
 

@@ -17,7 +17,8 @@ public sealed interface DeliveryEvent {
     record Rejected(String producer, String partition, long value) implements DeliveryEvent {}
 
     /// A record that was read back after the run. These events are in read order.
-    record Found(String partition, String producer, long value, long offset) implements DeliveryEvent {}
+    record Found(String partition, String producer, long value, long offset)
+            implements DeliveryEvent {}
 
     /// The broker acknowledged this offset commit.
     record Committed(String group, String partition, long offset) implements DeliveryEvent {}

@@ -73,7 +73,8 @@ public final class GroupChecker {
                     ownerships.keySet().retainAll(assigned.partitions());
                     assigned.partitions()
                             .forEach(p ->
-                                    ownerships.computeIfAbsent(p, _ -> new Ownership(assigned.timeMs())));
+                                    ownerships.computeIfAbsent(
+                                            p, _ -> new Ownership(assigned.timeMs())));
                 }
                 case Revoked revoked -> ownerships.keySet().removeAll(revoked.partitions());
                 case Received record -> onReceived(record, ownerships.get(record.partition()));
@@ -92,9 +93,11 @@ public final class GroupChecker {
         if (ownership.lastOffset >= record.offset()) {
             anomalies.add(
                     new Anomaly(
-                            Kind.NONMONOTONIC_POLL, record + " after offset " + ownership.lastOffset));
+                            Kind.NONMONOTONIC_POLL,
+                            record + " after offset " + ownership.lastOffset));
         } else if (ownership.lastOffset >= 0 && ownership.lastOffset + 1 < record.offset()) {
-            anomalies.add(new Anomaly(Kind.POLL_SKIP, record + " after offset " + ownership.lastOffset));
+            anomalies.add(
+                    new Anomaly(Kind.POLL_SKIP, record + " after offset " + ownership.lastOffset));
         } else if (ownership.lastOffset < 0) {
             checkFirstOffset(record, ownership);
         }

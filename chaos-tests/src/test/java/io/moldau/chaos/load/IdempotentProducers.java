@@ -51,8 +51,9 @@ public final class IdempotentProducers implements AutoCloseable {
     }
 
     /// @param overrides additional producer settings; `client.id` is used as the prefix of the
-    ///     producers' names
-    public IdempotentProducers(String bootstrap, String topic, int partitions, Map<String, Object> overrides) {
+    ///   producers' names
+    public IdempotentProducers(
+            String bootstrap, String topic, int partitions, Map<String, Object> overrides) {
         this.bootstrap = bootstrap;
         this.topic = topic;
         this.overrides = overrides;
@@ -94,8 +95,7 @@ public final class IdempotentProducers implements AutoCloseable {
                 }
             }
         } catch (RuntimeException e) {
-            failures.add(
-                    name + ": " + e); // A producer that stops would hide later failures.
+            failures.add(name + ": " + e); // A producer that stops would hide later failures.
         }
     }
 

@@ -33,7 +33,9 @@ public final class MigrationGroupMember implements AutoCloseable {
         private void onAssigned(String partition, String member) {
             var other = owners.put(partition, member);
             if (other != null && !other.equals(member)) {
-                violations.add("%s was assigned %s while %s still owned it".formatted(member, partition, other));
+                violations.add(
+                        "%s was assigned %s while %s still owned it"
+                                .formatted(member, partition, other));
             }
         }
 
@@ -101,7 +103,8 @@ public final class MigrationGroupMember implements AutoCloseable {
         var positions = new HashMap<TopicPartition, OffsetAndMetadata>();
         for (var record : consumer.poll(POLL)) {
             var partition = new TopicPartition(record.topic(), record.partition());
-            recordEvent(new MemberEvent.Received(name, now(), partition.toString(), record.offset()));
+            recordEvent(
+                    new MemberEvent.Received(name, now(), partition.toString(), record.offset()));
             positions.put(partition, new OffsetAndMetadata(record.offset() + 1));
         }
         if (positions.isEmpty()) {

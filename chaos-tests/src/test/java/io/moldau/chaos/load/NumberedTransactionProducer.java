@@ -112,7 +112,8 @@ public final class NumberedTransactionProducer implements AutoCloseable {
             while (assigned.stream().anyMatch(tp -> consumer.position(tp) < endOffsets.get(tp))) {
                 consumer.poll(POLL)
                         .forEach(record ->
-                                numbersByPartition.computeIfAbsent(record.partition(), _ -> new ArrayList<>())
+                                numbersByPartition
+                                        .computeIfAbsent(record.partition(), _ -> new ArrayList<>())
                                         .add(record.value()));
             }
         }

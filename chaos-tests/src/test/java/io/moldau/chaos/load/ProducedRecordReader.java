@@ -18,8 +18,8 @@ public final class ProducedRecordReader {
 
     private ProducedRecordReader() {}
 
-    /// Reads all partitions of a topic that [IdempotentProducers] wrote, from the beginning to the end
-    /// offset.
+    /// Reads all partitions of a topic that [IdempotentProducers] wrote, from the beginning to the
+    /// end offset.
     public static List<DeliveryEvent> readBack(String bootstrap, String topic, int partitionCount) {
         return readBack(bootstrap, topic, partitionCount, Map.of());
     }

@@ -38,7 +38,11 @@ public final class StableGroup implements AutoCloseable {
 
     /// @param overrides additional consumer settings
     public StableGroup(
-            String bootstrap, String group, String topic, int members, Map<String, Object> overrides) {
+            String bootstrap,
+            String group,
+            String topic,
+            int members,
+            Map<String, Object> overrides) {
         this.overrides = overrides;
         this.bootstrap = bootstrap;
         this.group = group;

@@ -10,11 +10,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class FreePortsTest {
-    private static final Path EPHEMERAL_RANGE_FILE = Path.of("/proc/sys/net/ipv4/ip_local_port_range");
+    private static final Path EPHEMERAL_RANGE_FILE =
+            Path.of("/proc/sys/net/ipv4/ip_local_port_range");
 
     @Test
     void portsAreBelowTheEphemeralRange() throws IOException {
-        assumeTrue(Files.exists(EPHEMERAL_RANGE_FILE), "the ephemeral port range is only available on Linux");
+        assumeTrue(
+                Files.exists(EPHEMERAL_RANGE_FILE),
+                "the ephemeral port range is only available on Linux");
         var range = Files.readAllLines(EPHEMERAL_RANGE_FILE).getFirst().split("\\s+", -1);
         int firstEphemeral = Integer.parseInt(range[0]);
 

@@ -21,7 +21,13 @@ class ProxyNetworkTest {
     private static final int LONG_MS = 5_000;
 
     private final Map<Integer, EchoServer> nodes =
-            Map.of(1, EchoServer.onFreePort(), 2, EchoServer.onFreePort(), 3, EchoServer.onFreePort());
+            Map.of(
+                    1,
+                    EchoServer.onFreePort(),
+                    2,
+                    EchoServer.onFreePort(),
+                    3,
+                    EchoServer.onFreePort());
     private ProxyNetwork network;
 
     @BeforeEach
@@ -121,7 +127,8 @@ class ProxyNetworkTest {
 
             // then
             assertThat(resetCount).isEqualTo(2);
-            assertThatThrownBy(() -> outgoing.getInputStream().read()).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> outgoing.getInputStream().read())
+                    .isInstanceOf(IOException.class);
             assertThatThrownBy(() -> incoming.getInputStream().read())
                     .isInstanceOf(IOException.class);
             assertThat(echoes(unrelated)).isTrue();

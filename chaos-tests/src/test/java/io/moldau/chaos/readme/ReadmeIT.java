@@ -102,7 +102,8 @@ class ReadmeIT {
         return Files.readString(directory.resolve("output.txt"));
     }
 
-    private Process shell(String commands, String output, Path workingDirectory) throws IOException {
+    private Process shell(String commands, String output, Path workingDirectory)
+            throws IOException {
         var builder = new ProcessBuilder("sh", "-c", commands).directory(workingDirectory.toFile());
         builder.environment().put("MOLDAU_NO_BUILD", "1");
         builder.environment().put("MOLDAU_BOOTSTRAP", "127.0.0.1:" + port);

@@ -48,7 +48,9 @@ public final class ReleasedVersion {
 
     /// @param name the prefix of the test's working directory
     public static ReleasedVersion install(String name, Release release) throws IOException {
-        var directory = Files.createDirectories(AcceptanceSupport.workDirectory().resolve(name + "-versions"));
+        var directory =
+                Files.createDirectories(
+                        AcceptanceSupport.workDirectory().resolve(name + "-versions"));
         var classes = directory.resolve(CLASSES);
         try (var packed = ReleasedVersion.class.getResourceAsStream(release.resource());
                 var jar =

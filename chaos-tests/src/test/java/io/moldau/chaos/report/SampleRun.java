@@ -46,14 +46,23 @@ final class SampleRun {
     private SampleRun() {
         for (int i = 0; i < 60; i++) {
             long startNanos = (8 + i * 9L) * SECOND + random.nextInt(1_000_000_000);
-            long durationNanos = random.nextInt(5) == 0 ? 0 : (long) (random.nextDouble() * 14 * SECOND);
+            long durationNanos =
+                    random.nextInt(5) == 0 ? 0 : (long) (random.nextDouble() * 14 * SECOND);
             var kind = KINDS.get(random.nextInt(KINDS.size()));
             int node = 1 + random.nextInt(3);
-            faults.add(new FaultSpan(kind, "node " + node, startNanos, startNanos + durationNanos, "as planned"));
+            faults.add(
+                    new FaultSpan(
+                            kind,
+                            "node " + node,
+                            startNanos,
+                            startNanos + durationNanos,
+                            "as planned"));
             long nanos = (long) (Math.pow(random.nextDouble(), 3) * 9 * SECOND) + SECOND / 20;
             recoveries.add(new Recovery(i, i == 59 ? Recovery.NEVER : nanos));
             if (nanos > SECOND / 2) {
-                unavailableIntervals.add(new UnavailableInterval(random.nextInt(PARTITIONS), startNanos, startNanos + nanos));
+                unavailableIntervals.add(
+                        new UnavailableInterval(
+                                random.nextInt(PARTITIONS), startNanos, startNanos + nanos));
             }
         }
         unavailableIntervals.sort((one, other) -> Long.compare(other.nanos(), one.nanos()));
@@ -66,7 +75,8 @@ final class SampleRun {
     private boolean isDegraded(int second) {
         return unavailableIntervals.stream()
                 .anyMatch(interval ->
-                        interval.fromNanos() <= second * SECOND && second * SECOND <= interval.toNanos());
+                        interval.fromNanos() <= second * SECOND
+                                && second * SECOND <= interval.toNanos());
     }
 
     private LoadSample loadOf(int second) {
@@ -110,7 +120,14 @@ final class SampleRun {
         operations.put("create-topic", Map.of("ok", 301L, "fail", 207L, "info", 9L));
         var checkResult =
                 new HistoryCheckResult(
-                        anomalies, counts, operations, 583_020, 583_155, 0, unavailableIntervals, recoveries);
+                        anomalies,
+                        counts,
+                        operations,
+                        583_020,
+                        583_155,
+                        0,
+                        unavailableIntervals,
+                        recoveries);
         var info =
                 new RunReport.RunInfo(
                         "Moldau 0.1.0",
@@ -147,8 +164,15 @@ final class SampleRun {
                         "moldau chaos run --seed 1",
                         List.of(),
                         List.of());
-        var checkResult = new HistoryCheckResult(List.of(), Map.of(), Map.of(), 0, 0, 0, List.of(), List.of());
+        var checkResult =
+                new HistoryCheckResult(
+                        List.of(), Map.of(), Map.of(), 0, 0, 0, List.of(), List.of());
         return new RunReport(
-                info, List.of(), List.of(), List.of(), checkResult, List.of("no fault was injected"));
+                info,
+                List.of(),
+                List.of(),
+                List.of(),
+                checkResult,
+                List.of("no fault was injected"));
     }
 }

@@ -53,7 +53,11 @@ public final class AcceptanceSupport {
     public static ClusterProcess cluster(String name, int size, String... overrides) {
         requireOwnBrokers();
         return ClusterProcess.of(
-                executable(), cleanDirectory(workDirectory().resolve(name)), size, AcceptanceSupport::freePort, overrides);
+                executable(),
+                cleanDirectory(workDirectory().resolve(name)),
+                size,
+                AcceptanceSupport::freePort,
+                overrides);
     }
 
     public static Launch launch(String name) {
@@ -115,7 +119,8 @@ public final class AcceptanceSupport {
                 .findFirst()
                 .orElseThrow(() ->
                         new IllegalStateException(
-                                "the test clients are missing: run mvn -f chaos-tests/clients package"));
+                                "the test clients are missing: run mvn -f chaos-tests/clients"
+                                        + " package"));
     }
 
     public static Path checkout() {
@@ -155,7 +160,8 @@ public final class AcceptanceSupport {
     /// of one client.
     public static String classPath(Class<?> program, Path jars) {
         try {
-            var testClasses = Path.of(program.getProtectionDomain().getCodeSource().getLocation().toURI());
+            var testClasses =
+                    Path.of(program.getProtectionDomain().getCodeSource().getLocation().toURI());
             return testClasses + ":" + jars + "/*";
         } catch (URISyntaxException e) {
             throw new IllegalStateException(e);

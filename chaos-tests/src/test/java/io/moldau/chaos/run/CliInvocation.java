@@ -23,7 +23,8 @@ public record CliInvocation(int exitStatus, String output) {
         var line = new ArrayList<>(List.of(AcceptanceSupport.executable().toString()));
         line.addAll(List.of(arguments));
         try {
-            var directory = Files.createDirectories(AcceptanceSupport.workDirectory().resolve("commands"));
+            var directory =
+                    Files.createDirectories(AcceptanceSupport.workDirectory().resolve("commands"));
             var output = Files.createTempFile(directory, "moldau", ".out");
             var builder = new ProcessBuilder(line).redirectErrorStream(true);
             builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
@@ -31,8 +32,7 @@ public record CliInvocation(int exitStatus, String output) {
             if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 process.descendants().forEach(ProcessHandle::destroyForcibly);
                 process.destroyForcibly();
-                throw new IllegalStateException(
-                        line + " timed out: " + Files.readString(output));
+                throw new IllegalStateException(line + " timed out: " + Files.readString(output));
             }
             return new CliInvocation(process.exitValue(), Files.readString(output));
         } catch (IOException e) {

@@ -49,7 +49,10 @@ class ManyPartitionsIT {
                         .ignoreExceptions()
                         .until(() -> allHaveEndOffset(admin, PARTITIONS, 1));
             }
-            printStats("restarted (first response in %s ms), all leaders elected".formatted(servedMs), startNanos, broker);
+            printStats(
+                    "restarted (first response in %s ms), all leaders elected".formatted(servedMs),
+                    startNanos,
+                    broker);
             assertThat(read(broker, PARTITIONS)).hasSize(PARTITIONS);
             printStats("read one record per partition", startNanos, broker);
         }
@@ -66,11 +69,13 @@ class ManyPartitionsIT {
                                 "limited");
         try (var broker = BrokerProcess.start(launch)) {
             fill(broker, PARTITIONS_UNDER_FILE_LIMIT);
-            assertThat(read(broker, PARTITIONS_UNDER_FILE_LIMIT)).hasSize(PARTITIONS_UNDER_FILE_LIMIT);
+            assertThat(read(broker, PARTITIONS_UNDER_FILE_LIMIT))
+                    .hasSize(PARTITIONS_UNDER_FILE_LIMIT);
             assertThat(broker.stats().openFiles()).isLessThanOrEqualTo(FILE_LIMIT);
             broker.kill();
             broker.start();
-            assertThat(read(broker, PARTITIONS_UNDER_FILE_LIMIT)).hasSize(PARTITIONS_UNDER_FILE_LIMIT);
+            assertThat(read(broker, PARTITIONS_UNDER_FILE_LIMIT))
+                    .hasSize(PARTITIONS_UNDER_FILE_LIMIT);
             printStats("read again after kill -9", 0, broker);
         }
     }
@@ -80,7 +85,10 @@ class ManyPartitionsIT {
         long startNanos = System.nanoTime();
         try (var admin = admin(broker)) {
             for (int topic = 0; topic < partitions / PARTITIONS_PER_TOPIC; topic++) {
-                admin.createTopics(List.of(new NewTopic(topicName(topic), PARTITIONS_PER_TOPIC, (short) 1)))
+                admin.createTopics(
+                                List.of(
+                                        new NewTopic(
+                                                topicName(topic), PARTITIONS_PER_TOPIC, (short) 1)))
                         .all()
                         .get();
             }
@@ -144,7 +152,9 @@ class ManyPartitionsIT {
     private static List<TopicPartition> topicPartitions(int partitions) {
         var all = new ArrayList<TopicPartition>(partitions);
         for (int i = 0; i < partitions; i++) {
-            all.add(new TopicPartition(topicName(i / PARTITIONS_PER_TOPIC), i % PARTITIONS_PER_TOPIC));
+            all.add(
+                    new TopicPartition(
+                            topicName(i / PARTITIONS_PER_TOPIC), i % PARTITIONS_PER_TOPIC));
         }
         return all;
     }

@@ -105,7 +105,8 @@ enum ClassicGroupMutant implements MutationHooks {
         }
     }
 
-    private static final class LocalCommitsOnlyStore extends DelegatingStore implements CommittedOffsets {
+    private static final class LocalCommitsOnlyStore extends DelegatingStore
+            implements CommittedOffsets {
         private final Set<String> localCommits = new HashSet<>();
 
         LocalCommitsOnlyStore(MetadataStore store) {
@@ -130,7 +131,9 @@ enum ClassicGroupMutant implements MutationHooks {
         @Override
         public OffsetAndMetadata get(String group, String topic, int partition) {
             var committed = store.offsets().get(group, topic, partition);
-            return committed == null || !localCommits.contains(committed.metadata()) ? null : committed;
+            return committed == null || !localCommits.contains(committed.metadata())
+                    ? null
+                    : committed;
         }
 
         @Override

@@ -68,7 +68,9 @@ enum ConsumerGroupMutant implements MutationHooks {
 
     private final StoreWrapper wrapper;
 
-    ConsumerGroupMutant(StoreWrapper wrapper) { this.wrapper = wrapper; }
+    ConsumerGroupMutant(StoreWrapper wrapper) {
+        this.wrapper = wrapper;
+    }
 
     @Override
     public MetadataStore groupStore(MetadataStore store) {

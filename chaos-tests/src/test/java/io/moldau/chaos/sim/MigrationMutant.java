@@ -50,7 +50,8 @@ enum MigrationMutant implements MutationHooks {
     private static Protocol withoutOwnedPartitions(Protocol protocol) {
         var buffer = protocol.metadata().asReadOnlyByteBuffer();
         short version = buffer.getShort();
-        var subscription = new ConsumerProtocolSubscription(new ByteBufferAccessor(buffer), version);
+        var subscription =
+                new ConsumerProtocolSubscription(new ByteBufferAccessor(buffer), version);
         subscription.ownedPartitions().clear();
         var bytes = MessageUtil.toVersionPrefixedByteBuffer(version, subscription);
         return new Protocol(protocol.name(), ByteString.copyFrom(bytes));
@@ -78,7 +79,8 @@ enum MigrationMutant implements MutationHooks {
 
         private static List<Member> withoutClassicAssignments(List<Member> members) {
             return members.stream()
-                    .map(member -> member.classic() == null ? member : withoutOwnedPartitions(member))
+                    .map(member ->
+                            member.classic() == null ? member : withoutOwnedPartitions(member))
                     .toList();
         }
 

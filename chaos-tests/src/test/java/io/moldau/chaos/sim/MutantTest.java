@@ -46,7 +46,7 @@ class MutantTest {
     }
 
     /// @param canExpose selects the scenarios that can expose the bug; other seeds are skipped, but
-    ///     count toward the budget
+    ///   count toward the budget
     private static void assertDetected(MutationHooks mutant, Predicate<Scenario> canExpose) {
         for (int seed = 1; seed <= SEED_BUDGET; seed++) {
             var scenario = Scenario.of(seed, EnumSet.noneOf(SimFault.class));

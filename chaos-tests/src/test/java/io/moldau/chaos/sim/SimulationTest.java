@@ -35,7 +35,8 @@ class SimulationTest {
         assertThat(failure.map(result -> result.failure() + "\n" + result.scenario())).isEmpty();
         assertThat(runner.acknowledgedRecords()).isGreaterThan(runner.seeds() * 10);
         assertThat(runner.leaderEpochs()).isGreaterThan(runner.seeds() * 2);
-        assertThat(runner.acknowledgedCommits()).isGreaterThan(runner.seedsWith(OptionalWorkload.GROUPS) * 5);
+        assertThat(runner.acknowledgedCommits())
+                .isGreaterThan(runner.seedsWith(OptionalWorkload.GROUPS) * 5);
         assertThat(runner.takeovers()).isGreaterThan(runner.seedsWith(OptionalWorkload.GROUPS));
     }
 
@@ -48,7 +49,10 @@ class SimulationTest {
             })
     void passesRegressionSeeds(long seed) {
         var result =
-                Simulation.run(Scenario.of(seed, EnumSet.noneOf(SimFault.class)), MutationHooks.PRODUCTION, false);
+                Simulation.run(
+                        Scenario.of(seed, EnumSet.noneOf(SimFault.class)),
+                        MutationHooks.PRODUCTION,
+                        false);
 
         assertThat(result.failure()).isNull();
     }
@@ -92,7 +96,8 @@ class SimulationTest {
                 };
 
         // when
-        var result = Simulation.run(Scenario.of(1, EnumSet.noneOf(SimFault.class)), faultyHooks, false);
+        var result =
+                Simulation.run(Scenario.of(1, EnumSet.noneOf(SimFault.class)), faultyHooks, false);
 
         // then
         assertThat(result.failure()).contains("InvariantError: term fell to 3 at ");
@@ -115,7 +120,8 @@ class SimulationTest {
 
         assertThat(shrunk.failed()).isTrue();
         assertThat(failure.scenario().faults()).containsAll(shrunk.scenario().faults());
-        assertThat(shrunk.scenario().faults().size()).isLessThan(failure.scenario().faults().size());
+        assertThat(shrunk.scenario().faults().size())
+                .isLessThan(failure.scenario().faults().size());
     }
 
     @Test

@@ -94,10 +94,12 @@ public enum TransactionMutant implements MutationHooks {
         };
     }
 
-    private static CompletableFuture<Outcome> acknowledgeCommitEarly(MetadataStore store, MetadataCommand command) {
+    private static CompletableFuture<Outcome> acknowledgeCommitEarly(
+            MetadataStore store, MetadataCommand command) {
         var future = store.submit(command);
         return command instanceof EndTransaction end && end.isCommit()
-                ? CompletableFuture.completedFuture(new Outcome.ProducerEpochAssigned(bumpEpoch(end.producer())))
+                ? CompletableFuture.completedFuture(
+                        new Outcome.ProducerEpochAssigned(bumpEpoch(end.producer())))
                 : future;
     }
 
@@ -130,7 +132,8 @@ public enum TransactionMutant implements MutationHooks {
                         : command);
     }
 
-    private static CompletableFuture<Outcome> inheritOpenTransaction(MetadataStore store, MetadataCommand command) {
+    private static CompletableFuture<Outcome> inheritOpenTransaction(
+            MetadataStore store, MetadataCommand command) {
         if (command instanceof InitProducerId begin) {
             var transaction = store.image().transactions().get(begin.transactionalId());
             if (transaction != null && transaction.open() != null) {
@@ -186,7 +189,8 @@ public enum TransactionMutant implements MutationHooks {
                 var markers = new ArrayList<TxnMarker>();
                 transaction.open().partitions().stream()
                         .filter(isSkipped)
-                        .forEach(partition -> markers.add(new TxnMarker(end.producer(), partition)));
+                        .forEach(
+                                partition -> markers.add(new TxnMarker(end.producer(), partition)));
                 var _ = store.submit(new ConfirmTxnMarkers(markers));
             }
         }

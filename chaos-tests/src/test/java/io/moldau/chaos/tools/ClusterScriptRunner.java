@@ -79,7 +79,8 @@ final class ClusterScriptRunner implements AutoCloseable {
             placeholders.put(cluster.node(id).bootstrap(), "NODE-" + id);
             placeholders.put(Integer.toString(cluster.node(id).port()), "PORT-" + id);
         }
-        return new OutputNormalizer(placeholders).normalize(tools.run(run.tool(), arguments, run.input()), run.output());
+        return new OutputNormalizer(placeholders)
+                .normalize(tools.run(run.tool(), arguments, run.input()), run.output());
     }
 
     private void applyDirective(List<String> words) {

@@ -88,7 +88,9 @@ class CompactionTutorialIT {
         var commonArguments = Stream.of("--bootstrap-server", broker.bootstrap());
         var result =
                 TOOLS.run(
-                        tool, Stream.concat(commonArguments, Stream.of(arguments.split(" "))).toList(), input);
+                        tool,
+                        Stream.concat(commonArguments, Stream.of(arguments.split(" "))).toList(),
+                        input);
         assertThat(result.exitStatus()).as(result.errors()).isZero();
         return result.output();
     }

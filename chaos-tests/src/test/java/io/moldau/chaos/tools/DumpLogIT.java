@@ -73,7 +73,11 @@ class DumpLogIT {
             appendNonTransactional(log, 5);
             appendTransactional(log, SECOND_PRODUCER_ID, round, 0, 2);
             appendMarker(log, FIRST_PRODUCER_ID, 0, round % 2 == 0);
-            appendMarker(log, SECOND_PRODUCER_ID, round + 1, true); // KIP-890: the marker bumps the epoch.
+            appendMarker(
+                    log,
+                    SECOND_PRODUCER_ID,
+                    round + 1,
+                    true); // KIP-890: the marker bumps the epoch.
         }
         appendTransactional(log, SECOND_PRODUCER_ID, 8, 0, 1);
     }
@@ -83,7 +87,8 @@ class DumpLogIT {
         log.append(batch.buffer(), AppendMode.CLIENT, EPOCH, NOW);
     }
 
-    private void appendTransactional(PartitionLog log, long producerId, int epoch, int sequence, int count) {
+    private void appendTransactional(
+            PartitionLog log, long producerId, int epoch, int sequence, int count) {
         var batch =
                 MemoryRecords.withTransactionalRecords(
                         Compression.NONE, producerId, (short) epoch, sequence, records(count));

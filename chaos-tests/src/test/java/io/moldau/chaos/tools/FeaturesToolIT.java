@@ -73,7 +73,8 @@ class FeaturesToolIT {
         return result.output()
                         .lines()
                         .filter(outputLine -> outputLine.contains(FEATURE))
-                        .map(outputLine -> outputLine.replaceAll("Epoch: .*", "").replaceAll("\\s+", " "))
+                        .map(outputLine ->
+                                outputLine.replaceAll("Epoch: .*", "").replaceAll("\\s+", " "))
                         .map(String::strip)
                         .collect(Collectors.joining("\n"))
                 + " (status %s)".formatted(result.exitStatus());

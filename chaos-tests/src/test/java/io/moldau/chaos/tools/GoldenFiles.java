@@ -51,7 +51,8 @@ final class GoldenFiles {
         var text = new StringBuilder();
         for (var output : outputs) {
             text.append(output.step().line()).append('\n').append(output.text());
-            text.append(output.text().isEmpty() || output.text().endsWith("\n") ? "" : "\n").append(SEPARATOR);
+            text.append(output.text().isEmpty() || output.text().endsWith("\n") ? "" : "\n")
+                    .append(SEPARATOR);
         }
         return text.toString();
     }

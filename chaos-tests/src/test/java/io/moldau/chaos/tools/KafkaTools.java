@@ -138,7 +138,8 @@ public final class KafkaTools {
 
     RunningTool start(String tool, List<String> arguments, String input) {
         try {
-            var directory = Files.createDirectories(AcceptanceSupport.workDirectory().resolve("tools"));
+            var directory =
+                    Files.createDirectories(AcceptanceSupport.workDirectory().resolve("tools"));
             var in =
                     Files.writeString(
                             Files.createTempFile(directory, "tool", ".in"),
@@ -152,7 +153,8 @@ public final class KafkaTools {
 
     RunningTool start(String tool, List<String> arguments, Path input) {
         try {
-            var directory = Files.createDirectories(AcceptanceSupport.workDirectory().resolve("tools"));
+            var directory =
+                    Files.createDirectories(AcceptanceSupport.workDirectory().resolve("tools"));
             var output = Files.createTempFile(directory, "tool", ".out");
             var errors = Files.createTempFile(directory, "tool", ".err");
             var process =

@@ -18,7 +18,8 @@ final class OutputNormalizer {
 
     private final Map<String, String> placeholders;
 
-    /// @param placeholders maps each string to its placeholder; the entries are applied in iteration order
+    /// @param placeholders maps each string to its placeholder; the entries are applied in
+    ///   iteration order
     OutputNormalizer(Map<String, String> placeholders) {
         this.placeholders = new LinkedHashMap<>(placeholders);
     }

@@ -69,7 +69,8 @@ class RetentionTutorialIT {
             assertThat(read).isEmpty();
             await("the segment files are removed")
                     .atMost(Duration.ofSeconds(DELETE_DELAY_S + FILE_REMOVAL_INTERVAL_S + MARGIN_S))
-                    .until(() -> fileNames(directory).stream().noneMatch(n -> n.endsWith(".deleted")));
+                    .until(() ->
+                            fileNames(directory).stream().noneMatch(n -> n.endsWith(".deleted")));
             System.out.printf(
                     "retention %s s, check interval %s s: deleted %.1f s after the last record%n",
                     RETENTION_S, CHECK_INTERVAL_S, elapsed.toMillis() / 1000.0);

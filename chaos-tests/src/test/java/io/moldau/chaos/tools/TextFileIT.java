@@ -43,7 +43,8 @@ class TextFileIT {
             assertThat(sent.exitStatus()).as(sent.errors()).isZero();
 
             var consumerArguments = new ArrayList<>(common);
-            consumerArguments.addAll(List.of("--from-beginning", "--max-messages", Integer.toString(LINES)));
+            consumerArguments.addAll(
+                    List.of("--from-beginning", "--max-messages", Integer.toString(LINES)));
             consumerArguments.addAll(
                     List.of(
                             "--formatter-property",

@@ -9,8 +9,8 @@ import java.util.List;
 
 /// Parses a script of terminal commands, with one step per line:
 ///
-/// - `$ TOOL ARG…` runs a tool. It may end with `2>&1`, `| sort` or `| head N`. Any following
-///   `< TEXT` lines are its standard input.
+/// - `$ TOOL ARG…` runs a tool. It may end with `2>&1`, `| sort` or `| head N`. Any following `<
+///   TEXT` lines are its standard input.
 /// - `~$ TOOL ARG…` does the same, but the wording of the message may differ from Kafka's.
 /// - `$ [NAME] TOOL ARG…` starts a tool in the background.
 /// - `% stop NAME…` stops background tools and yields their combined output, sorted.

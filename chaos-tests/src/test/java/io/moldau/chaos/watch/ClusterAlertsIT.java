@@ -37,14 +37,17 @@ class ClusterAlertsIT {
                             .mapToObj(id -> cluster.adminUri(id).getAuthority())
                             .toList();
             try (var prometheus =
-                    new PrometheusProcess(AcceptanceSupport.workDirectory().resolve("cluster-prometheus"), adminAddresses)) {
+                    new PrometheusProcess(
+                            AcceptanceSupport.workDirectory().resolve("cluster-prometheus"),
+                            adminAddresses)) {
                 verifyUnderLoad(cluster.bootstrap(), prometheus);
                 verifyWithNodesDown(cluster, view, prometheus);
             }
         }
     }
 
-    private static void verifyUnderLoad(String bootstrap, PrometheusProcess prometheus) throws IOException {
+    private static void verifyUnderLoad(String bootstrap, PrometheusProcess prometheus)
+            throws IOException {
         var producers = new IdempotentProducers(bootstrap, ORDERS, NODES);
         try (producers;
                 var _ = new StableGroup(bootstrap, "billing", ORDERS, 1)) {
@@ -65,7 +68,8 @@ class ClusterAlertsIT {
     }
 
     private static void verifyWithNodesDown(
-            ClusterProcess cluster, ClusterView view, PrometheusProcess prometheus) throws Exception {
+            ClusterProcess cluster, ClusterView view, PrometheusProcess prometheus)
+            throws Exception {
         cluster.node(BEHIND).kill();
         prometheus.awaitFiring(
                 "MoldauNodeDown",

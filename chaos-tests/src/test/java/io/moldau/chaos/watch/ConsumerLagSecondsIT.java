@@ -30,7 +30,8 @@ class ConsumerLagSecondsIT {
     private static final String GROUP = "readers";
     private static final TopicPartition PARTITION = new TopicPartition("orders", 0);
     private static final String METRIC =
-            "kafka_consumergroup_lag_seconds{consumergroup=\"readers\",partition=\"0\",topic=\"orders\"} ";
+            "kafka_consumergroup_lag_seconds{consumergroup=\"readers\",partition=\"0\",topic=\"orders\"}"
+                    + " ";
     private static final int LEADER = 3;
     private static final double TOLERANCE_SECONDS = 1;
 
@@ -43,7 +44,8 @@ class ConsumerLagSecondsIT {
     ///
     /// @param nextOffset the next offset that the group has to consume
     /// @param reportedLag the highest lag that any node reported; empty if none did
-    private record Sample(String phase, long beginMs, long endMs, long nextOffset, OptionalDouble reportedLag) {
+    private record Sample(
+            String phase, long beginMs, long endMs, long nextOffset, OptionalDouble reportedLag) {
         /// Returns the distance in seconds between the reported lag and the range of correct
         /// values.
         double error(Map<Long, VariableRateProducer.RecordTimes> written) {
@@ -117,7 +119,9 @@ class ConsumerLagSecondsIT {
             long beginMs = System.currentTimeMillis();
             long nextOffset = consumer.position(PARTITION);
             var reportedLag = scrapeLag();
-            samples.add(new Sample(phase, beginMs, System.currentTimeMillis(), nextOffset, reportedLag));
+            samples.add(
+                    new Sample(
+                            phase, beginMs, System.currentTimeMillis(), nextOffset, reportedLag));
         }
     }
 
@@ -125,7 +129,8 @@ class ConsumerLagSecondsIT {
         var values = new ArrayList<Double>();
         for (int id = 1; id <= 3; id++) {
             if (cluster.node(id).isAlive()) {
-                var request = HttpRequest.newBuilder(cluster.adminUri(id).resolve("/metrics")).build();
+                var request =
+                        HttpRequest.newBuilder(cluster.adminUri(id).resolve("/metrics")).build();
                 http.send(request, BodyHandlers.ofLines())
                         .body()
                         .filter(line -> line.startsWith(METRIC))
@@ -141,7 +146,11 @@ class ConsumerLagSecondsIT {
             var all = samples.stream().filter(sample -> sample.phase.equals(phase)).toList();
             var reported = all.stream().filter(sample -> sample.reportedLag.isPresent()).toList();
             double error = reported.stream().mapToDouble(s -> s.error(written)).max().orElse(-1);
-            double lag = reported.stream().mapToDouble(s -> s.reportedLag.getAsDouble()).max().orElse(-1);
+            double lag =
+                    reported.stream()
+                            .mapToDouble(s -> s.reportedLag.getAsDouble())
+                            .max()
+                            .orElse(-1);
             System.out.printf(
                     Locale.ROOT,
                     "%-25s %3s of %3s samples reported, max lag %.2f s, max error %.2f s%n",

@@ -6,9 +6,9 @@ import java.io.IOException;
 
 /// The PromQL queries of dashboards, and their expected results for three nodes under load.
 final class DashboardQueries {
-    /// Queries from Strimzi's Kafka, KRaft and Kafka Exporter dashboards and from Grafana
-    /// dashboard 7589. Where the result is deterministic, it follows the `=`; this also checks that
-    /// only one node reports each cluster-wide series.
+    /// Queries from Strimzi's Kafka, KRaft and Kafka Exporter dashboards and from Grafana dashboard
+    /// 7589. Where the result is deterministic, it follows the `=`; this also checks that only one
+    /// node reports each cluster-wide series.
     ///
     /// `current_vote` has no equivalent, because Ratis does not expose it. Neither do the
     /// `raftchannelmetrics`, because metadata and records share one connection between nodes.

@@ -23,7 +23,8 @@ final class GrafanaDashboard {
 
     GrafanaDashboard() throws IOException {
         try (var lines =
-                Files.lines(AcceptanceSupport.checkout().resolve("deploy/monitoring/moldau.json"))) {
+                Files.lines(
+                        AcceptanceSupport.checkout().resolve("deploy/monitoring/moldau.json"))) {
             panels = lines.filter(line -> QUERY.matcher(line).find()).toList();
         }
     }
@@ -58,7 +59,8 @@ final class GrafanaDashboard {
 
     private static String color(String panel, PrometheusProcess prometheus) {
         double value = prometheus.values(queriesOf(panel).findFirst().orElseThrow()).getFirst();
-        return THRESHOLD.matcher(panel)
+        return THRESHOLD
+                .matcher(panel)
                 .results()
                 .filter(threshold -> lowerBound(threshold) <= value)
                 .reduce((_, last) -> last)

@@ -38,7 +38,9 @@ class NodeAlertsIT {
             TopicFixtures.create(node.bootstrap(), TOPIC, 1);
             fill(node.bootstrap());
             joinAndCommitZero(node.bootstrap(), "sleeping").close();
-            try (var prometheus = new PrometheusProcess(directory.resolve("watch"), List.of(node.adminAddress()))) {
+            try (var prometheus =
+                    new PrometheusProcess(
+                            directory.resolve("watch"), List.of(node.adminAddress()))) {
                 prometheus.startTrackingAlerts();
 
                 node.setClockOffset(ALMOST_A_WEEK_MS);
@@ -56,7 +58,8 @@ class NodeAlertsIT {
                 // A Prometheus that first scrapes the node after the corruption was detected must
                 // also alert.
                 var secondHome = directory.resolve("watch-later");
-                try (var secondPrometheus = new PrometheusProcess(secondHome, List.of(node.adminAddress()))) {
+                try (var secondPrometheus =
+                        new PrometheusProcess(secondHome, List.of(node.adminAddress()))) {
                     secondPrometheus.awaitOnly(
                             "MoldauCertificateEnds", "MoldauLogDamaged", "MoldauOffsetsExpire");
                 }

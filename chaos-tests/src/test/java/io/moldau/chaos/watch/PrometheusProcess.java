@@ -87,7 +87,8 @@ final class PrometheusProcess implements AutoCloseable {
                     .atMost(TIMEOUT)
                     .pollInterval(POLL_INTERVAL)
                     .until(() -> Files.readString(log).contains("ready to receive web requests"));
-            return LISTENING_LINE.matcher(Files.readString(log))
+            return LISTENING_LINE
+                    .matcher(Files.readString(log))
                     .results()
                     .mapToInt(match -> Integer.parseInt(match.group(1)))
                     .findFirst()
@@ -176,10 +177,14 @@ final class PrometheusProcess implements AutoCloseable {
                 .pollInterval(POLL_INTERVAL)
                 .ignoreExceptionsInstanceOf(UncheckedIOException.class)
                 .until(() ->
-                        values(SCRAPE_COUNT_QUERY).stream().filter(scrapes -> scrapes >= count).count() == nodeCount);
+                        values(SCRAPE_COUNT_QUERY).stream()
+                                        .filter(scrapes -> scrapes >= count)
+                                        .count()
+                                == nodeCount);
     }
 
-    /// Asserts that exactly the expected alerts have fired at any time since [#startTrackingAlerts()].
+    /// Asserts that exactly the expected alerts have fired at any time since
+    /// [#startTrackingAlerts()].
     void assertNoUnexpectedAlerts() {
         long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - trackingStartNanos);
         assertThat(

@@ -93,7 +93,9 @@ class PartitionSenderTest {
         var keys = new KeySpace(List.of(new LoadTopic("chaos-0", 1)));
         try (var history = HistoryWriter.open(file, clock::nanos);
                 var meter = new LoadMeter(clock, () -> 0)) {
-            scenario.apply(new PartitionSender(new WorkloadContext(config(), clock, history, keys, meter), 0));
+            scenario.apply(
+                    new PartitionSender(
+                            new WorkloadContext(config(), clock, history, keys, meter), 0));
         }
         var read = new ArrayList<Operation>();
         HistoryReader.read(file, read::add);

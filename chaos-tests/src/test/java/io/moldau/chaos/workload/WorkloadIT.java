@@ -26,11 +26,14 @@ class WorkloadIT {
     @Test
     void historyHasNoAnomaliesAfterANodeIsKilled() throws IOException {
         // given
-        var directory = Files.createDirectories(AcceptanceSupport.workDirectory().resolve("workload-history"));
+        var directory =
+                Files.createDirectories(
+                        AcceptanceSupport.workDirectory().resolve("workload-history"));
         WorkloadResult result;
         var faults = new ArrayList<FaultSpan>();
         try (var cluster =
-                AcceptanceSupport.startCluster("workload", 3, "group.initial.rebalance.delay.ms=0")) {
+                AcceptanceSupport.startCluster(
+                        "workload", 3, "group.initial.rebalance.delay.ms=0")) {
             var clock = RunClock.start();
             try (var workload = Workload.start(config(cluster.bootstrap(), directory), clock)) {
                 // when
@@ -48,7 +51,8 @@ class WorkloadIT {
         }
 
         // then
-        var checkResult = HistoryFileChecker.check(result.history(), result.metadataHistory(), faults);
+        var checkResult =
+                HistoryFileChecker.check(result.history(), result.metadataHistory(), faults);
         HistoryCheckFormatter.of(checkResult).forEach(System.out::println);
         result.skipped().forEach(System.out::println);
         assertThat(checkResult.anomalies()).isEmpty();

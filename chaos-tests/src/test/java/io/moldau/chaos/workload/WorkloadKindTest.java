@@ -21,6 +21,7 @@ class WorkloadKindTest {
         // when / then
         assertThatThrownBy(() -> WorkloadKind.of(List.of("tnx")))
                 .hasMessage(
-                        "unknown workload 'tnx'; valid workloads are assign, group, txn, metadata, librdkafka, kafka-python");
+                        "unknown workload 'tnx'; valid workloads are assign, group, txn, metadata,"
+                                + " librdkafka, kafka-python");
     }
 }

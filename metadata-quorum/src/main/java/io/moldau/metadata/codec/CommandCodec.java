@@ -111,7 +111,8 @@ public final class CommandCodec {
             case ChangeConsumerGroup change ->
                     proto.setChangeConsumerGroup(ConsumerGroupCodec.encode(change));
             case AlterPartition change -> proto.setChangeIsr(LeaderCommandCodec.encode(change));
-            case AlterPartitionBatch changes -> proto.setChangeIsrs(LeaderCommandCodec.encode(changes));
+            case AlterPartitionBatch changes ->
+                    proto.setChangeIsrs(LeaderCommandCodec.encode(changes));
             case LeaveIsr leave -> proto.setGiveUpReplica(LeaderCommandCodec.encode(leave));
             case UnfenceNode(var id, var epoch) ->
                     proto.getUnfenceNodeBuilder().setNodeId(id).setNodeEpoch(epoch);
@@ -130,7 +131,8 @@ public final class CommandCodec {
             case TxnOffsetCommit commit ->
                     proto.setCommitInTransaction(TransactionCodec.encode(commit));
             case EndTransaction end -> proto.setEndTransaction(TransactionCodec.encode(end));
-            case ConfirmTxnMarkers confirm -> proto.setNoteMarkers(TransactionCodec.encode(confirm));
+            case ConfirmTxnMarkers confirm ->
+                    proto.setNoteMarkers(TransactionCodec.encode(confirm));
             case ExpireTransactionalIds expire ->
                     proto.setForgetProducers(TransactionCodec.encode(expire));
             case AlterUser alter -> proto.setAlterUser(UserCodec.encode(alter));
@@ -147,7 +149,7 @@ public final class CommandCodec {
     }
 
     /// @throws IllegalArgumentException if a newer version of Moldau wrote a command that this one
-    ///     does not support
+    ///   does not support
     public static MetadataCommand decode(Command proto) {
         return switch (proto.getKindCase()) {
             case NAME_CLUSTER -> decode(proto.getNameCluster());
@@ -206,14 +208,15 @@ public final class CommandCodec {
             case ENSURE_USER -> new EnsureUser(UserCodec.decode(proto.getEnsureUser()));
             case ISSUE_TOKEN -> new IssueToken(TokenCodec.decode(proto.getIssueToken()));
             case SET_TOKEN_EXPIRY -> TokenCodec.decode(proto.getSetTokenExpiry());
-            case FORGET_TOKENS -> new RemoveExpiredTokens(proto.getForgetTokens().getExpiredBeforeMs());
+            case FORGET_TOKENS ->
+                    new RemoveExpiredTokens(proto.getForgetTokens().getExpiredBeforeMs());
             case ADD_ACCESS_RULE -> new CreateAcl(AclCodec.decode(proto.getAddAccessRule()));
-            case REMOVE_ACCESS_RULE ->
-                    new DeleteAcl(AclCodec.decode(proto.getRemoveAccessRule()));
+            case REMOVE_ACCESS_RULE -> new DeleteAcl(AclCodec.decode(proto.getRemoveAccessRule()));
             case ALTER_QUOTAS -> QuotaCodec.decode(proto.getAlterQuotas());
             case KIND_NOT_SET ->
                     throw new IllegalArgumentException(
-                            "unknown metadata command: it was written by a newer version of Moldau");
+                            "unknown metadata command: it was written by a newer version of"
+                                    + " Moldau");
         };
     }
 
@@ -329,7 +332,8 @@ public final class CommandCodec {
                                 case SUBTRACT -> ConfigOp.SUBTRACT;
                                 case UNRECOGNIZED ->
                                         throw new IllegalArgumentException(
-                                                "unknown configuration operation: it was written by a newer version of Moldau");
+                                                "unknown configuration operation: it was written by"
+                                                        + " a newer version of Moldau");
                             },
                             protoChange.hasValue() ? protoChange.getValue() : null,
                             protoChange.hasFallback() ? protoChange.getFallback() : null));

@@ -155,7 +155,8 @@ final class LeaderCommandCodec {
                     case UNCLEAN -> ElectionType.UNCLEAN;
                     case UNRECOGNIZED ->
                             throw new IllegalArgumentException(
-                                    "unknown election type: it was written by a newer version of Moldau");
+                                    "unknown election type: it was written by a newer version of"
+                                            + " Moldau");
                 },
                 proto.getAll() ? null : List.copyOf(topics));
     }

@@ -37,7 +37,8 @@ final class QuotaCodec {
                 proto.getChangesList().stream()
                         .map(protoChange ->
                                 new QuotaChange(
-                                        key(protoChange), protoChange.hasValue() ? protoChange.getValue() : null))
+                                        key(protoChange),
+                                        protoChange.hasValue() ? protoChange.getValue() : null))
                         .toList());
     }
 

@@ -52,7 +52,8 @@ final class SnapshotReader {
     private SnapshotRecord next() throws IOException {
         var record = SnapshotRecord.parseDelimitedFrom(in);
         if (record == null) {
-            throw new IOException("the metadata snapshot is truncated after %s records".formatted(count));
+            throw new IOException(
+                    "the metadata snapshot is truncated after %s records".formatted(count));
         }
         if (record.hasEnd() && record.getEnd().getRecordCount() != count) {
             throw new IOException(
@@ -105,7 +106,8 @@ final class SnapshotReader {
             }
             case HEADER, END, KIND_NOT_SET ->
                     throw new IOException(
-                            "the metadata snapshot contains a record that this version of Moldau does not support");
+                            "the metadata snapshot contains a record that this version of Moldau"
+                                    + " does not support");
         }
     }
 

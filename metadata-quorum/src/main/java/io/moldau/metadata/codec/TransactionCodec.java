@@ -170,7 +170,8 @@ final class TransactionCodec {
         proto.addAllExpected(ProtoValues.byTopic(transaction.expected()));
         var lastOperation = transaction.past();
         if (lastOperation != null) {
-            proto.setPast(encode(lastOperation.producer())).setPastStep(encode(lastOperation.type()));
+            proto.setPast(encode(lastOperation.producer()))
+                    .setPastStep(encode(lastOperation.type()));
         }
         return proto.build();
     }
@@ -252,7 +253,8 @@ final class TransactionCodec {
             case ABORTED -> new LastOperation(decode(proto.getPast()), OperationType.ABORTED);
             case UNRECOGNIZED ->
                     throw new IllegalArgumentException(
-                            "unknown transaction operation: it was written by a newer version of Moldau");
+                            "unknown transaction operation: it was written by a newer version of"
+                                    + " Moldau");
         };
     }
 

@@ -48,7 +48,8 @@ final class AclDecisions {
             return "The ACL's resource name must not be empty.";
         }
         if (pattern.resourceType() == ResourceType.CLUSTER && !hasValidClusterName(pattern)) {
-            return "The only valid name for a CLUSTER resource is %s.".formatted(CLUSTER_RESOURCE_NAME);
+            return "The only valid name for a CLUSTER resource is %s."
+                    .formatted(CLUSTER_RESOURCE_NAME);
         }
         return acl.entry().principal().indexOf(':') < 0
                 ? "A principal must have the form type:name, such as User:alice, but is '%s'."

@@ -63,7 +63,9 @@ final class ConfigDecisions {
             return BulkPartitionUpdate.apply(image, ConfigDecisions::isLeaderlessOrHasElr, _ -> {});
         }
         var topic = Objects.requireNonNull(image.topic(resource.name()));
-        var changed = BulkPartitionUpdate.apply(topic, image, ConfigDecisions::isLeaderlessOrHasElr, _ -> {});
+        var changed =
+                BulkPartitionUpdate.apply(
+                        topic, image, ConfigDecisions::isLeaderlessOrHasElr, _ -> {});
         return changed == null ? image : new ImageEdit(image).put(changed).build();
     }
 
@@ -71,7 +73,8 @@ final class ConfigDecisions {
         return partition.leader() == PartitionImage.NO_LEADER || !partition.elr().isEmpty();
     }
 
-    private static Outcome.@Nullable Rejected checkResource(ConfigResource resource, ClusterImage image) {
+    private static Outcome.@Nullable Rejected checkResource(
+            ConfigResource resource, ClusterImage image) {
         return switch (resource.type()) {
             case TOPIC -> checkTopic(resource.name(), image);
             case BROKER -> resource.isDefault() ? null : checkNode(resource.name(), image);

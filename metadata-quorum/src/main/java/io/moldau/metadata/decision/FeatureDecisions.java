@@ -48,18 +48,22 @@ public final class FeatureDecisions {
                         image,
                         Errors.INVALID_UPDATE_VERSION,
                         oldest.map(node -> upgradeRequiredMessage(node, level))
-                                .orElse("The feature level cannot be raised because no node is registered."));
+                                .orElse(
+                                        "The feature level cannot be raised because no node is"
+                                                + " registered."));
     }
 
     /// Returns a rejection if the cluster's feature level does not support the command, otherwise
     /// null. This must be checked before the command is written to the log, because a node cannot
     /// continue past a command that it does not support.
-    public static Outcome.@Nullable Rejected checkSupported(MetadataCommand command, ClusterImage image) {
+    public static Outcome.@Nullable Rejected checkSupported(
+            MetadataCommand command, ClusterImage image) {
         return command instanceof SecurityCommand
                         && image.featureLevel() < ClusterImage.SECURITY_LEVEL
                 ? new Outcome.Rejected(
                         Errors.UNSUPPORTED_VERSION,
-                        "Users, ACLs and quotas require a higher feature level: upgrade every node to this version, then run 'moldau cluster upgrade finalize'.")
+                        "Users, ACLs and quotas require a higher feature level: upgrade every node"
+                                + " to this version, then run 'moldau cluster upgrade finalize'.")
                 : null;
     }
 
@@ -71,7 +75,8 @@ public final class FeatureDecisions {
     /// Returns the error message for a node that does not support the cluster's feature level.
     ///
     /// @param subject the subject of the sentence, such as "Node 1"
-    public static String unsupportedLevelMessage(String subject, int supportedLevel, int finalizedLevel) {
+    public static String unsupportedLevelMessage(
+            String subject, int supportedLevel, int finalizedLevel) {
         return "%s supports feature level %s, but the cluster has reached %s: start it with a newer version of Moldau."
                 .formatted(subject, supportedLevel, finalizedLevel);
     }

@@ -6,6 +6,8 @@ import io.moldau.metadata.ClusterImage;
 /// message is intended for the operator.
 public final class FeatureLevelException extends RuntimeException {
     public FeatureLevelException(int finalizedLevel) {
-        super(FeatureDecisions.unsupportedLevelMessage("This node", ClusterImage.FEATURE_LEVEL, finalizedLevel));
+        super(
+                FeatureDecisions.unsupportedLevelMessage(
+                        "This node", ClusterImage.FEATURE_LEVEL, finalizedLevel));
     }
 }

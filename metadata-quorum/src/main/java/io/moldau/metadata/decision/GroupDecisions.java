@@ -32,7 +32,8 @@ final class GroupDecisions {
     static Decision commit(OffsetBlock block, ClusterImage image) {
         var rejection = checkCoordinatorEpoch(block.group(), block.coordinatorEpoch(), image);
         return rejection == null
-                ? new Decision(PendingOffsets.afterCommit(block, image), commitOutcome(block, image))
+                ? new Decision(
+                        PendingOffsets.afterCommit(block, image), commitOutcome(block, image))
                 : new Decision(image, rejection);
     }
 
@@ -114,6 +115,11 @@ final class GroupDecisions {
                 : new Rejected(
                         Errors.NOT_COORDINATOR,
                         "The coordinator epoch of group %s is %s (the leader epoch of %s-%s), not %s."
-                                .formatted(group, currentEpoch, topic.name(), partition, coordinatorEpoch));
+                                .formatted(
+                                        group,
+                                        currentEpoch,
+                                        topic.name(),
+                                        partition,
+                                        coordinatorEpoch));
     }
 }

@@ -45,7 +45,8 @@ final class LeaderDecisions {
         return accepted(edit.build(), new Outcome.BatchOutcome(List.copyOf(outcomes)));
     }
 
-    private static Outcome alterPartition(AlterPartition command, ClusterImage image, PartitionsEdit edit) {
+    private static Outcome alterPartition(
+            AlterPartition command, ClusterImage image, PartitionsEdit edit) {
         var topic = image.topic(command.topicId());
         if (topic == null || !topic.hasPartition(command.partition())) {
             return rejectUnknownPartition(command.topicId(), command.partition(), image).outcome();
@@ -63,7 +64,8 @@ final class LeaderDecisions {
         return new Outcome.IsrChanged(changed);
     }
 
-    private static Decision rejectUnknownPartition(Uuid topicId, int partition, ClusterImage image) {
+    private static Decision rejectUnknownPartition(
+            Uuid topicId, int partition, ClusterImage image) {
         var topic = image.topic(topicId);
         return topic == null
                 ? rejected(
@@ -160,7 +162,8 @@ final class LeaderDecisions {
         var node = image.node(member.nodeId());
         if (node == null || node.fenced()) {
             return new Rejected(
-                    Errors.INELIGIBLE_REPLICA, "Node %s is fenced or not registered.".formatted(member.nodeId()));
+                    Errors.INELIGIBLE_REPLICA,
+                    "Node %s is fenced or not registered.".formatted(member.nodeId()));
         }
         if (node.nodeEpoch() != member.nodeEpoch()) {
             return new Rejected(
@@ -170,7 +173,8 @@ final class LeaderDecisions {
         }
         return node.shuttingDown() && node.id() != leader
                 ? new Rejected(
-                        Errors.INELIGIBLE_REPLICA, "Node %s is in controlled shutdown.".formatted(node.id()))
+                        Errors.INELIGIBLE_REPLICA,
+                        "Node %s is in controlled shutdown.".formatted(node.id()))
                 : null;
     }
 
@@ -235,7 +239,8 @@ final class LeaderDecisions {
                 var after =
                         switch (type) {
                             case PREFERRED ->
-                                    change.withPreferredLeader(before.replicas().getFirst()).build();
+                                    change.withPreferredLeader(before.replicas().getFirst())
+                                            .build();
                             case UNCLEAN -> change.allowUncleanElection().build();
                         };
                 changed.set(partitionIndex, after);
@@ -262,10 +267,12 @@ final class LeaderDecisions {
                 };
         return rejection == null
                 ? null
-                : new PartitionOutcome(topic, partitionIndex, rejection.error(), rejection.message());
+                : new PartitionOutcome(
+                        topic, partitionIndex, rejection.error(), rejection.message());
     }
 
-    private static @Nullable Rejected checkPreferredElection(PartitionImage partition, PartitionRules rules) {
+    private static @Nullable Rejected checkPreferredElection(
+            PartitionImage partition, PartitionRules rules) {
         int preferred = partition.replicas().getFirst();
         if (partition.leader() == preferred) {
             return new Rejected(
@@ -280,7 +287,8 @@ final class LeaderDecisions {
                                 .formatted(preferred));
     }
 
-    private static @Nullable Rejected checkUncleanElection(PartitionImage partition, PartitionRules rules) {
+    private static @Nullable Rejected checkUncleanElection(
+            PartitionImage partition, PartitionRules rules) {
         if (partition.leader() != PartitionImage.NO_LEADER) {
             return new Rejected(
                     Errors.ELECTION_NOT_NEEDED,

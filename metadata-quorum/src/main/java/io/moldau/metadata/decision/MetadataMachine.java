@@ -63,7 +63,8 @@ public final class MetadataMachine {
             case CreatePartitions create -> TopicDecisions.createPartitions(create, image);
             case UnfenceNode unfence -> NodeDecisions.unfence(unfence, image);
             case FenceNode fence -> NodeDecisions.fence(fence, image);
-            case BeginControlledShutdown begin -> NodeDecisions.beginControlledShutdown(begin, image);
+            case BeginControlledShutdown begin ->
+                    NodeDecisions.beginControlledShutdown(begin, image);
             case UnregisterNode unregister -> NodeDecisions.unregister(unregister, image);
             case SetObserverOnly observe -> NodeDecisions.setObserverOnly(observe, image);
             case AlterPartition change -> LeaderDecisions.alterPartition(change, image);
@@ -83,7 +84,8 @@ public final class MetadataMachine {
             case TxnOffsetCommit commit -> TransactionDecisions.commitOffsets(commit, image);
             case EndTransaction end -> TransactionDecisions.end(end, image);
             case ConfirmTxnMarkers confirm -> TransactionDecisions.confirmMarkers(confirm, image);
-            case ExpireTransactionalIds expire -> TransactionDecisions.expireTransactionalIds(expire, image);
+            case ExpireTransactionalIds expire ->
+                    TransactionDecisions.expireTransactionalIds(expire, image);
             case SecurityCommand security -> SecurityDecisions.decide(security, image);
         };
     }

@@ -23,7 +23,7 @@ public final class MetadataState {
     /// Applies `command` and updates the state if it is accepted.
     ///
     /// @throws FeatureLevelException if the command finalizes a feature level that this node does
-    ///     not support
+    ///   not support
     public Outcome apply(MetadataCommand command) {
         var before = image;
         var normalized = command instanceof CommitOffsets commit ? toBlock(commit) : command;

@@ -36,7 +36,8 @@ final class NodeDecisions {
             return new Decision(image, rejection);
         }
         long nodeEpoch = image.parts().lastNodeEpoch() + 1;
-        boolean isOnlyNode = image.nodes().isEmpty() || (existing != null && image.nodes().size() == 1);
+        boolean isOnlyNode =
+                image.nodes().isEmpty() || (existing != null && image.nodes().size() == 1);
         var node =
                 new NodeImage(
                         command.nodeId(),
@@ -155,7 +156,10 @@ final class NodeDecisions {
                     BulkPartitionUpdate.apply(
                             after, partition -> partition.isr().contains(node.id()), _ -> {});
         }
-        return accepted(after, new Outcome.ControlledShutdownStarted(LeadershipCounts.pendingTransfers(node.id(), after)));
+        return accepted(
+                after,
+                new Outcome.ControlledShutdownStarted(
+                        LeadershipCounts.pendingTransfers(node.id(), after)));
     }
 
     static Decision unregister(UnregisterNode command, ClusterImage image) {
@@ -163,7 +167,8 @@ final class NodeDecisions {
         if (node == null) {
             return new Decision(image, notRegistered(command.nodeId()));
         }
-        return done(removeFromAllIsrs(new ImageEdit(image).removeNode(node.id()).build(), node.id()));
+        return done(
+                removeFromAllIsrs(new ImageEdit(image).removeNode(node.id()).build(), node.id()));
     }
 
     static Decision setObserverOnly(SetObserverOnly command, ClusterImage image) {
@@ -186,10 +191,13 @@ final class NodeDecisions {
         }
         long first = image.parts().nextProducerId();
         if (first > Long.MAX_VALUE - ClusterImage.PRODUCER_ID_BLOCK_SIZE) {
-            return rejected(image, Errors.UNKNOWN_SERVER_ERROR, "All producer IDs have been allocated.");
+            return rejected(
+                    image, Errors.UNKNOWN_SERVER_ERROR, "All producer IDs have been allocated.");
         }
         return accepted(
-                new ImageEdit(image).nextProducerId(first + ClusterImage.PRODUCER_ID_BLOCK_SIZE).build(),
+                new ImageEdit(image)
+                        .nextProducerId(first + ClusterImage.PRODUCER_ID_BLOCK_SIZE)
+                        .build(),
                 new Outcome.ProducerIdsAllocated(first, ClusterImage.PRODUCER_ID_BLOCK_SIZE));
     }
 

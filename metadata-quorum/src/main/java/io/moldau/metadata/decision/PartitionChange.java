@@ -84,9 +84,9 @@ final class PartitionChange {
     /// there is none, a failed leader continues in a new epoch, and its remaining log is
     /// authoritative.
     ///
-    /// @param recordsLost true if the end of the log may be lost. This bumps the leader epoch; otherwise
-    ///     the leader would keep adding the node back to the ISR based on its earlier
-    ///     acknowledgements
+    /// @param recordsLost true if the end of the log may be lost. This bumps the leader epoch;
+    ///   otherwise the leader would keep adding the node back to the ISR based on its earlier
+    ///   acknowledgements
     PartitionChange withoutFailed(int nodeId, boolean recordsLost) {
         failedNode = nodeId;
         bumpLeaderEpoch |= recordsLost;
@@ -127,13 +127,20 @@ final class PartitionChange {
         maybeCompleteReassignment();
         updateElr();
         int newLeader = electLeader();
-        check(newLeader == NO_LEADER || isr.contains(newLeader), "leader %s is not in the ISR", newLeader);
+        check(
+                newLeader == NO_LEADER || isr.contains(newLeader),
+                "leader %s is not in the ISR",
+                newLeader);
         lastLeader = newLeader == NO_LEADER ? lastKnownLeader() : List.of();
-        if (newLeader == before.leader() && !bumpLeaderEpoch && !bumpPartitionEpoch && isUnchanged()) {
+        if (newLeader == before.leader()
+                && !bumpLeaderEpoch
+                && !bumpPartitionEpoch
+                && isUnchanged()) {
             return before;
         }
         boolean replicaRemoved = !replicas.containsAll(before.replicas());
-        boolean isNewLeaderEpoch = newLeader != before.leader() || bumpLeaderEpoch || replicaRemoved;
+        boolean isNewLeaderEpoch =
+                newLeader != before.leader() || bumpLeaderEpoch || replicaRemoved;
         return new PartitionImage(
                 newLeader,
                 before.leaderEpoch() + (isNewLeaderEpoch ? 1 : 0),

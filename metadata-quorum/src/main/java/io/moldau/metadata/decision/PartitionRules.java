@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// topic configurations. The partition's leader uses the same configuration values.
 ///
 /// @param minIsr `min.insync.replicas`; the high watermark does not advance while the ISR is
-///     smaller
+///   smaller
 /// @param uncleanElections `unclean.leader.election.enable`
 public record PartitionRules(Map<Integer, NodeImage> nodes, int minIsr, boolean uncleanElections) {
     private static final ConfigResource CLUSTER_DEFAULTS =
@@ -23,12 +23,16 @@ public record PartitionRules(Map<Integer, NodeImage> nodes, int minIsr, boolean 
     public static PartitionRules of(String topic, ClusterImage image) {
         var minIsr = setting(topic, TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, image);
         var unclean = setting(topic, TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG, image);
-        return new PartitionRules(image.nodes(), parseMinIsr(minIsr), Boolean.parseBoolean(unclean));
+        return new PartitionRules(
+                image.nodes(), parseMinIsr(minIsr), Boolean.parseBoolean(unclean));
     }
 
     private static @Nullable String setting(String topic, String name, ClusterImage image) {
-        var topicOverride = image.configs(new ConfigResource(ConfigResource.Type.TOPIC, topic)).get(name);
-        return topicOverride == null ? image.configs(CLUSTER_DEFAULTS).get(name) : topicOverride.strip();
+        var topicOverride =
+                image.configs(new ConfigResource(ConfigResource.Type.TOPIC, topic)).get(name);
+        return topicOverride == null
+                ? image.configs(CLUSTER_DEFAULTS).get(name)
+                : topicOverride.strip();
     }
 
     /// Parses `min.insync.replicas`. The broker has validated it, but an invalid value still must

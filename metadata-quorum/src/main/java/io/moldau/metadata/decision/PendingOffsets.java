@@ -71,7 +71,8 @@ final class PendingOffsets {
         for (var requested : command.topics()) {
             var topic = image.topic(requested.topic());
             if (topic != null) {
-                requested.partitions()
+                requested
+                        .partitions()
                         .forEach(index -> deleted.add(new PartitionId(topic.id(), index)));
             }
         }

@@ -60,7 +60,10 @@ final class ReassignmentDecisions {
                         : start(before, target, rules.minIsr(), change);
         if (rejection != null) {
             return new PartitionOutcome(
-                    requested.topic(), requested.partition(), rejection.error(), rejection.message());
+                    requested.topic(),
+                    requested.partition(),
+                    rejection.error(),
+                    rejection.message());
         }
         edit.set(requested.partition(), change.build());
         return new PartitionOutcome(requested.topic(), requested.partition(), Errors.NONE, null);
@@ -86,13 +89,15 @@ final class ReassignmentDecisions {
         if (original.isEmpty() || !containsAny(before.isr(), original)) {
             return new Outcome.Rejected(
                     Errors.INVALID_REPLICA_ASSIGNMENT,
-                    "The reassignment cannot be cancelled because only replicas that it added are in"
+                    "The reassignment cannot be cancelled because only replicas that it added are"
+                            + " in"
                             + " the ISR: %s.".formatted(before.isr()));
         }
         if (!canShrinkTo(before, original, Math.min(minIsr, original.size()))) {
             return new Outcome.Rejected(
                     Errors.INVALID_REPLICA_ASSIGNMENT,
-                    "The reassignment cannot be cancelled now because too few of the original replicas"
+                    "The reassignment cannot be cancelled now because too few of the original"
+                            + " replicas"
                             + " are in sync: the ISR is %s and min.insync.replicas is %s."
                                     .formatted(before.isr(), minIsr));
         }
@@ -134,7 +139,8 @@ final class ReassignmentDecisions {
         }
         for (int id : target) {
             if (image.node(id) == null) {
-                return "The target replica list includes node %s, but no such node is registered.".formatted(id);
+                return "The target replica list includes node %s, but no such node is registered."
+                        .formatted(id);
             }
         }
         return null;
@@ -146,12 +152,13 @@ final class ReassignmentDecisions {
                 .toList();
     }
 
-    /// Returns true if it is safe to reduce the replicas to `remaining`. If the ISR is empty, the ELR
-    /// and the last known leader must remain, because no other replica has the acknowledged
+    /// Returns true if it is safe to reduce the replicas to `remaining`. If the ISR is empty, the
+    /// ELR and the last known leader must remain, because no other replica has the acknowledged
     /// records.
     private static boolean canShrinkTo(PartitionImage before, List<Integer> remaining, int needed) {
         if (before.isr().isEmpty()) {
-            return remaining.containsAll(before.elr()) && remaining.containsAll(before.lastKnownElr());
+            return remaining.containsAll(before.elr())
+                    && remaining.containsAll(before.lastKnownElr());
         }
         long remainingInSync = before.isr().stream().filter(remaining::contains).count();
         return remainingInSync >= needed || remainingInSync == before.isr().size();

@@ -56,9 +56,8 @@ final class ReplicaAssignments {
         if (replicationFactor > registered) {
             return new Rejected(
                     Errors.INVALID_REPLICATION_FACTOR,
-                    ("Unable to replicate the partition %s time(s): The target replication factor of"
-                                    + " %s cannot be reached because only %s broker(s) are"
-                                    + " registered.")
+                    ("Unable to replicate the partition %s time(s): The target replication factor"
+                                    + " of %s cannot be reached because only %s broker(s) are registered.")
                             .formatted(replicationFactor, replicationFactor, registered));
         }
         return image.nodes().values().stream().anyMatch(NodeImage::eligible)
@@ -107,7 +106,7 @@ final class ReplicaAssignments {
     /// Returns the rejection for an invalid manual assignment, or null if it is valid.
     ///
     /// @param replicationFactor the required number of replicas, or 0 to use that of the first
-    ///     partition
+    ///   partition
     static @Nullable Rejected checkManualAssignment(
             List<List<Integer>> assignment, ClusterImage image, int replicationFactor) {
         int expected = replicationFactor == 0 ? assignment.getFirst().size() : replicationFactor;

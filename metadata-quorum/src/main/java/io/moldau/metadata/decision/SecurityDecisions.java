@@ -26,7 +26,8 @@ final class SecurityDecisions {
             case EnsureUser ensure -> UserDecisions.ensure(ensure, image);
             case IssueToken issue -> TokenDecisions.issue(issue, image);
             case SetTokenExpiry set -> TokenDecisions.setExpiry(set, image);
-            case RemoveExpiredTokens removeExpired -> TokenDecisions.removeExpired(removeExpired, image);
+            case RemoveExpiredTokens removeExpired ->
+                    TokenDecisions.removeExpired(removeExpired, image);
             case CreateAcl add -> AclDecisions.create(add, image);
             case DeleteAcl remove -> AclDecisions.delete(remove, image);
             case AlterQuotas alter -> QuotaDecisions.alter(alter, image);

@@ -23,7 +23,9 @@ final class TokenDecisions {
         var token = image.tokens().get(command.tokenId());
         if (token == null) {
             return rejected(
-                    image, Errors.DELEGATION_TOKEN_NOT_FOUND, "The delegation token does not exist.");
+                    image,
+                    Errors.DELEGATION_TOKEN_NOT_FOUND,
+                    "The delegation token does not exist.");
         }
         var edit = new ImageEdit(image);
         return done(

@@ -72,7 +72,8 @@ final class TopicDecisions {
         return null;
     }
 
-    private static @Nullable Rejected checkPartitionsAndReplicas(CreateTopic command, ClusterImage image) {
+    private static @Nullable Rejected checkPartitionsAndReplicas(
+            CreateTopic command, ClusterImage image) {
         if (!command.assignment().isEmpty()) {
             return ReplicaAssignments.checkPartitionLimit(command.assignment().size()) != null
                     ? ReplicaAssignments.checkPartitionLimit(command.assignment().size())
@@ -179,7 +180,8 @@ final class TopicDecisions {
                     "Attempted to add %s partition(s), but %s assignment(s) were specified."
                             .formatted(added, command.assignment().size()));
         }
-        return ReplicaAssignments.checkManualAssignment(command.assignment(), image, replicationFactor);
+        return ReplicaAssignments.checkManualAssignment(
+                command.assignment(), image, replicationFactor);
     }
 
     private static ConfigResource configResource(TopicImage topic) {

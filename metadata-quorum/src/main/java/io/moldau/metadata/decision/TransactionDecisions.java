@@ -67,9 +67,13 @@ final class TransactionDecisions {
         var aborted = open == null ? image : withDecided(existing, open, true, false, image);
         // A request without a producer ID comes from a new instance, so the previous instance must
         // not be able to retry.
-        var lastOperation = requested == null ? null : new LastOperation(requested, OperationType.REPLACED);
+        var lastOperation =
+                requested == null ? null : new LastOperation(requested, OperationType.REPLACED);
         var next = bumpEpoch(existing.producer(), image);
-        if (requested == null && existing.open() != null && next.epoch() > 0 && skipsAbortEpoch(image)) {
+        if (requested == null
+                && existing.open() != null
+                && next.epoch() > 0
+                && skipsAbortEpoch(image)) {
             next = bumpEpoch(next, image);
         }
         return assignProducer(command, next, lastOperation, aborted);
@@ -104,7 +108,10 @@ final class TransactionDecisions {
                         TransactionImage.NONE_EXPECTED,
                         lastOperation);
         return accepted(
-                new ImageEdit(image).reserveProducerId(producer.producerId()).put(transaction).build(),
+                new ImageEdit(image)
+                        .reserveProducerId(producer.producerId())
+                        .put(transaction)
+                        .build(),
                 new Outcome.ProducerEpochAssigned(producer));
     }
 
@@ -117,7 +124,8 @@ final class TransactionDecisions {
 
     static Decision addPartitions(AddPartitionsToTxn command, ClusterImage image) {
         var existing = image.transactions().get(command.transactionalId());
-        var rejection = checkProducer(existing, command.transactionalId(), command.producer(), image);
+        var rejection =
+                checkProducer(existing, command.transactionalId(), command.producer(), image);
         if (existing == null || rejection != null) {
             return new Decision(image, rejection);
         }
@@ -170,13 +178,15 @@ final class TransactionDecisions {
             awaitingMarkers += decided.transactionalId().equals(transactionalId) ? 1 : 0;
         }
         boolean isLegacyLevel = image.featureLevel() < TransactionImage.EXPECTED_PARTITIONS_LEVEL;
-        return awaitingMarkers >= (isLegacyLevel ? LEGACY_AWAITING_MARKERS_MAX : AWAITING_MARKERS_MAX);
+        return awaitingMarkers
+                >= (isLegacyLevel ? LEGACY_AWAITING_MARKERS_MAX : AWAITING_MARKERS_MAX);
     }
 
     private static Rejected unknownTransactionalId(String transactionalId) {
         return new Rejected(
                 Errors.INVALID_PRODUCER_ID_MAPPING,
-                "The transactional ID %s is not assigned to a producer.".formatted(transactionalId));
+                "The transactional ID %s is not assigned to a producer."
+                        .formatted(transactionalId));
     }
 
     private static Rejected producerMismatch(TransactionImage existing, ProducerEpoch requested) {
@@ -197,7 +207,8 @@ final class TransactionDecisions {
     static Decision commitOffsets(TxnOffsetCommit command, ClusterImage image) {
         var existing = image.transactions().get(command.transactionalId());
         var block = command.offsets();
-        var rejection = checkProducer(existing, command.transactionalId(), command.producer(), image);
+        var rejection =
+                checkProducer(existing, command.transactionalId(), command.producer(), image);
         if (rejection == null) {
             rejection =
                     GroupDecisions.checkCoordinatorEpoch(
@@ -224,7 +235,9 @@ final class TransactionDecisions {
             return new Decision(image, unknownTransactionalId(command.transactionalId()));
         }
         var operation =
-                new LastOperation(command.producer(), command.isCommit() ? OperationType.COMMITTED : OperationType.ABORTED);
+                new LastOperation(
+                        command.producer(),
+                        command.isCommit() ? OperationType.COMMITTED : OperationType.ABORTED);
         if (existing.open() == null && operation.equals(existing.past())) {
             return accepted(image, new Outcome.ProducerEpochAssigned(existing.producer()));
         }
@@ -242,8 +255,10 @@ final class TransactionDecisions {
         var decided =
                 open == null
                         ? image
-                        : withDecided(existing, open, command.bumpEpoch(), command.isCommit(), image);
-        var next = command.bumpEpoch() ? bumpEpoch(existing.producer(), image) : existing.producer();
+                        : withDecided(
+                                existing, open, command.bumpEpoch(), command.isCommit(), image);
+        var next =
+                command.bumpEpoch() ? bumpEpoch(existing.producer(), image) : existing.producer();
         var after =
                 new TransactionImage(
                         existing.transactionalId(),
@@ -267,11 +282,13 @@ final class TransactionDecisions {
     private static PSet<PartitionId> expectedAfter(
             OpenTransaction ended, TransactionImage existing, ClusterImage decided) {
         var partitions = ended.partitions();
-        boolean asExpected = existing.expected().isEmpty() || existing.expected().equals(partitions);
+        boolean asExpected =
+                existing.expected().isEmpty() || existing.expected().equals(partitions);
         return decided.featureLevel() == TransactionImage.EXPECTED_PARTITIONS_LEVEL
                         && asExpected
                         && partitions.size() <= EXPECTED_PARTITIONS_MAX
-                        && existing.producer().epoch() % EXPECTED_RESET_EPOCHS != EXPECTED_RESET_EPOCHS - 1
+                        && existing.producer().epoch() % EXPECTED_RESET_EPOCHS
+                                != EXPECTED_RESET_EPOCHS - 1
                         && !hasTooManyAwaitingMarkers(existing.transactionalId(), decided)
                 ? partitions
                 : TransactionImage.NONE_EXPECTED;

@@ -29,8 +29,8 @@ public final class EvenPlacement {
     ///
     /// @param topicReplicas the number of replicas of this topic
     /// @param totalReplicas the number of replicas of all topics
-    /// @param topicLeaders the number of this topic's partitions for which the node is the preferred
-    ///     leader
+    /// @param topicLeaders the number of this topic's partitions for which the node is the
+    ///   preferred leader
     /// @param totalLeaders the same for all topics
     public record Load(
             Map<Integer, Integer> topicReplicas,
@@ -214,7 +214,8 @@ public final class EvenPlacement {
             var excluded = new ArrayList<>(chosen);
             nodes.stream()
                     .filter(node -> {
-                        var inSameRack = chosen.stream().filter(other -> other.rack.equals(node.rack));
+                        var inSameRack =
+                                chosen.stream().filter(other -> other.rack.equals(node.rack));
                         return node.rack.unassigned - inSameRack.count() <= remainingPartitions;
                     })
                     .forEach(excluded::add);
@@ -287,7 +288,8 @@ public final class EvenPlacement {
     }
 
     private static boolean moveLeadership(Node from, List<List<Node>> chosen, List<Node> leaders) {
-        var viaPartition = new HashMap<Node, Integer>(); // The partition that would move to the node.
+        var viaPartition =
+                new HashMap<Node, Integer>(); // The partition that would move to the node.
         Set<Node> seen = new HashSet<>(Set.of(from));
         var reached = new ArrayList<>(List.of(from));
         for (int head = 0; head < reached.size(); head++) {
@@ -310,7 +312,8 @@ public final class EvenPlacement {
         return false;
     }
 
-    private static void moveAlongPath(Node from, Node to, Map<Node, Integer> viaPartition, List<Node> leaders) {
+    private static void moveAlongPath(
+            Node from, Node to, Map<Node, Integer> viaPartition, List<Node> leaders) {
         to.topicLeaders++;
         from.topicLeaders--;
         for (var node = to; !node.equals(from); ) {

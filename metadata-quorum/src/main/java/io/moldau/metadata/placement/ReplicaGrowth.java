@@ -26,11 +26,12 @@ public final class ReplicaGrowth {
     /// @param current the current replicas of each partition
     /// @param candidates the nodes that may receive replicas; at least `replicationFactor`
     /// @return the replicas of each partition: `replicationFactor` of them, or the current ones if
-    ///     there are already more
+    ///   there are already more
     public static List<List<Integer>> grow(
             List<List<Integer>> current, List<Candidate> candidates, int replicationFactor) {
         var growth = new ReplicaGrowth(candidates);
-        current.forEach(replicas -> replicas.forEach(id -> growth.replicaCounts.merge(id, 1, Integer::sum)));
+        current.forEach(replicas ->
+                replicas.forEach(id -> growth.replicaCounts.merge(id, 1, Integer::sum)));
         var grown = new ArrayList<List<Integer>>(current.size());
         for (var replicas : current) {
             grown.add(growth.withBalancedLeader(growth.addReplicas(replicas, replicationFactor)));
@@ -47,7 +48,8 @@ public final class ReplicaGrowth {
                             .min(
                                     Comparator.comparing((Candidate candidate) ->
                                                     usesRack(all, candidate.rack()))
-                                            .thenComparing(c -> replicaCounts.getOrDefault(c.id(), 0))
+                                            .thenComparing(
+                                                    c -> replicaCounts.getOrDefault(c.id(), 0))
                                             .thenComparingInt(Candidate::id));
             if (next.isEmpty()) {
                 break;
@@ -69,7 +71,8 @@ public final class ReplicaGrowth {
         int first =
                 replicas.stream()
                         .min(
-                                Comparator.comparing((Integer id) -> leaderCounts.getOrDefault(id, 0))
+                                Comparator.comparing(
+                                                (Integer id) -> leaderCounts.getOrDefault(id, 0))
                                         .thenComparingInt(replicas::indexOf))
                         .orElseThrow();
         leaderCounts.merge(first, 1, Integer::sum);

@@ -34,7 +34,7 @@ public final class ReplicaPlacement {
 
     /// @param candidates at least `replicationFactor` nodes, in any order
     /// @param firstPartition the index of the first partition to place; earlier partitions are not
-    ///     affected
+    ///   affected
     /// @return the replicas of each partition, preferred leader first
     public static List<List<Integer>> place(
             List<Candidate> candidates,
@@ -46,7 +46,8 @@ public final class ReplicaPlacement {
             throw new IllegalArgumentException(
                     replicationFactor + " replicas on " + candidates.size() + " nodes");
         }
-        var random = new Random(seed); // The algorithm is specified, so it is the same on every JVM.
+        var random =
+                new Random(seed); // The algorithm is specified, so it is the same on every JVM.
         var placement = new ReplicaPlacement(ringOf(candidates, random));
         int start = random.nextInt(candidates.size());
 
@@ -99,7 +100,11 @@ public final class ReplicaPlacement {
     /// Adds replicas in one pass around the ring, skipping the racks in `racks`. If that is `null`,
     /// any rack may be used.
     private void addReplicas(
-            int first, int shift, int replicationFactor, List<Integer> chosen, @Nullable Set<String> racks) {
+            int first,
+            int shift,
+            int replicationFactor,
+            List<Integer> chosen,
+            @Nullable Set<String> racks) {
         int others = ring.size() - 1;
         for (int i = 0; i < others && chosen.size() < replicationFactor; i++) {
             var next = ring.get((first + 1 + (shift - 1 + i) % others) % ring.size());

@@ -5,7 +5,7 @@ package io.moldau.quorum.bootstrap;
 /// @param setting the name of the setting that lists the addresses, for messages
 /// @param brokerOnly the node never bootstraps a cluster and is never an initial voter
 /// @param partialList the list may contain any subset of the controllers, so the node also contacts
-///     the nodes that those list
+///   the nodes that those list
 /// @param initialNodesMin how many distinct nodes the addresses must lead to
 public record BootstrapRules(
         String setting, boolean brokerOnly, boolean partialList, int initialNodesMin) {

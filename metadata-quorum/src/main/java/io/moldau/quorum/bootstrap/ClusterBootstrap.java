@@ -76,7 +76,8 @@ public final class ClusterBootstrap {
     }
 
     /// @param stored the contents of `directory`, which has no membership yet
-    public ClusterBootstrap(Path directory, StoredMembership stored, Config config, PeerChannels channels) {
+    public ClusterBootstrap(
+            Path directory, StoredMembership stored, Config config, PeerChannels channels) {
         this.directory = directory;
         this.stored = stored;
         this.config = config;
@@ -157,8 +158,10 @@ public final class ClusterBootstrap {
 
     private DiscoveryResult onReply(PeerAddress address, DiscoveryClient.Reply reply) {
         return switch (reply) {
-            case DiscoveryClient.Reply.Received(var response) -> discovery.onResponse(address, response);
-            case DiscoveryClient.Reply.Failed(var reason) -> discovery.onNoResponse(address, reason);
+            case DiscoveryClient.Reply.Received(var response) ->
+                    discovery.onResponse(address, response);
+            case DiscoveryClient.Reply.Failed(var reason) ->
+                    discovery.onNoResponse(address, reason);
         };
     }
 
@@ -168,14 +171,18 @@ public final class ClusterBootstrap {
                 report(reason);
                 yield Optional.empty();
             }
-            case DiscoveryResult.CreateCluster(var initialMembership) when mayBeSharedName(initialMembership) -> {
+            case DiscoveryResult.CreateCluster(var initialMembership)
+                    when mayBeSharedName(initialMembership) -> {
                 report(
-                        ("%s resolves to this node but also to another address, so there may be more controllers: list each controller by its own name")
+                        ("%s resolves to this node but also to another address, so there may be"
+                                        + " more controllers: list each controller by its own name")
                                 .formatted(config.rules().setting()));
                 yield Optional.empty();
             }
-            case DiscoveryResult.CreateCluster(var initialMembership) -> Optional.of(initialVoterMembership(initialMembership));
-            case DiscoveryResult.InitialVoter(var initialMembership, _) -> Optional.of(initialVoterMembership(initialMembership));
+            case DiscoveryResult.CreateCluster(var initialMembership) ->
+                    Optional.of(initialVoterMembership(initialMembership));
+            case DiscoveryResult.InitialVoter(var initialMembership, _) ->
+                    Optional.of(initialVoterMembership(initialMembership));
             case DiscoveryResult.Join(var clusterId, var via) -> join(clusterId, via);
             case DiscoveryResult.Reject(var otherCluster, var message) ->
                     throw new BootstrapException(otherCluster, message);
@@ -187,7 +194,8 @@ public final class ClusterBootstrap {
     private boolean mayBeSharedName(InitialMembership initialMembership) {
         return config.rules().partialList()
                 && initialMembership.voters().size() == 1
-                && !config.addresses().stream().allMatch(ClusterBootstrap::resolvesOnlyToThisMachine);
+                && !config.addresses().stream()
+                        .allMatch(ClusterBootstrap::resolvesOnlyToThisMachine);
     }
 
     private static boolean resolvesOnlyToThisMachine(PeerAddress name) {
@@ -210,10 +218,12 @@ public final class ClusterBootstrap {
 
     private NodeMembership initialVoterMembership(InitialMembership initialMembership) {
         var self = initialMembership.voter(stored.directoryId()).orElseThrow();
-        return new NodeMembership(self.nodeId(), initialMembership, initialMembership.voters(), self.address());
+        return new NodeMembership(
+                self.nodeId(), initialMembership, initialMembership.voters(), self.address());
     }
 
-    private Optional<NodeMembership> join(String clusterId, PeerAddress via) throws InterruptedException {
+    private Optional<NodeMembership> join(String clusterId, PeerAddress via)
+            throws InterruptedException {
         var own = ownAddress(via);
         var request =
                 JoinRequest.newBuilder()

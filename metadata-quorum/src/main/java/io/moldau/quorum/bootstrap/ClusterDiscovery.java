@@ -135,7 +135,11 @@ public final class ClusterDiscovery {
     /// Returns the listed address that leads to this node, or else the configured address, or else
     /// the address that another node used.
     public Optional<PeerAddress> ownAddress() {
-        return addresses.stream().filter(this::isSelf).findFirst().or(self::address).or(() -> contactedAs);
+        return addresses.stream()
+                .filter(this::isSelf)
+                .findFirst()
+                .or(self::address)
+                .or(() -> contactedAs);
     }
 
     private boolean isSelf(PeerAddress address) {
@@ -162,7 +166,10 @@ public final class ClusterDiscovery {
                 .or(this::separateClusters)
                 .or(this::existingCluster)
                 .or(this::duplicateNodeId)
-                .orElseGet(() -> unreachable.isEmpty() ? checkAgreement() : new DiscoveryResult.Pending(describeUnreachable()));
+                .orElseGet(() ->
+                        unreachable.isEmpty()
+                                ? checkAgreement()
+                                : new DiscoveryResult.Pending(describeUnreachable()));
     }
 
     /// Rejects the configuration if any two nodes, including this one, have different cluster ids.
@@ -175,7 +182,9 @@ public final class ClusterDiscovery {
                 return Optional.of(
                         new DiscoveryResult.Reject(
                                 true,
-                                ("%s belongs to cluster %s, but the node at %s belongs to cluster %s: correct %s, or restart the node from the wrong cluster with an empty data directory")
+                                ("%s belongs to cluster %s, but the node at %s belongs to cluster"
+                                                + " %s: correct %s, or restart the node from the wrong cluster"
+                                                + " with an empty data directory")
                                         .formatted(
                                                 owner,
                                                 mine.get(),
@@ -205,7 +214,8 @@ public final class ClusterDiscovery {
                 : Optional.of(
                         new DiscoveryResult.Reject(
                                 true,
-                                ("the nodes at %s belong to separately bootstrapped clusters with the same id: list the nodes of only one of them in %s")
+                                ("the nodes at %s belong to separately bootstrapped clusters with"
+                                                + " the same id: list the nodes of only one of them in %s")
                                         .formatted(
                                                 text(List.copyOf(clusters.values())),
                                                 rules.setting())));
@@ -213,13 +223,15 @@ public final class ClusterDiscovery {
 
     private Optional<DiscoveryResult> existingCluster() {
         for (var response : responses.entrySet()) {
-            if (response.getValue().state() instanceof Formed(var initialMembership, var members, _)) {
+            if (response.getValue().state()
+                    instanceof Formed(var initialMembership, var members, _)) {
                 var voter = initialMembership.voter(self.directoryId());
                 boolean stillMember = members.isEmpty() || members.stream().anyMatch(this::isSelf);
                 return Optional.of(
                         voter.isPresent() && stillMember
                                 ? new DiscoveryResult.InitialVoter(initialMembership, voter.get())
-                                : new DiscoveryResult.Join(initialMembership.clusterId(), response.getKey()));
+                                : new DiscoveryResult.Join(
+                                        initialMembership.clusterId(), response.getKey()));
             }
         }
         return Optional.empty();
@@ -255,7 +267,8 @@ public final class ClusterDiscovery {
     private DiscoveryResult checkAgreement() {
         if (rules.brokerOnly()) {
             return new DiscoveryResult.Pending(
-                    ("process.roles=broker never bootstraps a cluster, and none of %s has bootstrapped one yet: at least one of them needs the controller role")
+                    ("process.roles=broker never bootstraps a cluster, and none of %s has"
+                                    + " bootstrapped one yet: at least one of them needs the controller role")
                             .formatted(text(addresses)));
         }
         var seen = seen();
@@ -294,7 +307,8 @@ public final class ClusterDiscovery {
         return bootstrapNode.equals(self.directoryId())
                 ? new DiscoveryResult.CreateCluster(initialMembership(seen))
                 : new DiscoveryResult.Pending(
-                        "the node at %s bootstraps the cluster".formatted(addressOf(bootstrapNode)));
+                        "the node at %s bootstraps the cluster"
+                                .formatted(addressOf(bootstrapNode)));
     }
 
     private PeerAddress addressOf(Uuid directoryId) {

@@ -25,7 +25,7 @@ public record DiscoveryResponse(
     /// The node is still discovering the other nodes.
     ///
     /// @param seen the directory ids at all of its addresses, and its own; empty until every
-    ///     address has responded
+    ///   address has responded
     /// @param addresses its configured addresses
     /// @param brokerOnly it does not take part in bootstrapping a cluster
     public record Waiting(Set<Uuid> seen, List<PeerAddress> addresses, boolean brokerOnly)
@@ -35,6 +35,7 @@ public record DiscoveryResponse(
     ///
     /// @param members the current members; empty while the node does not know them
     /// @param isLeader whether the node is the quorum leader, whose member list is authoritative
-    public record Formed(InitialMembership initialMembership, List<ClusterPeer> members, boolean isLeader)
+    public record Formed(
+            InitialMembership initialMembership, List<ClusterPeer> members, boolean isLeader)
             implements State {}
 }

@@ -14,7 +14,8 @@ public sealed interface DiscoveryResult {
     record CreateCluster(InitialMembership initialMembership) implements DiscoveryResult {}
 
     /// Another node bootstrapped the cluster, and this node is one of its initial voters.
-    record InitialVoter(InitialMembership initialMembership, ClusterPeer self) implements DiscoveryResult {}
+    record InitialVoter(InitialMembership initialMembership, ClusterPeer self)
+            implements DiscoveryResult {}
 
     /// A cluster exists, and this node must request to join it.
     record Join(String clusterId, PeerAddress via) implements DiscoveryResult {}

@@ -45,8 +45,8 @@ public final class JoinAttempt implements AutoCloseable {
         this.thread = Thread.ofVirtual().name("arrival").unstarted(this::run);
     }
 
-    /// @param joinAddresses the addresses in `cluster.join`, which are tried in addition to the voters at
-    ///     the time of the reservation
+    /// @param joinAddresses the addresses in `cluster.join`, which are tried in addition to the
+    ///   voters at the time of the reservation
     /// @param onRejected receives a one-sentence message if the cluster rejects the node
     public static JoinAttempt start(
             ClusterPeer self,
@@ -112,12 +112,17 @@ public final class JoinAttempt implements AutoCloseable {
                     yield true;
                 }
                 case NOT_NOW, RESULT_NOT_SET -> {
-                    LOGGER.atDebug().addKeyValue("reason", response.getNotNow()).log("not admitted to the cluster yet");
+                    LOGGER.atDebug()
+                            .addKeyValue("reason", response.getNotNow())
+                            .log("not admitted to the cluster yet");
                     yield false;
                 }
             };
         } catch (StatusRuntimeException unreachable) {
-            LOGGER.atDebug().addKeyValue("member", member).setCause(unreachable).log("no response to the join request");
+            LOGGER.atDebug()
+                    .addKeyValue("member", member)
+                    .setCause(unreachable)
+                    .log("no response to the join request");
             return false;
         }
     }

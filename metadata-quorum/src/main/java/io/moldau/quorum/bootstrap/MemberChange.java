@@ -24,7 +24,10 @@ final class MemberChange {
             case PROMOTE -> promote(request, members, timeoutMs);
             case DEMOTE -> demote(request, members, timeoutMs);
             case REMOVE -> remove(request, members, timeoutMs);
-            case UNRECOGNIZED -> failed(Errors.INVALID_REQUEST, "The membership change is not supported by this node.");
+            case UNRECOGNIZED ->
+                    failed(
+                            Errors.INVALID_REQUEST,
+                            "The membership change is not supported by this node.");
         };
     }
 
@@ -76,12 +79,14 @@ final class MemberChange {
                 Errors.VOTER_NOT_FOUND, "Node %s is not a voter.".formatted(request.getNodeId()));
     }
 
-    private static Optional<ClusterPeer> find(ChangeMemberRequest request, List<ClusterPeer> peers) {
+    private static Optional<ClusterPeer> find(
+            ChangeMemberRequest request, List<ClusterPeer> peers) {
         return peers.stream()
                 .filter(peer -> peer.nodeId() == request.getNodeId())
                 .filter(peer ->
                         !request.hasDirectoryId()
-                                || peer.directoryId().equals(MembershipCodec.from(request.getDirectoryId())))
+                                || peer.directoryId()
+                                        .equals(MembershipCodec.from(request.getDirectoryId())))
                 .findFirst();
     }
 

@@ -25,7 +25,10 @@ public final class MembershipCheck {
 
     /// @throws BootstrapException if the node belongs to another cluster or has been removed
     public static void check(
-            String clusterId, Uuid directoryId, List<PeerAddress> addresses, PeerChannels channels) {
+            String clusterId,
+            Uuid directoryId,
+            List<PeerAddress> addresses,
+            PeerChannels channels) {
         var client = new DiscoveryClient(channels);
         var result = new CompletableFuture<Void>();
         var checks =
@@ -47,9 +50,12 @@ public final class MembershipCheck {
             if (failed.getCause() instanceof BootstrapException rejection) {
                 throw rejection;
             }
-            throw new IllegalStateException("failed to send discovery requests to the other nodes", failed);
+            throw new IllegalStateException(
+                    "failed to send discovery requests to the other nodes", failed);
         } catch (TimeoutException timeout) {
-            LOGGER.atDebug().setCause(timeout).log("some nodes did not respond to the membership check");
+            LOGGER.atDebug()
+                    .setCause(timeout)
+                    .log("some nodes did not respond to the membership check");
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
@@ -58,7 +64,9 @@ public final class MembershipCheck {
     private static void fail(CompletableFuture<Void> result, @Nullable Throwable rejection) {
         if (rejection != null) {
             result.completeExceptionally(
-                    rejection instanceof CompletionException wrapped ? wrapped.getCause() : rejection);
+                    rejection instanceof CompletionException wrapped
+                            ? wrapped.getCause()
+                            : rejection);
         }
     }
 

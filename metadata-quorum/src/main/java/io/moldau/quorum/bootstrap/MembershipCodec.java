@@ -64,7 +64,8 @@ final class MembershipCodec {
     }
 
     static InitialMembership from(io.moldau.proto.membership.Formation initialMembership) {
-        return new InitialMembership(initialMembership.getClusterId(), from(initialMembership.getVotersList()));
+        return new InitialMembership(
+                initialMembership.getClusterId(), from(initialMembership.getVotersList()));
     }
 
     static io.moldau.proto.membership.Greeting of(DiscoveryResponse response) {
@@ -80,7 +81,8 @@ final class MembershipCodec {
                             Waiting.newBuilder()
                                     .setBrokerOnly(brokerOnly)
                                     .addAllSeen(seen.stream().map(MembershipCodec::of).toList())
-                                    .addAllNamed(addresses.stream().map(MembershipCodec::of).toList()));
+                                    .addAllNamed(
+                                            addresses.stream().map(MembershipCodec::of).toList()));
             case DiscoveryResponse.Formed(var initialMembership, var members, var isLeader) ->
                     wire.setFormed(
                             Formed.newBuilder()
@@ -108,7 +110,9 @@ final class MembershipCodec {
         }
         var waiting = wire.getWaiting();
         return new DiscoveryResponse.Waiting(
-                waiting.getSeenList().stream().map(MembershipCodec::from).collect(Collectors.toSet()),
+                waiting.getSeenList().stream()
+                        .map(MembershipCodec::from)
+                        .collect(Collectors.toSet()),
                 waiting.getNamedList().stream().map(MembershipCodec::from).toList(),
                 waiting.getBrokerOnly());
     }

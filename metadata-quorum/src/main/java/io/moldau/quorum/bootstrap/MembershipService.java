@@ -43,18 +43,24 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     /// The state that the service needs once the node's quorum replica is running.
     ///
     /// @param beforeAdmission runs before another node is admitted, so that a single-node cluster
-    ///     first persists its membership
-    public record ClusterContext(InitialMembership initialMembership, ClusterMembers members, Runnable beforeAdmission) {}
+    ///   first persists its membership
+    public record ClusterContext(
+            InitialMembership initialMembership,
+            ClusterMembers members,
+            Runnable beforeAdmission) {}
 
-    /// @param discoveryResponder returns the node's discovery response, given the address that the client used
+    /// @param discoveryResponder returns the node's discovery response, given the address that the
+    ///   client used
     public MembershipService(
-            PeerChannels channels, Function<Optional<PeerAddress>, DiscoveryResponse> discoveryResponder) {
+            PeerChannels channels,
+            Function<Optional<PeerAddress>, DiscoveryResponse> discoveryResponder) {
         this.channels = channels;
         this.discoveryResponder = discoveryResponder;
     }
 
     /// Replaces the source of the node's discovery response.
-    public void setDiscoveryResponder(Function<Optional<PeerAddress>, DiscoveryResponse> newResponder) {
+    public void setDiscoveryResponder(
+            Function<Optional<PeerAddress>, DiscoveryResponse> newResponder) {
         discoveryResponder = newResponder;
     }
 
@@ -65,7 +71,8 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
 
     @Override
     public void greet(
-            GreetRequest request, StreamObserver<io.moldau.proto.membership.Greeting> responseObserver) {
+            GreetRequest request,
+            StreamObserver<io.moldau.proto.membership.Greeting> responseObserver) {
         var contactedAs =
                 request.hasDialled()
                         ? Optional.of(MembershipCodec.from(request.getDialled()))
@@ -121,7 +128,8 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
         int supportedLevel = Math.max(1, request.getFeatureLevel());
         if (supportedLevel < cluster.members().featureLevel()) {
             return rejected(
-                    FeatureDecisions.unsupportedLevelMessage("this node", supportedLevel, cluster.members().featureLevel()));
+                    FeatureDecisions.unsupportedLevelMessage(
+                            "this node", supportedLevel, cluster.members().featureLevel()));
         }
         var joiningNode =
                 new NodeAdmission.JoiningNode(
@@ -133,10 +141,12 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
                         request.getBrokerOnly());
         cluster.beforeAdmission().run();
         var decision = NodeAdmission.decide(joiningNode, cluster.members(), reservations);
-        if (request.getReady() && decision instanceof NodeAdmission.Decision.AlreadyMember(var member)) {
+        if (request.getReady()
+                && decision instanceof NodeAdmission.Decision.AlreadyMember(var member)) {
             cluster.members()
                     .restartedAt(
-                            new ClusterPeer(member.nodeId(), member.directoryId(), joiningNode.address()));
+                            new ClusterPeer(
+                                    member.nodeId(), member.directoryId(), joiningNode.address()));
         }
         return request.getReady() ? execute(decision, cluster) : reserve(decision, cluster);
     }
@@ -144,8 +154,10 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     private JoinResponse reserve(NodeAdmission.Decision decision, ClusterContext cluster) {
         return switch (decision) {
             case NodeAdmission.Decision.AlreadyMember(var peer) -> admitted(peer, cluster);
-            case NodeAdmission.Decision.Admit(var peer) -> admitted(reservations.reserve(peer), cluster);
-            case NodeAdmission.Decision.Replace(_, var peer) -> admitted(reservations.reserve(peer), cluster);
+            case NodeAdmission.Decision.Admit(var peer) ->
+                    admitted(reservations.reserve(peer), cluster);
+            case NodeAdmission.Decision.Replace(_, var peer) ->
+                    admitted(reservations.reserve(peer), cluster);
             case NodeAdmission.Decision.Reject(var message) -> rejected(message);
         };
     }
@@ -172,7 +184,10 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     }
 
     private JoinResponse awaitChange(
-            CompletableFuture<Void> change, String action, ClusterPeer peer, ClusterContext cluster) {
+            CompletableFuture<Void> change,
+            String action,
+            ClusterPeer peer,
+            ClusterContext cluster) {
         try {
             change.get(CHANGE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
             reservations.release(peer.directoryId());
@@ -207,7 +222,9 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
                                 .setNodeId(peer.nodeId())
                                 .setFormation(MembershipCodec.of(cluster.initialMembership()))
                                 .addAllVoters(
-                                        cluster.members().voters().stream().map(MembershipCodec::of).toList()))
+                                        cluster.members().voters().stream()
+                                                .map(MembershipCodec::of)
+                                                .toList()))
                 .build();
     }
 
@@ -276,7 +293,9 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
             return failed(
                     Errors.INCONSISTENT_CLUSTER_ID,
                     "This is cluster %s, not %s."
-                            .formatted(cluster.initialMembership().clusterId(), request.getClusterId()));
+                            .formatted(
+                                    cluster.initialMembership().clusterId(),
+                                    request.getClusterId()));
         }
         changeLock.lock();
         try {
@@ -286,10 +305,13 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
         }
     }
 
-    private ChangeMemberResponse forwardToLeader(ChangeMemberRequest request, ClusterMembers members) {
+    private ChangeMemberResponse forwardToLeader(
+            ChangeMemberRequest request, ClusterMembers members) {
         var leader = members.leader();
         if (request.getPassedOn() || leader.isEmpty()) {
-            return failed(Errors.NOT_CONTROLLER, "A quorum leader election is in progress; retry the request.");
+            return failed(
+                    Errors.NOT_CONTROLLER,
+                    "A quorum leader election is in progress; retry the request.");
         }
         try {
             return MembershipGrpc.newBlockingStub(channels.to(leader.get()))
@@ -304,9 +326,6 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     }
 
     static ChangeMemberResponse failed(Errors error, String message) {
-        return ChangeMemberResponse.newBuilder()
-                .setError(error.code())
-                .setMessage(message)
-                .build();
+        return ChangeMemberResponse.newBuilder().setError(error.code()).setMessage(message).build();
     }
 }

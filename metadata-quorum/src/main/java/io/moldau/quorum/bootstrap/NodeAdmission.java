@@ -28,9 +28,10 @@ final class NodeAdmission {
         record Reject(String message) implements Decision {}
     }
 
-    /// @param reservations the node ids that are reserved for joining nodes, possibly including this
-    ///     one
-    static Decision decide(JoiningNode node, ClusterMembers members, NodeIdReservations reservations) {
+    /// @param reservations the node ids that are reserved for joining nodes, possibly including
+    ///   this one
+    static Decision decide(
+            JoiningNode node, ClusterMembers members, NodeIdReservations reservations) {
         for (var member : members.all()) {
             if (member.directoryId().equals(node.directoryId())) {
                 return new Decision.AlreadyMember(member);
@@ -44,7 +45,9 @@ final class NodeAdmission {
                 && decision instanceof Decision.Replace(var replaced, _)
                 && members.voters().contains(replaced)) {
             return new Decision.Reject(
-                    ("this node would replace node %s, which is a voter of the metadata quorum, but it has process.roles=broker: set another node.id, or set process.roles=broker,controller")
+                    ("this node would replace node %s, which is a voter of the metadata quorum, but"
+                                    + " it has process.roles=broker: set another node.id, or set"
+                                    + " process.roles=broker,controller")
                             .formatted(replaced.nodeId()));
         }
         return decision;
@@ -92,7 +95,8 @@ final class NodeAdmission {
         int nodeId =
                 former.map(ClusterPeer::nodeId)
                         .orElseGet(() ->
-                                reservations.nodeIdOf(node.directoryId())
+                                reservations
+                                        .nodeIdOf(node.directoryId())
                                         .orElseGet(() -> firstFree(members, reservations)));
         var peer = new ClusterPeer(nodeId, node.directoryId(), node.address());
         return former.<Decision>map(replaced -> new Decision.Replace(replaced, peer))

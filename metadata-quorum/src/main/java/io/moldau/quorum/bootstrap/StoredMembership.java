@@ -36,9 +36,13 @@ public record StoredMembership(Uuid directoryId, Optional<NodeMembership> member
     ///
     /// @param initialMembership the cluster id and the initial voters
     /// @param voters the voters when this node joined; used only until the quorum's log has a
-    ///     configuration
+    ///   configuration
     /// @param address this node's advertised address
-    public record NodeMembership(int nodeId, InitialMembership initialMembership, List<ClusterPeer> voters, PeerAddress address) {
+    public record NodeMembership(
+            int nodeId,
+            InitialMembership initialMembership,
+            List<ClusterPeer> voters,
+            PeerAddress address) {
         public NodeMembership {
             voters = List.copyOf(voters);
         }
@@ -55,7 +59,8 @@ public record StoredMembership(Uuid directoryId, Optional<NodeMembership> member
         var file = directory.resolve(FILE);
         try {
             if (!Files.exists(file) || Files.size(file) == 0) {
-                return Optional.empty(); // The file is empty if the power failed during its first write.
+                return Optional
+                        .empty(); // The file is empty if the power failed during its first write.
             }
             var properties = new Properties();
             properties.load(new StringReader(Files.readString(file)));
@@ -111,8 +116,7 @@ public record StoredMembership(Uuid directoryId, Optional<NodeMembership> member
             }
         } catch (IOException failed) {
             throw new UncheckedIOException(
-                    "cannot write the cluster membership to " + directory,
-                    failed);
+                    "cannot write the cluster membership to " + directory, failed);
         }
     }
 

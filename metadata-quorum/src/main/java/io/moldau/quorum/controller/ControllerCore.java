@@ -58,8 +58,10 @@ public final class ControllerCore {
             case SessionOpened opened -> liveness.onSessionOpened(opened, nowMs, effects);
             case SessionBroken(long session) -> liveness.onSessionBroken(session, nowMs, effects);
             case Heartbeat heartbeat -> liveness.onHeartbeat(heartbeat, nowMs, effects);
-            case ProbeCompleted(long id, var result) -> liveness.onProbeCompleted(id, result, nowMs, effects);
-            case CommandCompleted(long id, var outcome) -> liveness.onCommandCompleted(id, outcome, effects);
+            case ProbeCompleted(long id, var result) ->
+                    liveness.onProbeCompleted(id, result, nowMs, effects);
+            case CommandCompleted(long id, var outcome) ->
+                    liveness.onCommandCompleted(id, outcome, effects);
             case MembershipChanged(var membership) -> {
                 voters.onMembershipChanged(membership, image);
                 features.onMembershipChanged(membership);

@@ -7,11 +7,12 @@ import io.moldau.quorum.controller.ControllerEvent.Member;
 /// An action that the controller requests. The caller performs the actions in order, without
 /// blocking.
 public sealed interface ControllerEffect {
-    /// Submit `command`, only while this node is the leader, and report [ControllerEvent.CommandCompleted]
-    /// with the same id.
+    /// Submit `command`, only while this node is the leader, and report
+    /// [ControllerEvent.CommandCompleted] with the same id.
     record Submit(long id, MetadataCommand command) implements ControllerEffect {}
 
-    /// Probe the node's port after `delayMs`, and report [ControllerEvent.ProbeCompleted] with the same id.
+    /// Probe the node's port after `delayMs`, and report [ControllerEvent.ProbeCompleted] with the
+    /// same id.
     record Probe(long id, int nodeId, NodeAddress address, long delayMs)
             implements ControllerEffect {}
 

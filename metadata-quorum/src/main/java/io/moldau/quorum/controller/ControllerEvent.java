@@ -30,7 +30,7 @@ public sealed interface ControllerEvent {
     ///
     /// @param appliedIndex the index up to which the node has applied the log
     /// @param visibleIndex the index up to which the node's clients see the metadata; it equals
-    ///     `appliedIndex` once the node's partitions have applied all changes
+    ///   `appliedIndex` once the node's partitions have applied all changes
     record Heartbeat(long session, long appliedIndex, long visibleIndex, boolean wantsShutdown)
             implements ControllerEvent {}
 
@@ -65,6 +65,6 @@ public sealed interface ControllerEvent {
     }
 
     /// @param directoryId the id of its metadata directory: a node with a new disk is a different
-    ///     member
+    ///   member
     record Member(int nodeId, Uuid directoryId) {}
 }

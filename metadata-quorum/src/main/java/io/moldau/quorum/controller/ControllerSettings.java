@@ -3,19 +3,19 @@ package io.moldau.quorum.controller;
 /// The controller's timeouts and policies.
 ///
 /// @param sessionTimeoutMs `broker.session.timeout.ms`: the time without heartbeats after which a
-///     node is fenced
-/// @param reconnectGraceMs how long a node may take to open a new session after its session has failed,
-///     if its port still accepts connections
+///   node is fenced
+/// @param reconnectGraceMs how long a node may take to open a new session after its session has
+///   failed, if its port still accepts connections
 /// @param replaceVoterAfterMs `quorum.voter.replace.after.ms`: how long a voter may be offline
-///     before it is replaced
+///   before it is replaced
 /// @param autoRebalance `auto.leader.rebalance.enable`
 /// @param rebalanceIntervalMs `leader.imbalance.check.interval.seconds`
 /// @param offsetsReplicationFactor `offsets.topic.replication.factor`: the target for
-///     `__consumer_offsets` as nodes join
+///   `__consumer_offsets` as nodes join
 /// @param transactionsReplicationFactor `transaction.state.log.replication.factor`: the target for
-///     `__transaction_state`
+///   `__transaction_state`
 /// @param finalizeAfterMs `cluster.upgrade.finalize.after.ms`: how long all nodes must have
-///     supported a feature level before it is finalized; -1 leaves finalization to an operator
+///   supported a feature level before it is finalized; -1 leaves finalization to an operator
 public record ControllerSettings(
         long sessionTimeoutMs,
         long reconnectGraceMs,

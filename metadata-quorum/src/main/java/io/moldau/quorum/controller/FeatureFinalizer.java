@@ -56,7 +56,8 @@ final class FeatureFinalizer {
                 settings.finalizeAfterMs() >= 0
                         && nowMs - candidateSinceMs >= settings.finalizeAfterMs();
         if (delayElapsed || image.isNew()) {
-            requests.submit(SUBJECT, new RaiseFeatureLevel(image.clusterId(), candidateLevel), effects);
+            requests.submit(
+                    SUBJECT, new RaiseFeatureLevel(image.clusterId(), candidateLevel), effects);
         }
     }
 

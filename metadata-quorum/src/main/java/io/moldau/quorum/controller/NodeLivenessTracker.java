@@ -89,7 +89,10 @@ final class NodeLivenessTracker {
         image = first;
         updateDeadlines(nowMs);
         for (var missing : deadlines.entrySet()) {
-            probe(new ProbeTarget(missing.getKey(), missing.getValue().nodeEpoch(), false), 0, effects);
+            probe(
+                    new ProbeTarget(missing.getKey(), missing.getValue().nodeEpoch(), false),
+                    0,
+                    effects);
         }
     }
 
@@ -175,7 +178,8 @@ final class NodeLivenessTracker {
         }
     }
 
-    void onProbeCompleted(long id, Reachability result, long nowMs, List<ControllerEffect> effects) {
+    void onProbeCompleted(
+            long id, Reachability result, long nowMs, List<ControllerEffect> effects) {
         requests.complete(id);
         var target = probes.remove(id);
         var deadline = target == null ? null : deadlines.get(target.nodeId());
@@ -216,14 +220,17 @@ final class NodeLivenessTracker {
     void onCommandCompleted(long id, @Nullable Outcome outcome, List<ControllerEffect> effects) {
         requests.complete(id);
         if (outcome != null) {
-            reconcileAll(effects); // A command about this node may have been waiting for the one that completed.
+            reconcileAll(
+                    effects); // A command about this node may have been waiting for the one that
+                              // completed.
         }
     }
 
     void tick(long nowMs, List<ControllerEffect> effects) {
         compensateForOwnPause(nowMs);
         for (var live : List.copyOf(byNode.values())) {
-            if (live.nodeId() != self && nowMs - live.lastHeartbeatMs > settings.sessionTimeoutMs()) {
+            if (live.nodeId() != self
+                    && nowMs - live.lastHeartbeatMs > settings.sessionTimeoutMs()) {
                 close(live, Reason.SILENT, effects);
                 var node = fenceableNode(live);
                 if (node != null) {

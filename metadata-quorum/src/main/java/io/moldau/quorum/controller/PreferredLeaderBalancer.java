@@ -33,7 +33,8 @@ final class PreferredLeaderBalancer {
     private long startUntilMs;
     private long nextCheckMs;
 
-    PreferredLeaderBalancer(int self, ControllerSettings settings, ControllerRequestTracker requests) {
+    PreferredLeaderBalancer(
+            int self, ControllerSettings settings, ControllerRequestTracker requests) {
         this.self = self;
         this.settings = settings;
         this.requests = requests;
@@ -46,7 +47,11 @@ final class PreferredLeaderBalancer {
     }
 
     /// @param hasSession tests whether a node's current incarnation has a session
-    void tick(ClusterImage image, IntPredicate hasSession, long nowMs, List<ControllerEffect> effects) {
+    void tick(
+            ClusterImage image,
+            IntPredicate hasSession,
+            long nowMs,
+            List<ControllerEffect> effects) {
         if (!settings.autoRebalance()) {
             return;
         }

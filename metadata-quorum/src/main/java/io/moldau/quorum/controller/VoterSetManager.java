@@ -41,7 +41,10 @@ final class VoterSetManager {
 
     void onMembershipChanged(Membership now, ClusterImage image) {
         if (!now.equals(membership)) {
-            busyUntilMs = Long.MIN_VALUE; // A failed change leaves the membership unchanged and is retried later.
+            busyUntilMs =
+                    Long
+                            .MIN_VALUE; // A failed change leaves the membership unchanged and is
+                                        // retried later.
         }
         membership = now;
         updateRegistered(image);
@@ -59,7 +62,11 @@ final class VoterSetManager {
         return node != null && node.directoryId().equals(member.directoryId());
     }
 
-    void tick(ClusterImage image, IntPredicate hasSession, long nowMs, List<ControllerEffect> effects) {
+    void tick(
+            ClusterImage image,
+            IntPredicate hasSession,
+            long nowMs,
+            List<ControllerEffect> effects) {
         updateOffline(image, hasSession, nowMs);
         boolean allAreLiveVoters = membership.observers().isEmpty() && offlineSinceMs.isEmpty();
         if (allAreLiveVoters || nowMs < busyUntilMs) {
@@ -89,14 +96,17 @@ final class VoterSetManager {
                 || (isRegistered(member, image) && hasSession.test(member.nodeId()));
     }
 
-    private Optional<ControllerEffect> nextChange(ClusterImage image, IntPredicate hasSession, long nowMs) {
-        var ready = sorted(membership.observers(), member -> isPromotable(member, image, hasSession));
+    private Optional<ControllerEffect> nextChange(
+            ClusterImage image, IntPredicate hasSession, long nowMs) {
+        var ready =
+                sorted(membership.observers(), member -> isPromotable(member, image, hasSession));
         var replaceable = sorted(membership.voters(), voter -> isReplaceable(voter, image, nowMs));
         int voters = membership.voters().size();
         int alive = voters - offlineSinceMs.size();
         int remaining = voters - replaceable.size();
 
-        if (remaining < targetVoterCount(image, remaining + ready.size()) && isMajority(alive + 1, voters + 1)) {
+        if (remaining < targetVoterCount(image, remaining + ready.size())
+                && isMajority(alive + 1, voters + 1)) {
             return Optional.of(new Promote(ready.getFirst()));
         }
         // Removing an offline voter helps only if an odd number of voters remains.
@@ -119,7 +129,9 @@ final class VoterSetManager {
     /// Returns the target number of voters: the highest odd number that the cluster's size allows.
     private static int targetVoterCount(ClusterImage image, int possible) {
         long eligible = image.nodes().values().stream().filter(NodeImage::eligible).count();
-        int most = Math.min(possible, eligible >= VOTERS_LARGE_CLUSTER ? VOTERS_LARGE_CLUSTER : VOTERS);
+        int most =
+                Math.min(
+                        possible, eligible >= VOTERS_LARGE_CLUSTER ? VOTERS_LARGE_CLUSTER : VOTERS);
         return most % 2 == 0 ? most - 1 : most;
     }
 
@@ -134,7 +146,8 @@ final class VoterSetManager {
     private boolean isReplaceable(Member voter, ClusterImage image, long nowMs) {
         var since = offlineSinceMs.get(voter);
         return since != null
-                && (nowMs - since >= settings.replaceVoterAfterMs() || isDeregistered(voter, image));
+                && (nowMs - since >= settings.replaceVoterAfterMs()
+                        || isDeregistered(voter, image));
     }
 
     /// Returns true if the voter cannot return, because its node was unregistered or has registered

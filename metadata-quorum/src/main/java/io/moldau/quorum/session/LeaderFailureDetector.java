@@ -40,8 +40,8 @@ final class LeaderFailureDetector {
         void run(Runnable task, long delayMs);
     }
 
-    /// @param isUnresponsive tests whether a node is still considered the controller and has not responded
-    ///     since
+    /// @param isUnresponsive tests whether a node is still considered the controller and has not
+    ///   responded since
     LeaderFailureDetector(
             MetadataQuorum quorum,
             Supplier<PeerChannels> channels,
@@ -77,7 +77,9 @@ final class LeaderFailureDetector {
 
     private void onRefused(int host, CompletableFuture<OptionalLong> electionDelay) {
         probedNodeId = NO_NODE;
-        var _ = electionDelay.thenAccept(delayMs -> scheduler.run(() -> onFailureDetected(host, delayMs), 0));
+        var _ =
+                electionDelay.thenAccept(
+                        delayMs -> scheduler.run(() -> onFailureDetected(host, delayMs), 0));
     }
 
     /// The port of a killed process keeps accepting connections until the operating system has
@@ -95,7 +97,9 @@ final class LeaderFailureDetector {
             return;
         }
         if (failedNodeId != host) {
-            LOGGER.atInfo().addKeyValue("controller", host).log("the controller has terminated: connection refused");
+            LOGGER.atInfo()
+                    .addKeyValue("controller", host)
+                    .log("the controller has terminated: connection refused");
         }
         failedNodeId = host;
         detectedNanos = System.nanoTime();

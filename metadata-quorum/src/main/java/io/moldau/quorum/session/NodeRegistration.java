@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param clusterAddress the node's inter-node address; `null` for a single node
 /// @param clean true if everything that the node had acknowledged is still on its disk
 /// @param beforeSession commands that are committed after the registration and before the node
-///     opens a session
+///   opens a session
 public record NodeRegistration(
         int nodeId,
         Uuid incarnation,

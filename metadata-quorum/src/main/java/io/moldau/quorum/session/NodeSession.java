@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
 /// runs, like Kafka's `BrokerLifecycleManager`.
 ///
 /// A failed session indicates to each side that the other may have crashed. This side then probes
-/// the controller's port, and starts an election if the connection is refused ([LeaderFailureDetector]).
+/// the controller's port, and starts an election if the connection is refused
+/// ([LeaderFailureDetector]).
 ///
 /// All state is confined to one thread; the public methods may be called from any thread.
 public final class NodeSession implements AutoCloseable {
@@ -88,7 +89,8 @@ public final class NodeSession implements AutoCloseable {
         private void sendHeartbeat() {
             if (handle != null) {
                 handle.heartbeat(
-                        new Heartbeat(quorum.appliedIndex(), visibleIndex.getAsLong(), wantsShutdown));
+                        new Heartbeat(
+                                quorum.appliedIndex(), visibleIndex.getAsLong(), wantsShutdown));
             }
         }
 
@@ -133,7 +135,8 @@ public final class NodeSession implements AutoCloseable {
         this.visibleIndex = visibleIndex;
         this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         this.onRejected = onRejected;
-        this.failureDetector = new LeaderFailureDetector(quorum, channels, this::schedule, this::isUnresponsive);
+        this.failureDetector =
+                new LeaderFailureDetector(quorum, channels, this::schedule, this::isUnresponsive);
     }
 
     /// Starts registering the node.
@@ -143,7 +146,7 @@ public final class NodeSession implements AutoCloseable {
     /// @param visibleIndex returns the index up to which this node's clients see the metadata
     /// @param timeoutMs how long to wait for a heartbeat response before opening a new session
     /// @param onRejected receives a one-sentence message if the cluster rejects or supersedes this
-    ///     process
+    ///   process
     public static NodeSession open(
             MetadataQuorum quorum,
             Supplier<PeerChannels> channels,
@@ -154,12 +157,21 @@ public final class NodeSession implements AutoCloseable {
             Consumer<String> onRejected) {
         var session =
                 new NodeSession(
-                        quorum, channels, localHost, registration, visibleIndex, timeoutMs, onRejected);
+                        quorum,
+                        channels,
+                        localHost,
+                        registration,
+                        visibleIndex,
+                        timeoutMs,
+                        onRejected);
         session.run(session::register);
         quorum.onLeaderChanged((_, leader, _) -> session.run(() -> session.onLeader(leader)));
         var _ =
                 session.thread.scheduleWithFixedDelay(
-                        () -> session.run(session::tick), HEARTBEAT_INTERVAL_MS, HEARTBEAT_INTERVAL_MS, TimeUnit.MILLISECONDS);
+                        () -> session.run(session::tick),
+                        HEARTBEAT_INTERVAL_MS,
+                        HEARTBEAT_INTERVAL_MS,
+                        TimeUnit.MILLISECONDS);
         return session;
     }
 
@@ -376,7 +388,9 @@ public final class NodeSession implements AutoCloseable {
             connect();
         } else if (System.nanoTime() - attempt.lastResponseNanos > timeoutNanos) {
             int host = attempt.host;
-            LOGGER.atInfo().addKeyValue("controller", host).log("no heartbeat response from the controller");
+            LOGGER.atInfo()
+                    .addKeyValue("controller", host)
+                    .log("no heartbeat response from the controller");
             closeAttempt();
             suspect(host);
         } else {

@@ -126,7 +126,8 @@ public final class QuorumController implements SessionHost, AutoCloseable {
             Supplier<ControllerSettings> settings) {
         var controller = new QuorumController(quorum, nodeId, channels, settings);
         quorum.onPublished((_, _) -> controller.onPublished());
-        quorum.onLeaderChanged((term, _, isLocalLeader) -> controller.onLeadership(term, isLocalLeader));
+        quorum.onLeaderChanged(
+                (term, _, isLocalLeader) -> controller.onLeadership(term, isLocalLeader));
         return controller;
     }
 
@@ -161,7 +162,10 @@ public final class QuorumController implements SessionHost, AutoCloseable {
             sessions.put(hosted.sessionId, hosted);
             step(
                     new ControllerEvent.SessionOpened(
-                            hosted.sessionId, hello.nodeId(), hello.incarnation(), hello.nodeEpoch()));
+                            hosted.sessionId,
+                            hello.nodeId(),
+                            hello.incarnation(),
+                            hello.nodeEpoch()));
         });
         return hosted;
     }
@@ -270,11 +274,15 @@ public final class QuorumController implements SessionHost, AutoCloseable {
     private void perform(ControllerEffect effect, ControllerCore requester) {
         switch (effect) {
             case Submit(long id, var command) -> {
-                LOGGER.atDebug().addKeyValue("command", command).log("submitting a controller command");
+                LOGGER.atDebug()
+                        .addKeyValue("command", command)
+                        .log("submitting a controller command");
                 var _ =
                         quorum.submit(command)
                                 .whenComplete((outcome, _) ->
-                                        deliver(requester, new ControllerEvent.CommandCompleted(id, outcome)));
+                                        deliver(
+                                                requester,
+                                                new ControllerEvent.CommandCompleted(id, outcome)));
             }
             case ControllerEffect.Probe probe -> probe(probe, requester);
             case CloseSession(long session, var reason) -> {
@@ -287,23 +295,31 @@ public final class QuorumController implements SessionHost, AutoCloseable {
                 var hosted = sessions.get(session);
                 if (hosted != null) {
                     hosted.waiting = waiting;
-                    hosted.client.onResponse(new HeartbeatResponse(quorum.committedIndex(), waiting));
+                    hosted.client.onResponse(
+                            new HeartbeatResponse(quorum.committedIndex(), waiting));
                 }
             }
             case Promote(var member) ->
-                    awaitMembershipChange(quorum.membership().promote(toQuorumMember(member)), "promoted", member);
+                    awaitMembershipChange(
+                            quorum.membership().promote(toQuorumMember(member)),
+                            "promoted",
+                            member);
             case Remove(var member) ->
-                    awaitMembershipChange(quorum.membership().remove(toQuorumMember(member)), "removed", member);
+                    awaitMembershipChange(
+                            quorum.membership().remove(toQuorumMember(member)), "removed", member);
         }
     }
 
     private void probe(ControllerEffect.Probe probe, ControllerCore requester) {
         if (probe.delayMs() > 0) {
-            var immediate = new ControllerEffect.Probe(probe.id(), probe.nodeId(), probe.address(), 0);
+            var immediate =
+                    new ControllerEffect.Probe(probe.id(), probe.nodeId(), probe.address(), 0);
             schedule(() -> probe(immediate, requester), probe.delayMs());
             return;
         }
-        LOGGER.atDebug().addKeyValue("node", probe.nodeId()).log("probing a node that has no session");
+        LOGGER.atDebug()
+                .addKeyValue("node", probe.nodeId())
+                .log("probing a node that has no session");
         var address = new PeerAddress(probe.address().host(), probe.address().port());
         var _ =
                 channels.get()
@@ -311,7 +327,8 @@ public final class QuorumController implements SessionHost, AutoCloseable {
                         .thenAccept(result ->
                                 deliver(
                                         requester,
-                                        new ControllerEvent.ProbeCompleted(probe.id(), toReachability(result))));
+                                        new ControllerEvent.ProbeCompleted(
+                                                probe.id(), toReachability(result))));
     }
 
     private static ControllerEvent.Reachability toReachability(ProbeResult probe) {
@@ -330,7 +347,8 @@ public final class QuorumController implements SessionHost, AutoCloseable {
         };
     }
 
-    private void awaitMembershipChange(CompletableFuture<Void> change, String action, Member member) {
+    private void awaitMembershipChange(
+            CompletableFuture<Void> change, String action, Member member) {
         var _ =
                 change.whenComplete((_, failure) ->
                         run(() -> {
@@ -354,7 +372,8 @@ public final class QuorumController implements SessionHost, AutoCloseable {
                 .filter(known -> toControllerMember(known).equals(member))
                 .findFirst()
                 .orElseGet(() ->
-                        new io.moldau.quorum.QuorumMember(member.nodeId(), member.directoryId(), null));
+                        new io.moldau.quorum.QuorumMember(
+                                member.nodeId(), member.directoryId(), null));
     }
 
     private Membership members() {

@@ -65,10 +65,13 @@ final class RemoteSessionHost implements SessionHost {
         }
     }
 
-    private record ResponseObserver(SessionClient client) implements StreamObserver<FromController> {
+    private record ResponseObserver(SessionClient client)
+            implements StreamObserver<FromController> {
         @Override
         public void onNext(FromController message) {
-            client.onResponse(new HeartbeatResponse(message.getCommittedIndex(), message.getShutdownWaiting()));
+            client.onResponse(
+                    new HeartbeatResponse(
+                            message.getCommittedIndex(), message.getShutdownWaiting()));
         }
 
         @Override

@@ -15,7 +15,7 @@ public interface SessionHost {
     record Heartbeat(long appliedIndex, long visibleIndex, boolean wantsShutdown) {}
 
     /// @param shutdownWaiting the number of partitions that still need another leader; -1 until the
-    ///     controlled shutdown has started
+    ///   controlled shutdown has started
     record HeartbeatResponse(long committedIndex, int shutdownWaiting) {}
 
     /// The node's side of a session.

@@ -32,7 +32,8 @@ public final class SessionService extends SessionsImplBase {
     public StreamObserver<FromNode> session(StreamObserver<FromController> responses) {
         var stream = new SessionStream(responses);
         // Without a cancel handler, responding to a node that has just disconnected would throw.
-        ((ServerCallStreamObserver<FromController>) responses).setOnCancelHandler(stream::disconnect);
+        ((ServerCallStreamObserver<FromController>) responses)
+                .setOnCancelHandler(stream::disconnect);
         return stream;
     }
 
@@ -51,7 +52,8 @@ public final class SessionService extends SessionsImplBase {
             switch (message.getKindCase()) {
                 case HELLO -> onHello(message.getHello());
                 case BEAT -> onHeartbeat(message.getBeat());
-                case KIND_NOT_SET -> closeWithError(Status.INVALID_ARGUMENT.withDescription("empty"));
+                case KIND_NOT_SET ->
+                        closeWithError(Status.INVALID_ARGUMENT.withDescription("empty"));
             }
         }
 
@@ -75,7 +77,8 @@ public final class SessionService extends SessionsImplBase {
 
         private void onHeartbeat(io.moldau.proto.cluster.Beat heartbeat) {
             if (handle == null) {
-                closeWithError(Status.INVALID_ARGUMENT.withDescription("heartbeat received before hello"));
+                closeWithError(
+                        Status.INVALID_ARGUMENT.withDescription("heartbeat received before hello"));
                 return;
             }
             handle.heartbeat(

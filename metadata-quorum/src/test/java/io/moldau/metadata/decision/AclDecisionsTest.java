@@ -48,8 +48,7 @@ class AclDecisionsTest {
         var both = after(new CreateAcl(logs), after(new CreateAcl(orders), CLUSTER));
 
         assertThat(both.acls().sorted()).containsExactly(logs, orders);
-        assertThat(after(new DeleteAcl(orders), both).acls().sorted())
-                .containsExactly(logs);
+        assertThat(after(new DeleteAcl(orders), both).acls().sorted()).containsExactly(logs);
     }
 
     @Test
@@ -67,7 +66,9 @@ class AclDecisionsTest {
         assertThat(errorMessageOf(acl(ResourceType.CLUSTER, "mine", "User:edu")))
                 .isEqualTo("The only valid name for a CLUSTER resource is kafka-cluster.");
         assertThat(errorMessageOf(acl(ResourceType.TOPIC, "orders", "edu")))
-                .isEqualTo("A principal must have the form type:name, such as User:alice, but is 'edu'.");
+                .isEqualTo(
+                        "A principal must have the form type:name, such as User:alice, but is"
+                                + " 'edu'.");
         assertThat(errorMessageOf(acl(ResourceType.UNKNOWN, "orders", "User:edu")))
                 .startsWith("The ACL contains an unknown or unsupported element");
     }

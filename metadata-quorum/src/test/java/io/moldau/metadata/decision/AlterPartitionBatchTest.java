@@ -52,7 +52,8 @@ class AlterPartitionBatchTest {
                         Arbitraries.integers().between(0, 2),
                         isr)
                 .as((topic, partition, leaderEpoch, partitionEpoch, members) ->
-                        new AlterPartition(id(topic), partition, leaderEpoch, partitionEpoch, members))
+                        new AlterPartition(
+                                id(topic), partition, leaderEpoch, partitionEpoch, members))
                 .list()
                 .ofMaxSize(40);
     }

@@ -30,7 +30,8 @@ class BrokerOnlyPlacementTest {
                 new NodeEndpoint(
                         NodeEndpoint.CONTROLLER_ONLY, "c", 9093, SecurityProtocol.PLAINTEXT);
         var register =
-                RegisterNode.standalone(9, Images.id(9), Images.id(99), List.of(endpoint), null, -1);
+                RegisterNode.standalone(
+                        9, Images.id(9), Images.id(99), List.of(endpoint), null, -1);
         var registered = Images.after(register, brokers);
         return Images.after(Images.unfence(9, registered), registered);
     }

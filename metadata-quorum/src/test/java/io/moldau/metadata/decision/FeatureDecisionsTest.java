@@ -61,7 +61,8 @@ class FeatureDecisionsTest {
         assertThat(rejected.error()).isEqualTo(Errors.INVALID_UPDATE_VERSION);
         assertThat(rejected.message())
                 .isEqualTo(
-                        "Node 2 supports feature level 1, not 2: upgrade it, or remove it if it is no longer in use.");
+                        "Node 2 supports feature level 1, not 2: upgrade it, or remove it if it is"
+                                + " no longer in use.");
     }
 
     @Test
@@ -69,7 +70,8 @@ class FeatureDecisionsTest {
         var raised = after(RAISE, clusterOf(supporting(2, 1, 1)));
 
         assertThat(rejection(new RaiseFeatureLevel(CLUSTER, 1), raised).message())
-                .isEqualTo("The cluster has reached feature level 2 and cannot be downgraded to 1.");
+                .isEqualTo(
+                        "The cluster has reached feature level 2 and cannot be downgraded to 1.");
     }
 
     @Test
@@ -78,7 +80,8 @@ class FeatureDecisionsTest {
 
         assertThat(rejection(supporting(1, 1, 7), raised).message())
                 .isEqualTo(
-                        "Node 1 supports feature level 1, but the cluster has reached 2: start it with a newer version of Moldau.");
+                        "Node 1 supports feature level 1, but the cluster has reached 2: start it"
+                                + " with a newer version of Moldau.");
     }
 
     /// A node of the first release reads only the cluster ID of this command.

@@ -47,8 +47,7 @@ class LeaveIsrTest {
     }
 
     private LeaveIsr leaveIsrCommand(int node, boolean lost) {
-        return new LeaveIsr(
-                node, epoch(node, image), id(99), 0, partition().leaderEpoch(), lost);
+        return new LeaveIsr(node, epoch(node, image), id(99), 0, partition().leaderEpoch(), lost);
     }
 
     private void leaveIsr(int node, boolean lost) {

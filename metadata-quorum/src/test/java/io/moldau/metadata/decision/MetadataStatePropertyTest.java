@@ -98,8 +98,10 @@ class MetadataStatePropertyTest extends MetadataStateProperties {
                 number.map(n -> new LeaveIsr(n, n + 1, id(n), n % 2, n % 3, n % 2 == 0)),
                 number.map(n -> new SetClusterId("cluster-" + n % 2)),
                 number.map(n -> new RaiseFeatureLevel("cluster-" + n % 2, 2 + n / 3)),
-                Combinators.combine(number, number).as(MetadataStatePropertyTest::nodeLifecycleCommand),
-                Combinators.combine(topic, number).as(MetadataStatePropertyTest::electionOrReassignment),
+                Combinators.combine(number, number)
+                        .as(MetadataStatePropertyTest::nodeLifecycleCommand),
+                Combinators.combine(topic, number)
+                        .as(MetadataStatePropertyTest::electionOrReassignment),
                 Combinators.combine(group, number).as(MetadataStatePropertyTest::quotas));
     }
 
@@ -108,7 +110,8 @@ class MetadataStatePropertyTest extends MetadataStateProperties {
     }
 
     private static MetadataCommand alterPartitionBatch(List<Integer> numbers) {
-        return new AlterPartitionBatch(numbers.stream().map(MetadataStatePropertyTest::alterPartition).toList());
+        return new AlterPartitionBatch(
+                numbers.stream().map(MetadataStatePropertyTest::alterPartition).toList());
     }
 
     private static MetadataCommand nodeLifecycleCommand(int node, int kind) {

@@ -200,8 +200,10 @@ class NodeDecisionsTest {
         assertThat(image.node(1).fenced()).isTrue();
         assertThat(epoch(1, image)).isGreaterThan(previousEpoch);
         assertThat(t(image).leader()).isEqualTo(2);
-        assertThat(error(new FenceNode(1, previousEpoch), image)).isEqualTo(Errors.STALE_BROKER_EPOCH);
-        assertThat(error(new UnfenceNode(1, previousEpoch), image)).isEqualTo(Errors.STALE_BROKER_EPOCH);
+        assertThat(error(new FenceNode(1, previousEpoch), image))
+                .isEqualTo(Errors.STALE_BROKER_EPOCH);
+        assertThat(error(new UnfenceNode(1, previousEpoch), image))
+                .isEqualTo(Errors.STALE_BROKER_EPOCH);
     }
 
     /// Classic bug 19: a registration sent before a crash arrives after the node's next incarnation
@@ -231,7 +233,8 @@ class NodeDecisionsTest {
     void controlledShutdownTransfersLeadership() {
         var image = threeNodes(1);
 
-        var decision = MetadataMachine.decide(new BeginControlledShutdown(1, epoch(1, image)), image);
+        var decision =
+                MetadataMachine.decide(new BeginControlledShutdown(1, epoch(1, image)), image);
 
         assertThat(decision.outcome()).isEqualTo(new ControlledShutdownStarted(0));
         assertThat(t(decision.image()).leader()).isEqualTo(2);
@@ -243,7 +246,8 @@ class NodeDecisionsTest {
     @Test
     void controlledShutdownTransfersLeadershipToTheFirstReplicaToCatchUp() {
         var image = after(isr(id(1), 0, threeNodes(1), 1), threeNodes(1));
-        var stopping = MetadataMachine.decide(new BeginControlledShutdown(1, epoch(1, image)), image);
+        var stopping =
+                MetadataMachine.decide(new BeginControlledShutdown(1, epoch(1, image)), image);
         assertThat(stopping.outcome()).isEqualTo(new ControlledShutdownStarted(1));
         assertThat(t(stopping.image()).leader()).isEqualTo(1);
 
@@ -251,7 +255,10 @@ class NodeDecisionsTest {
 
         assertThat(t(image).leader()).isEqualTo(3);
         assertThat(t(image).isr()).containsExactly(3);
-        assertThat(MetadataMachine.decide(new BeginControlledShutdown(1, epoch(1, image)), image).outcome())
+        assertThat(
+                        MetadataMachine.decide(
+                                        new BeginControlledShutdown(1, epoch(1, image)), image)
+                                .outcome())
                 .isEqualTo(new ControlledShutdownStarted(0));
     }
 

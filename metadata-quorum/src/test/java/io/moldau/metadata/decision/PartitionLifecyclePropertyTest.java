@@ -105,7 +105,8 @@ class PartitionLifecyclePropertyTest {
         var proposal =
                 Combinators.combine(partition, Arbitraries.integers().between(0, 63))
                         .as((p, bits) -> (Step) new Step.ProposeIsr(p, bits));
-        return Arbitraries.frequencyOf(Tuple.of(6, lifecycle), Tuple.of(2, rare), Tuple.of(6, proposal))
+        return Arbitraries.frequencyOf(
+                        Tuple.of(6, lifecycle), Tuple.of(2, rare), Tuple.of(6, proposal))
                 .list()
                 .ofMaxSize(80);
     }
@@ -140,15 +141,21 @@ class PartitionLifecyclePropertyTest {
             unclean = step instanceof Step.Unclean(boolean allowed) ? allowed : unclean;
             for (int i = 0; i < 3; i++) {
                 boolean forced =
-                        unclean || (step instanceof Step.Elect(int p, boolean uncleanElection) && p == i && uncleanElection);
+                        unclean
+                                || (step instanceof Step.Elect(int p, boolean uncleanElection)
+                                        && p == i
+                                        && uncleanElection);
                 if (image != after) {
                     if (step instanceof Step.ProposeIsr(int p, int bits) && p == i) {
                         complete.get(i).addAll(members(bits, partition(i, image)));
                     }
-                    if (step instanceof Step.FailReplica(int n, int p, boolean lost) && p == i && lost) {
+                    if (step instanceof Step.FailReplica(int n, int p, boolean lost)
+                            && p == i
+                            && lost) {
                         complete.get(i).remove(n);
                     }
-                    updateCompleteReplicas(step, partition(i, after), complete.get(i), forced, after);
+                    updateCompleteReplicas(
+                            step, partition(i, after), complete.get(i), forced, after);
                 }
             }
             image = after;
@@ -231,7 +238,8 @@ class PartitionLifecyclePropertyTest {
             case Step.LoseDisk(int id) -> registerWithNewDisk(id, image);
             case Step.Fence(int id) -> new FenceNode(id, epoch(id, image));
             case Step.Unfence(int id) -> new UnfenceNode(id, epoch(id, image));
-            case Step.ControlledShutdown(int id) -> new BeginControlledShutdown(id, epoch(id, image));
+            case Step.ControlledShutdown(int id) ->
+                    new BeginControlledShutdown(id, epoch(id, image));
             case Step.Unregister(int id) -> new UnregisterNode(id);
             case Step.ProposeIsr(int topic, int bits) -> proposeIsr(topic, bits, image);
             case Step.FailReplica(int id, int topic, boolean lost) ->

@@ -157,7 +157,8 @@ class ReassignmentDecisionsTest {
     void rejectsCancellationWhileTooFewOriginalReplicasAreInSync() {
         var image = withAddedReplicaInIsr();
         var cancellation = new Reassignment("t", 0, null);
-        assertThat(reassignmentError(image, cancellation)).isEqualTo(Errors.INVALID_REPLICA_ASSIGNMENT);
+        assertThat(reassignmentError(image, cancellation))
+                .isEqualTo(Errors.INVALID_REPLICA_ASSIGNMENT);
 
         image = after(unfence(2, image), image);
         image = after(isr(id(1), 0, image, 1, 2, 4), image);
@@ -237,8 +238,10 @@ class ReassignmentDecisionsTest {
     @Test
     void anUnnecessaryOrImpossibleElectionReturnsTheReason() {
         var image = start();
-        assertThat(electionError(ElectionType.PREFERRED, image)).isEqualTo(Errors.ELECTION_NOT_NEEDED);
-        assertThat(electionError(ElectionType.UNCLEAN, image)).isEqualTo(Errors.ELECTION_NOT_NEEDED);
+        assertThat(electionError(ElectionType.PREFERRED, image))
+                .isEqualTo(Errors.ELECTION_NOT_NEEDED);
+        assertThat(electionError(ElectionType.UNCLEAN, image))
+                .isEqualTo(Errors.ELECTION_NOT_NEEDED);
 
         image = after(fence(1, image), image);
         assertThat(electionError(ElectionType.PREFERRED, image))
@@ -286,7 +289,10 @@ class ReassignmentDecisionsTest {
     void anIneligibleNodeDoesNotJoinTheIsr() {
         var image = after(isr(id(1), 0, start(), 1), start());
         image = after(fence(2, image), image);
-        image = after(new MetadataCommand.BeginControlledShutdown(3, Images.epoch(3, image)), image);
+        image =
+                after(
+                        new MetadataCommand.BeginControlledShutdown(3, Images.epoch(3, image)),
+                        image);
 
         assertThat(Images.error(isr(id(1), 0, image, 1, 2), image))
                 .isEqualTo(Errors.INELIGIBLE_REPLICA);

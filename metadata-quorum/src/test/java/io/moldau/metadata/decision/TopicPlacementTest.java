@@ -84,7 +84,8 @@ class TopicPlacementTest {
     }
 
     private static CreateTopic create(String name, int partitions, int replicas) {
-        return CreateTopic.withAutomaticPlacement(name, Uuid.randomUuid(), partitions, replicas, Map.of(), 7);
+        return CreateTopic.withAutomaticPlacement(
+                name, Uuid.randomUuid(), partitions, replicas, Map.of(), 7);
     }
 
     private Map<Integer, Long> replicasByNode() {

@@ -78,14 +78,15 @@ class TransactionDecisionsTest {
                                         "t",
                                         List.of(new PartitionCommit(0, offset, -1, "")))),
                         MetadataCommand.ANY_COORDINATOR);
-        return state.apply(
-                new TxnOffsetCommit(ID, producer, true, OffsetBlock.of(offsets), nowMs));
+        return state.apply(new TxnOffsetCommit(ID, producer, true, OffsetBlock.of(offsets), nowMs));
     }
 
     private void confirmMarkers(ProducerEpoch producer, PartitionId... partitions) {
         state.apply(
                 new ConfirmTxnMarkers(
-                        List.of(partitions).stream().map(p -> new TxnMarker(producer, p)).toList()));
+                        List.of(partitions).stream()
+                                .map(p -> new TxnMarker(producer, p))
+                                .toList()));
     }
 
     private static ProducerEpoch producer(Outcome outcome) {
@@ -203,7 +204,8 @@ class TransactionDecisionsTest {
         assertThat(next.epoch()).isZero();
         assertThat(transactions().decided(producer).markerEpoch()).isEqualTo(Short.MAX_VALUE);
         assertThat(producer(end(producer, true))).isEqualTo(next);
-        assertThat(error(addPartitions(producer, FIRST))).isEqualTo(Errors.INVALID_PRODUCER_ID_MAPPING);
+        assertThat(error(addPartitions(producer, FIRST)))
+                .isEqualTo(Errors.INVALID_PRODUCER_ID_MAPPING);
         assertThat(error(addPartitions(next, FIRST))).isEqualTo(Errors.NONE);
     }
 

@@ -79,10 +79,12 @@ class TransactionsPropertyTest extends MetadataStateProperties {
         return switch (command) {
             case TxnOffsetCommit(var id, _, var addsGroup, var offsets, var nowMs)
                     when transactions.get(id) != null ->
-                    new TxnOffsetCommit(id, transactions.get(id).producer(), addsGroup, offsets, nowMs);
+                    new TxnOffsetCommit(
+                            id, transactions.get(id).producer(), addsGroup, offsets, nowMs);
             case EndTransaction(var id, _, var isCommit, var bumpEpoch, var nowMs)
                     when transactions.get(id) != null ->
-                    new EndTransaction(id, transactions.get(id).producer(), isCommit, bumpEpoch, nowMs);
+                    new EndTransaction(
+                            id, transactions.get(id).producer(), isCommit, bumpEpoch, nowMs);
             default -> command;
         };
     }
@@ -215,7 +217,8 @@ class TransactionsPropertyTest extends MetadataStateProperties {
                 }
                 case DeleteGroup _ -> IntStream.range(0, 4).forEach(n -> delete(Step.partition(n)));
                 case InitProducerId begin ->
-                        checkAssignedOnce(begin.transactionalId(), begin.currentProducer(), outcome, before);
+                        checkAssignedOnce(
+                                begin.transactionalId(), begin.currentProducer(), outcome, before);
                 case TxnOffsetCommit commit ->
                         pending.computeIfAbsent(commit.producer(), _ -> new ArrayList<>())
                                 .add(new Write(commit.offsets(), position));
@@ -266,7 +269,9 @@ class TransactionsPropertyTest extends MetadataStateProperties {
             var existing = before.get(id);
             boolean isNew = existing == null || !existing.producer().equals(assigned);
             if (isNew) {
-                assertThat(assignedEpochs.add(assigned)).as("%s assigned to %s", assigned, requested).isTrue();
+                assertThat(assignedEpochs.add(assigned))
+                        .as("%s assigned to %s", assigned, requested)
+                        .isTrue();
             }
         }
     }

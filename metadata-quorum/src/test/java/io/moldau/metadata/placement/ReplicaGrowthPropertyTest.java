@@ -47,7 +47,8 @@ class ReplicaGrowthPropertyTest {
     }
 
     @Property(tries = 100)
-    void addsNoReplicasToPartitionsThatHaveEnough(@ForAll @IntRange(min = 3, max = 6) int nodeCount) {
+    void addsNoReplicasToPartitionsThatHaveEnough(
+            @ForAll @IntRange(min = 3, max = 6) int nodeCount) {
         var current = ReplicaPlacement.place(nodes(nodeCount, 1), 0, 12, 3, 5);
 
         var grown = ReplicaGrowth.grow(current, nodes(nodeCount, 1), 2);

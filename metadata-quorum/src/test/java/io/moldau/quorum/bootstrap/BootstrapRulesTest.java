@@ -69,7 +69,9 @@ class BootstrapRulesTest {
     @Test
     void severalVotersAtOneAddressDoNotBootstrapASingleNodeCluster() {
         var simulation = new DiscoverySimulation(1);
-        var node = simulation.start("a,alias", "a,alias", new BootstrapRules("voters", false, false, 2));
+        var node =
+                simulation.start(
+                        "a,alias", "a,alias", new BootstrapRules("voters", false, false, 2));
 
         simulation.runRounds(10);
 

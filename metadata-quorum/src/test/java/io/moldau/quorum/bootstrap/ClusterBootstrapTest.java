@@ -82,7 +82,8 @@ class ClusterBootstrapTest {
                     .start(() -> {
                         try {
                             var result = bootstrap.awaitMembership();
-                            service.setDiscoveryResponder(_ -> discoveryResponse(result, List.of()));
+                            service.setDiscoveryResponder(
+                                    _ -> discoveryResponse(result, List.of()));
                             stored.complete(result);
                         } catch (RuntimeException failed) {
                             stored.completeExceptionally(failed);
@@ -97,7 +98,12 @@ class ClusterBootstrapTest {
             var self = new ClusterPeer(membership.nodeId(), known.directoryId(), addressOf(server));
             joinAttempts.add(
                     JoinAttempt.start(
-                            self, false, membership, List.of(addresses), channels, rejected::complete));
+                            self,
+                            false,
+                            membership,
+                            List.of(addresses),
+                            channels,
+                            rejected::complete));
         }
 
         NodeMembership membership() throws Exception {
@@ -105,14 +111,16 @@ class ClusterBootstrapTest {
         }
     }
 
-    private static DiscoveryResponse discoveryResponse(StoredMembership node, List<ClusterPeer> members) {
+    private static DiscoveryResponse discoveryResponse(
+            StoredMembership node, List<ClusterPeer> members) {
         var membership = node.membership().orElseThrow();
         return new DiscoveryResponse(
                 node.directoryId(),
                 OptionalInt.of(membership.nodeId()),
                 Optional.of(membership.clusterId()),
                 Optional.empty(),
-                new DiscoveryResponse.Formed(membership.initialMembership(), members, !members.isEmpty()));
+                new DiscoveryResponse.Formed(
+                        membership.initialMembership(), members, !members.isEmpty()));
     }
 
     /// Serves `server` as the leader of the single-node cluster `clusterId`.
@@ -124,8 +132,12 @@ class ClusterBootstrapTest {
         var storedMembership =
                 new StoredMembership(
                         self.directoryId(),
-                        Optional.of(new NodeMembership(1, initialMembership, List.of(self), self.address())));
-        var service = new MembershipService(channels, _ -> discoveryResponse(storedMembership, members.all()));
+                        Optional.of(
+                                new NodeMembership(
+                                        1, initialMembership, List.of(self), self.address())));
+        var service =
+                new MembershipService(
+                        channels, _ -> discoveryResponse(storedMembership, members.all()));
         service.open(new ClusterContext(initialMembership, members, () -> {}));
         server.serve(service.bindService());
         return members;

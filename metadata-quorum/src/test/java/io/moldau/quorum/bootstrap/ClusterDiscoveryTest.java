@@ -132,7 +132,11 @@ class ClusterDiscoveryTest {
         // given
         var d = simulation.start("d", ABC);
         simulation.runRounds(1);
-        var initialVoters = List.of(simulation.start("a", ABC), simulation.start("b", ABC), simulation.start("c", ABC));
+        var initialVoters =
+                List.of(
+                        simulation.start("a", ABC),
+                        simulation.start("b", ABC),
+                        simulation.start("c", ABC));
 
         // when
         simulation.runRounds(ROUNDS_TO_CONVERGE);
@@ -156,15 +160,23 @@ class ClusterDiscoveryTest {
         simulation.runRounds(ROUNDS_TO_CONVERGE);
 
         assertThat(nodes).filteredOn(node -> node.initialMembership().isPresent()).hasSize(3);
-        assertThat(nodes).filteredOn(node -> node.result() instanceof DiscoveryResult.Join).hasSize(2);
+        assertThat(nodes)
+                .filteredOn(node -> node.result() instanceof DiscoveryResult.Join)
+                .hasSize(2);
     }
 
     @Test
     void aNodeThatCrashedDuringBootstrapIsAnInitialVoterAfterARestart() {
         // given
-        var nodes = List.of(simulation.start("a", ABC), simulation.start("b", ABC), simulation.start("c", ABC));
+        var nodes =
+                List.of(
+                        simulation.start("a", ABC),
+                        simulation.start("b", ABC),
+                        simulation.start("c", ABC));
         simulation.runRounds(1);
-        for (int round = 0; nodes.stream().allMatch(node -> node.initialMembership().isEmpty()); round++) {
+        for (int round = 0;
+                nodes.stream().allMatch(node -> node.initialMembership().isEmpty());
+                round++) {
             assertThat(round).isLessThan(ROUNDS_TO_CONVERGE);
             simulation.runRounds(1);
         }
@@ -207,7 +219,8 @@ class ClusterDiscoveryTest {
         simulation.runRounds(1);
 
         // then
-        assertThat(b.result()).isEqualTo(new DiscoveryResult.Join("first", DiscoverySimulation.at("a")));
+        assertThat(b.result())
+                .isEqualTo(new DiscoveryResult.Join("first", DiscoverySimulation.at("a")));
     }
 
     @Test

@@ -82,9 +82,13 @@ final class DiscoverySimulation {
             other.discovery.onContacted(address);
             result = discovery.onResponse(address, other.discoveryResponse());
             switch (result) {
-                case DiscoveryResult.CreateCluster(var bootstrapped) -> initialMembership = Optional.of(bootstrapped);
-                case DiscoveryResult.InitialVoter(var bootstrapped, _) -> initialMembership = Optional.of(bootstrapped);
-                case DiscoveryResult.Pending _, DiscoveryResult.Join _, DiscoveryResult.Reject _ -> {}
+                case DiscoveryResult.CreateCluster(var bootstrapped) ->
+                        initialMembership = Optional.of(bootstrapped);
+                case DiscoveryResult.InitialVoter(var bootstrapped, _) ->
+                        initialMembership = Optional.of(bootstrapped);
+                case DiscoveryResult.Pending _,
+                        DiscoveryResult.Join _,
+                        DiscoveryResult.Reject _ -> {}
             }
         }
     }
@@ -132,7 +136,9 @@ final class DiscoverySimulation {
         var node = start(name, name);
         node.initialMembership =
                 Optional.of(
-                        new InitialMembership(clusterId, List.of(new ClusterPeer(1, node.directoryId, at(name)))));
+                        new InitialMembership(
+                                clusterId,
+                                List.of(new ClusterPeer(1, node.directoryId, at(name)))));
         return node;
     }
 

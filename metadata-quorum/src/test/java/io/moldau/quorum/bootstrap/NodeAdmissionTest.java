@@ -53,14 +53,16 @@ class NodeAdmissionTest {
     void assignsTheLowestUnusedNodeId() {
         members.taken.add(3);
 
-        assertThat(decide(ANY, "x")).isEqualTo(new Decision.Admit(new ClusterPeer(6, NEW, at("x"))));
+        assertThat(decide(ANY, "x"))
+                .isEqualTo(new Decision.Admit(new ClusterPeer(6, NEW, at("x"))));
     }
 
     @Test
     void doesNotAssignAReservedNodeIdToAnotherNode() {
         reservations.reserve(peer(3, 3, "c"));
 
-        assertThat(decide(ANY, "x")).isEqualTo(new Decision.Admit(new ClusterPeer(6, NEW, at("x"))));
+        assertThat(decide(ANY, "x"))
+                .isEqualTo(new Decision.Admit(new ClusterPeer(6, NEW, at("x"))));
         assertThat(decide(OptionalInt.of(3), "x")).isInstanceOf(Decision.Reject.class);
     }
 
@@ -69,7 +71,8 @@ class NodeAdmissionTest {
         reservations.reserve(new ClusterPeer(3, NEW, at("x")));
         reservations.reserve(peer(6, 6, "f"));
 
-        assertThat(decide(ANY, "x")).isEqualTo(new Decision.Admit(new ClusterPeer(3, NEW, at("x"))));
+        assertThat(decide(ANY, "x"))
+                .isEqualTo(new Decision.Admit(new ClusterPeer(3, NEW, at("x"))));
         assertThat(decide(OptionalInt.of(3), "x"))
                 .isEqualTo(new Decision.Admit(new ClusterPeer(3, NEW, at("x"))));
     }
@@ -119,6 +122,7 @@ class NodeAdmissionTest {
         assertThat(decide(OptionalInt.of(2), "x"))
                 .isInstanceOfSatisfying(
                         Decision.Reject.class,
-                        rejection -> assertThat(rejection.message()).contains("node.id=2", "b:9094"));
+                        rejection ->
+                                assertThat(rejection.message()).contains("node.id=2", "b:9094"));
     }
 }

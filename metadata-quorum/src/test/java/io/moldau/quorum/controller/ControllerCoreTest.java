@@ -173,7 +173,8 @@ class ControllerCoreTest extends ControllerFixture {
     @Test
     void aNewControllerFencesNodesThatOpenNoSessionWithinTheTimeout() {
         elected(withTopic(Images.cluster(3)));
-        effectsOf(Probe.class).forEach(probe -> step(new ProbeCompleted(probe.id(), Reachability.TIMED_OUT)));
+        effectsOf(Probe.class)
+                .forEach(probe -> step(new ProbeCompleted(probe.id(), Reachability.TIMED_OUT)));
         long third = open(3);
 
         advance(SETTINGS.sessionTimeoutMs() - 100, third);

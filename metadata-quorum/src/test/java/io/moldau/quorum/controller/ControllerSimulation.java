@@ -143,7 +143,12 @@ final class ControllerSimulation {
                                 process.session, process.id, node.incarnation(), node.nodeEpoch()));
             }
             if (process.session >= 0) {
-                step(new Heartbeat(process.session, image.appliedIndex(), image.appliedIndex(), false));
+                step(
+                        new Heartbeat(
+                                process.session,
+                                image.appliedIndex(),
+                                image.appliedIndex(),
+                                false));
             }
         }
         step(new Tick());
@@ -159,7 +164,9 @@ final class ControllerSimulation {
                     // The node's state may change between the probe and the delivery of its result.
                     var result =
                             process.running
-                                    ? (process.hangs ? Reachability.TIMED_OUT : Reachability.CONNECTED)
+                                    ? (process.hangs
+                                            ? Reachability.TIMED_OUT
+                                            : Reachability.CONNECTED)
                                     : Reachability.REFUSED;
                     delayed.add(() -> deliver(requester, new ProbeCompleted(id, result)));
                 }
@@ -181,7 +188,9 @@ final class ControllerSimulation {
     }
 
     private long healthyForMs(SimulatedNode process) {
-        return process.running && !process.hangs && process.session >= 0 ? nowMs - process.healthySinceMs : 0;
+        return process.running && !process.hangs && process.session >= 0
+                ? nowMs - process.healthySinceMs
+                : 0;
     }
 
     private void submit(ControllerCore requester, long id, MetadataCommand command) {

@@ -9,8 +9,8 @@ final class SimDirectory {
     Map<String, Object> entries = new TreeMap<>();
     private final Map<String, Object> durable = new TreeMap<>();
 
-    /// An atomic change that removes the entry `removedName` and adds the entry `addedName`. Either may be
-    /// null.
+    /// An atomic change that removes the entry `removedName` and adds the entry `addedName`. Either
+    /// may be null.
     record Change(SimDirectory directory, String removedName, String addedName, Object node) {
         void applyToCache() {
             apply(directory.entries);

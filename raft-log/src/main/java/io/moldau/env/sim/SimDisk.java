@@ -69,8 +69,10 @@ public final class SimDisk implements Disk {
     public void crash() {
         operationsUntilPowerFailure = Integer.MAX_VALUE;
         if (faults.contains(DiskFault.SEPARATE_DIRECTORIES)) {
-            for (var dir : journal.stream().map(SimDirectory.Change::directory).distinct().toList()) {
-                persistRandomPrefix(journal.stream().filter(change -> change.directory() == dir).toList());
+            for (var dir :
+                    journal.stream().map(SimDirectory.Change::directory).distinct().toList()) {
+                persistRandomPrefix(
+                        journal.stream().filter(change -> change.directory() == dir).toList());
             }
         } else {
             persistRandomPrefix(journal);
@@ -147,8 +149,8 @@ public final class SimDisk implements Disk {
         faultySuffix = suffix;
     }
 
-    /// Simulates a power failure after `operations` more modifications. All further modifications fail
-    /// until [#crash].
+    /// Simulates a power failure after `operations` more modifications. All further modifications
+    /// fail until [#crash].
     public void failPowerAfter(int operations) {
         operationsUntilPowerFailure = operations;
     }

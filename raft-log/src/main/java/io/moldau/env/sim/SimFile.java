@@ -16,8 +16,8 @@ final class SimFile {
     /// A write or truncation that is not durable yet.
     ///
     /// @param bytes null for a truncation to `position`
-    /// @param persistedAt where the bytes are persisted: `position` unless the write is misdirected, or
-    ///     -1 if it is lost
+    /// @param persistedAt where the bytes are persisted: `position` unless the write is
+    ///   misdirected, or -1 if it is lost
     @SuppressWarnings("ArrayRecordComponent") // Never compared or shared.
     private record Change(int position, byte @Nullable [] bytes, int persistedAt) {
         int end() {
@@ -57,7 +57,8 @@ final class SimFile {
             resize(Math.max(size, change.end()));
             if (change.persistedAt() >= 0) {
                 int count = Math.min(change.bytes().length, size - change.persistedAt());
-                System.arraycopy(change.bytes(), 0, bytes, change.persistedAt(), Math.max(0, count));
+                System.arraycopy(
+                        change.bytes(), 0, bytes, change.persistedAt(), Math.max(0, count));
             }
         }
     }

@@ -39,7 +39,8 @@ public final class BatchContinuityCheck {
                         && (isFirst || first >= next)
                         && (!gapless || first <= next);
         if (!follows || last >= to) {
-            return "batch has offsets %s to %s, expected offsets within %s to %s".formatted(first, last, next, to - 1);
+            return "batch has offsets %s to %s, expected offsets within %s to %s"
+                    .formatted(first, last, next, to - 1);
         }
         int expectedEpoch = isOneEpoch ? epoch : epochs.applyAsInt(first);
         int batchEpoch = BatchLayout.leaderEpoch(header, at);

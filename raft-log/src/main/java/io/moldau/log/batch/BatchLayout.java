@@ -141,7 +141,8 @@ public final class BatchLayout {
     }
 
     /// Sets the base offset and leader epoch. The CRC does not cover these fields.
-    public static void putOffsetAndEpoch(ByteBuffer buffer, int at, long baseOffset, int leaderEpoch) {
+    public static void putOffsetAndEpoch(
+            ByteBuffer buffer, int at, long baseOffset, int leaderEpoch) {
         buffer.putLong(at, baseOffset);
         buffer.putInt(at + LEADER_EPOCH_AT, leaderEpoch);
     }

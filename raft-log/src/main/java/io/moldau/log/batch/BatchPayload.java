@@ -40,7 +40,8 @@ public final class BatchPayload {
             for (int count = 0; count >= 0; count = reader.readRaw(decompressed, length)) {
                 length += count;
                 if (length == decompressed.length) {
-                    decompressed = Arrays.copyOf(decompressed, Math.multiplyExact(decompressed.length, 2));
+                    decompressed =
+                            Arrays.copyOf(decompressed, Math.multiplyExact(decompressed.length, 2));
                 }
             }
         } finally {

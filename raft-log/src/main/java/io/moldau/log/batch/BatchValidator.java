@@ -66,7 +66,8 @@ public final class BatchValidator {
             return corrupt("invalid batch size %s".formatted(size));
         }
         if (size > remaining) {
-            return invalid("batch of %s bytes is truncated after %s bytes".formatted(size, remaining));
+            return invalid(
+                    "batch of %s bytes is truncated after %s bytes".formatted(size, remaining));
         }
         if (size < remaining) {
             return invalid("a produce request must contain exactly one record batch per partition");
@@ -103,7 +104,8 @@ public final class BatchValidator {
                     Errors.INVALID_TXN_STATE,
                     rules.transactional()
                             ? "expected a transactional batch, but the batch is not transactional"
-                            : "the batch is transactional, but the producer has no open transaction in this partition");
+                            : "the batch is transactional, but the producer has no open transaction"
+                                    + " in this partition");
         }
         if (rules.transactional() && BatchLayout.producerId(batch, at) < 0) {
             return invalid("a transactional batch must have a producer id");
@@ -125,7 +127,8 @@ public final class BatchValidator {
         if (BatchLayout.producerId(batch, at) >= 0
                 && (BatchLayout.baseSequence(batch, at) < 0
                         || BatchLayout.producerEpoch(batch, at) < 0)) {
-            return invalid("a batch with a producer id must have a producer epoch and a sequence number");
+            return invalid(
+                    "a batch with a producer id must have a producer epoch and a sequence number");
         }
         if (BatchLayout.hasAppendTime(batch, at) && !rules.usesLogAppendTime()) {
             return BatchValidationError.of(
@@ -134,7 +137,8 @@ public final class BatchValidator {
         return null;
     }
 
-    private @Nullable BatchValidationError checkRecords(ByteBuffer batch, BatchRules rules, long nowMs) {
+    private @Nullable BatchValidationError checkRecords(
+            ByteBuffer batch, BatchRules rules, long nowMs) {
         try {
             reader.setLimits(rules.decompression());
             reader.open(batch, batch.position(), batch.remaining());
@@ -148,7 +152,8 @@ public final class BatchValidator {
         }
     }
 
-    private @Nullable BatchValidationError checkEachRecord(ByteBuffer batch, BatchRules rules, long nowMs) {
+    private @Nullable BatchValidationError checkEachRecord(
+            ByteBuffer batch, BatchRules rules, long nowMs) {
         int count = BatchLayout.recordCount(batch, batch.position());
         long baseTimestamp = BatchLayout.baseTimestamp(batch, batch.position());
         long oldest = oldestAllowed(rules, nowMs);
@@ -163,11 +168,14 @@ public final class BatchValidator {
             long timestamp = baseTimestamp + reader.timestampDelta();
             max = Math.max(max, timestamp);
             if (rules.keysRequired() && !reader.hasKey()) {
-                errors = RecordErrors.add(errors, i, "a record for a compacted topic must have a key", false);
+                errors =
+                        RecordErrors.add(
+                                errors, i, "a record for a compacted topic must have a key", false);
             } else if (timestamp != BatchLayout.NO_TIMESTAMP
                     && (timestamp < oldest || timestamp > newest)) {
                 String message =
-                        "timestamp %s is outside the allowed range %s to %s".formatted(timestamp, oldest, newest);
+                        "timestamp %s is outside the allowed range %s to %s"
+                                .formatted(timestamp, oldest, newest);
                 errors = RecordErrors.add(errors, i, message, true);
             }
         }
@@ -184,7 +192,8 @@ public final class BatchValidator {
     }
 
     private static long newestAllowed(BatchRules rules, long nowMs) {
-        boolean isLimited = !rules.usesLogAppendTime() && rules.afterMaxMs() < Long.MAX_VALUE - nowMs;
+        boolean isLimited =
+                !rules.usesLogAppendTime() && rules.afterMaxMs() < Long.MAX_VALUE - nowMs;
         return isLimited ? nowMs + rules.afterMaxMs() : Long.MAX_VALUE;
     }
 

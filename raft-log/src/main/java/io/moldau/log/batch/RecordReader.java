@@ -154,7 +154,9 @@ public final class RecordReader {
         }
         int value = shortVarint(rest);
         int headersAt = valueAt + sizeOf(rest) + (value == NULL_LENGTH ? 0 : value >>> 1);
-        boolean hasNegativeLength = ((length | (key == NULL_LENGTH ? 0 : key) | (value == NULL_LENGTH ? 0 : value)) & 1) != 0;
+        boolean hasNegativeLength =
+                ((length | (key == NULL_LENGTH ? 0 : key) | (value == NULL_LENGTH ? 0 : value)) & 1)
+                        != 0;
         if (hasNegativeLength
                 || (length | time | offset | key | value) > SHORT_VARINT_MAX
                 || headersAt + 1 != next

@@ -9,7 +9,7 @@ import java.util.Map;
 /// transactional batch is given by its producer's next marker.
 final class AbortedTransactionRanges {
     /// @param from the offset of the producer's previous marker; its batches between the two
-    ///     markers are aborted
+    ///   markers are aborted
     private record Abort(long from, long marker) {}
 
     private final Map<Long, Long> lastMarkers = new HashMap<>();

@@ -60,7 +60,11 @@ final class BatchFilter {
     /// @param endsSegment true if it is the last batch of the segment being written
     /// @param transactions used only if the batch is transactional
     Outcome filter(
-            ByteBuffer batch, int at, int size, boolean endsSegment, AbortedTransactionRanges transactions) {
+            ByteBuffer batch,
+            int at,
+            int size,
+            boolean endsSegment,
+            AbortedTransactionRanges transactions) {
         long producerId = BatchLayout.producerId(batch, at);
         boolean control = BatchLayout.isControl(batch, at);
         boolean retainHeader = endsSegment || isLastOfProducer(batch, at, producerId, control);

@@ -10,11 +10,11 @@ import java.util.List;
 ///
 /// @param sources the cleanable segments, oldest first
 /// @param laterSegments the following segments, which contain the markers for the transactions in
-///     `sources`
+///   `sources`
 /// @param firstDirty the first offset that has not been compacted
 /// @param generation changes when the log is truncated
-/// @param checkpointRecoveryPoint checkpoints the recovery point. It must run before records are removed, because
-///     recovery treats an offset gap after the recovery point as data loss.
+/// @param checkpointRecoveryPoint checkpoints the recovery point. It must run before records are
+///   removed, because recovery treats an offset gap after the recovery point as data loss.
 /// @param awaitSwaps waits until the segment replacements are durable
 /// @param nowMs the wall clock time at which the compaction started
 public record CleanJob(

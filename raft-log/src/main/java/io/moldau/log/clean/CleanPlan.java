@@ -25,9 +25,9 @@ public record CleanPlan(
     ///
     /// @param endOffset the base offset of the next segment
     /// @param largestTimestampMs the largest record timestamp; evaluated only if a minimum lag is
-    ///     set
+    ///   set
     /// @param firstTimestampMs the timestamp of the first batch, or -1 if it has none; evaluated
-    ///     only if a maximum lag is set
+    ///   only if a maximum lag is set
     public record Candidate(
             long baseOffset,
             long endOffset,
@@ -45,7 +45,7 @@ public record CleanPlan(
     /// @param closed all segments except the active one, oldest first
     /// @param cleanedUpTo the first offset that has not been compacted
     /// @param stableEnd the first uncleanable offset: later records may still be truncated or
-    ///     belong to an open transaction
+    ///   belong to an open transaction
     public static CleanPlan of(
             List<Candidate> closed, long cleanedUpTo, long stableEnd, Rules rules, long nowMs) {
         int count = 0;
@@ -54,7 +54,8 @@ public record CleanPlan(
         long oldestDirtyMs = Long.MAX_VALUE;
         for (var segment : closed) {
             boolean dirty = segment.endOffset() > cleanedUpTo;
-            if (segment.endOffset() > stableEnd || (dirty && isWithinMinLag(segment, rules, nowMs))) {
+            if (segment.endOffset() > stableEnd
+                    || (dirty && isWithinMinLag(segment, rules, nowMs))) {
                 break;
             }
             count++;

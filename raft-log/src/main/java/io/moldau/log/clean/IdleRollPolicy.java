@@ -15,7 +15,7 @@ public record IdleRollPolicy(long segmentMs, long retentionMs) {
     /// Returns the time at which the segment should be rolled.
     ///
     /// @param firstTimestampMs the timestamp of its first record, or its creation time if that has
-    ///     none
+    ///   none
     /// @param lastAppendMs the time of the last append known to this process
     public long dueMs(long firstTimestampMs, long lastAppendMs) {
         long idle = lastAppendMs + Math.min(segmentMs, IDLE_MS_MAX);

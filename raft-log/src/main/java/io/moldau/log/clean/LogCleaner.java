@@ -68,7 +68,7 @@ public final class LogCleaner {
     }
 
     /// @throws CleaningStoppedException if the compaction is cancelled or the log has changed
-    ///     concurrently
+    ///   concurrently
     /// @throws DamagedLogException if a segment is corrupt
     /// @throws java.io.UncheckedIOException on a disk error
     public Result clean() {
@@ -124,7 +124,8 @@ public final class LogCleaner {
     }
 
     private void cleanGroup(List<CleanSource> group, int firstIndex, BatchFilter filter) {
-        var writer = new CleanedSegmentWriter(job, group.getFirst().baseOffset(), output, throttler);
+        var writer =
+                new CleanedSegmentWriter(job, group.getFirst().baseOffset(), output, throttler);
         boolean swapped = false;
         try {
             boolean changed = group.size() > 1;
@@ -154,7 +155,11 @@ public final class LogCleaner {
     }
 
     private boolean filterInto(
-            CleanedSegmentWriter writer, CleanSource source, int index, boolean last, BatchFilter filter) {
+            CleanedSegmentWriter writer,
+            CleanSource source,
+            int index,
+            boolean last,
+            BatchFilter filter) {
         boolean changed = false;
         stream.open(source, 0);
         while (stream.next()) {
@@ -175,7 +180,11 @@ public final class LogCleaner {
     }
 
     private BatchFilter.Outcome filterBatch(
-            BatchFilter filter, ByteBuffer batch, int at, boolean endsSegment, AbortedTransactionRanges aborted) {
+            BatchFilter filter,
+            ByteBuffer batch,
+            int at,
+            boolean endsSegment,
+            AbortedTransactionRanges aborted) {
         try {
             return filter.filter(batch, at, stream.size(), endsSegment, aborted);
         } catch (MalformedBatchException e) {

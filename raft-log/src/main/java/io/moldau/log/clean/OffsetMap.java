@@ -25,7 +25,7 @@ final class OffsetMap {
     long prefetchSink; // Never read; keeps the JIT compiler from removing the prefetch loads.
 
     /// @param expectedEntries the number of keys to make space for, unless `bytesMax` is reached
-    ///     first
+    ///   first
     /// @param bytesMax the maximum size of the map
     /// @param loadFactor the maximum fraction of occupied slots
     OffsetMap(long expectedEntries, long bytesMax, double loadFactor) {

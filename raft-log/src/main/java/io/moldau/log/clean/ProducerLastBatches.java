@@ -7,7 +7,7 @@ import java.util.Map;
 /// producer's next sequence number can be rebuilt from the log.
 public final class ProducerLastBatches {
     /// @param lastOffset the last offset of the producer's last data batch; -1 if it has none in
-    ///     this epoch
+    ///   this epoch
     private record LastBatch(short epoch, long lastOffset) {}
 
     private final Map<Long, LastBatch> producers = new HashMap<>();
@@ -18,7 +18,7 @@ public final class ProducerLastBatches {
 
     /// @param lastOffset the last offset of the batch
     /// @param isControl true for a marker, which is the only record of the epoch if the producer
-    ///     has no data batch in it
+    ///   has no data batch in it
     boolean isLast(long producerId, short epoch, long lastOffset, boolean isControl) {
         var last = producers.get(producerId);
         if (last == null) {

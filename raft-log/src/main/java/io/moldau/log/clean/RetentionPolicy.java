@@ -5,7 +5,7 @@ import java.util.List;
 /// The time and size limits for a log's retention.
 ///
 /// @param retentionMs a segment is deleted when its newest record is older than this; -1 for no
-///     limit
+///   limit
 /// @param retentionBytes size-based retention does not shrink the log below this; -1 for no limit
 public record RetentionPolicy(long retentionMs, long retentionBytes) {
     /// Retains everything.
@@ -14,7 +14,7 @@ public record RetentionPolicy(long retentionMs, long retentionBytes) {
     /// The size and age of a segment.
     ///
     /// @param largestTimestampMs the largest record timestamp, or the file's modification time if
-    ///     the records have none
+    ///   the records have none
     public record Candidate(long sizeBytes, long largestTimestampMs) {}
 
     /// Returns the number of segments to delete, counted from the oldest. Stops at the first

@@ -15,7 +15,8 @@ final class TransactionMarkerScan {
 
     private TransactionMarkerScan() {}
 
-    static AbortedTransactionRanges of(List<CleanSource> sources, int bufferBytes, IoThrottler throttler) {
+    static AbortedTransactionRanges of(
+            List<CleanSource> sources, int bufferBytes, IoThrottler throttler) {
         var found = new AbortedTransactionRanges();
         var stream = new BatchStream(bufferBytes, throttler);
         var parser = new MarkerParser();

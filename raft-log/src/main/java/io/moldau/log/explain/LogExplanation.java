@@ -21,7 +21,11 @@ public final class LogExplanation {
     private final int expiredCount;
 
     private LogExplanation(
-            LogSummary log, LogConfig config, long nowMs, long highWatermark, long checkIntervalMs) {
+            LogSummary log,
+            LogConfig config,
+            long nowMs,
+            long highWatermark,
+            long checkIntervalMs) {
         this.log = log;
         this.config = config;
         this.nowMs = nowMs;
@@ -45,7 +49,11 @@ public final class LogExplanation {
     ///
     /// @param checkIntervalMs `log.retention.check.interval.ms`
     public static List<SegmentReport> of(
-            LogSummary log, LogConfig config, long nowMs, long highWatermark, long checkIntervalMs) {
+            LogSummary log,
+            LogConfig config,
+            long nowMs,
+            long highWatermark,
+            long checkIntervalMs) {
         var explanation = new LogExplanation(log, config, nowMs, highWatermark, checkIntervalMs);
         var reports = new ArrayList<SegmentReport>();
         for (int i = 0; i < log.segments().size(); i++) {
@@ -118,7 +126,11 @@ public final class LogExplanation {
                             .formatted(describeNewestRecord(segment), UnitFormat.duration(lagMs)));
         }
         return new SegmentReport(
-                segment, false, NextAction.COMPACTED, Long.MAX_VALUE, "an older segment cannot be compacted yet");
+                segment,
+                false,
+                NextAction.COMPACTED,
+                Long.MAX_VALUE,
+                "an older segment cannot be compacted yet");
     }
 
     private String dueReason() {
@@ -152,12 +164,18 @@ public final class LogExplanation {
             return new SegmentReport(segment, active, NextAction.DELETED, Long.MAX_VALUE, reason);
         }
         return new SegmentReport(
-                segment, active, NextAction.DELETED, nowMs, "%s: deleted %s".formatted(cause, atNextCheck));
+                segment,
+                active,
+                NextAction.DELETED,
+                nowMs,
+                "%s: deleted %s".formatted(cause, atNextCheck));
     }
 
     private String expiryReason(LogSummary.Segment segment) {
         return nowMs >= retention.expiryMs(segment.largestTimestampMs())
-                ? describeNewestRecord(segment) + ", retention.ms is " + UnitFormat.duration(retention.retentionMs())
+                ? describeNewestRecord(segment)
+                        + ", retention.ms is "
+                        + UnitFormat.duration(retention.retentionMs())
                 : "the log size is %s, retention.bytes is %s"
                         .formatted(
                                 UnitFormat.size(log.sizeBytes()),
@@ -177,12 +195,20 @@ public final class LogExplanation {
                         .dueMs(segment.startedMs(), log.lastAppendMs());
         if (!config.deletes() && !config.compacts()) {
             return new SegmentReport(
-                    segment, true, NextAction.KEPT, Long.MAX_VALUE, "active segment; cleanup.policy is empty");
+                    segment,
+                    true,
+                    NextAction.KEPT,
+                    Long.MAX_VALUE,
+                    "active segment; cleanup.policy is empty");
         }
         var full = "when it reaches " + UnitFormat.size(config.segmentBytes());
         var reason =
                 "active segment; %s; rolls %s%s%s"
-                        .formatted(describeNewestRecord(segment), describeRollTime(dueMs), full, describeExpiry(segment));
+                        .formatted(
+                                describeNewestRecord(segment),
+                                describeRollTime(dueMs),
+                                full,
+                                describeExpiry(segment));
         return new SegmentReport(segment, true, NextAction.CLOSED, dueMs, reason);
     }
 
@@ -190,14 +216,16 @@ public final class LogExplanation {
         long expiryMs = retention.expiryMs(segment.largestTimestampMs());
         return expiryMs == Long.MAX_VALUE
                 ? ""
-                : "; deleted in %s if no more records arrive".formatted(UnitFormat.duration(expiryMs - nowMs));
+                : "; deleted in %s if no more records arrive"
+                        .formatted(UnitFormat.duration(expiryMs - nowMs));
     }
 
     private String describeRollTime(long dueMs) {
         if (dueMs == Long.MAX_VALUE) {
             return "";
         }
-        return (dueMs <= nowMs ? atNextCheck : "in " + UnitFormat.duration(dueMs - nowMs)) + ", or ";
+        return (dueMs <= nowMs ? atNextCheck : "in " + UnitFormat.duration(dueMs - nowMs))
+                + ", or ";
     }
 
     private SegmentReport explainClosed(int index, LogSummary.Segment segment) {
@@ -212,11 +240,17 @@ public final class LogExplanation {
         long expiryMs = retention.expiryMs(segment.largestTimestampMs());
         if (expiryMs == Long.MAX_VALUE) {
             return new SegmentReport(
-                    segment, false, NextAction.KEPT, expiryMs, "retention.ms is -1, " + describeSizeLimit(index));
+                    segment,
+                    false,
+                    NextAction.KEPT,
+                    expiryMs,
+                    "retention.ms is -1, " + describeSizeLimit(index));
         }
         if (expiryMs <= nowMs) {
             var reason =
-                    describeNewestRecord(segment) + ", but an older segment is retained, and segments are deleted in order";
+                    describeNewestRecord(segment)
+                            + ", but an older segment is retained, and segments are deleted in"
+                            + " order";
             return new SegmentReport(segment, false, NextAction.DELETED, Long.MAX_VALUE, reason);
         }
         var reason =

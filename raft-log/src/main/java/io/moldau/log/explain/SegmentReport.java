@@ -7,7 +7,7 @@ import io.moldau.log.LogSummary;
 /// @param active true for the active segment
 /// @param next the next expected action
 /// @param dueMs when the action is due: now or in the past if it happens at the next check, and
-///     [Long#MAX_VALUE] if time alone does not trigger it
+///   [Long#MAX_VALUE] if time alone does not trigger it
 /// @param reason a human-readable reason for the due time
 public record SegmentReport(
         LogSummary.Segment segment, boolean active, NextAction next, long dueMs, String reason) {

@@ -118,7 +118,9 @@ public final class AsyncFileDeleter {
         disk.syncDirectory(file.getParent());
         try (var channel = disk.open(file)) {
             long remaining = channel.size();
-            for (long chunk = chunkBytes(throttler); remaining > chunk && !closed; chunk = chunkBytes(throttler)) {
+            for (long chunk = chunkBytes(throttler);
+                    remaining > chunk && !closed;
+                    chunk = chunkBytes(throttler)) {
                 long startNanos = System.nanoTime();
                 remaining -= chunk;
                 channel.truncate(remaining);

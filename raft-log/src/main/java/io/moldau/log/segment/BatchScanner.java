@@ -30,7 +30,7 @@ public final class BatchScanner {
     private long corruptEndOffset = -1;
 
     /// @param scratch the read buffer, at least as large as a batch header; the scanner needs
-    ///     exclusive use of it
+    ///   exclusive use of it
     /// @param end the end of the range, which should be the end of a batch
     /// @param checksCrc true to read each batch entirely and verify its CRC
     public BatchScanner(
@@ -53,7 +53,8 @@ public final class BatchScanner {
         if (position >= end) {
             return false;
         }
-        if (end - position < BatchLayout.HEADER_BYTES || !ensureBuffered(BatchLayout.HEADER_BYTES)) {
+        if (end - position < BatchLayout.HEADER_BYTES
+                || !ensureBuffered(BatchLayout.HEADER_BYTES)) {
             return fail("the file ends inside a batch header");
         }
         return checkHeader() && (!checksCrc || checkCrc());
@@ -68,7 +69,9 @@ public final class BatchScanner {
             return fail("unsupported message format v" + BatchLayout.magic(buffer, headerAt));
         }
         if (size > end - position) {
-            return fail("batch of %s bytes is truncated after %s bytes".formatted(size, end - position));
+            return fail(
+                    "batch of %s bytes is truncated after %s bytes"
+                            .formatted(size, end - position));
         }
         if (baseOffset() < 0 || BatchLayout.lastOffsetDelta(buffer, headerAt) < 0) {
             return fail("negative base offset or last offset delta");
@@ -146,7 +149,9 @@ public final class BatchScanner {
         if (previousBatchBytes == 0) {
             return Math.min(FIRST_READ_BYTES, buffer.capacity());
         }
-        return previousBatchBytes > buffer.capacity() / 2 ? BatchLayout.HEADER_BYTES : buffer.capacity();
+        return previousBatchBytes > buffer.capacity() / 2
+                ? BatchLayout.HEADER_BYTES
+                : buffer.capacity();
     }
 
     private long bufferEnd() {

@@ -2,8 +2,8 @@ package io.moldau.log.segment;
 
 import java.util.concurrent.TimeUnit;
 
-/// Throttles one sweep of the [AsyncFileDeleter]. Files are deleted in chunks small enough not to delay
-/// requests, with a pause after each. The chunk size grows with the bytes already deleted, so
+/// Throttles one sweep of the [AsyncFileDeleter]. Files are deleted in chunks small enough not to
+/// delay requests, with a pause after each. The chunk size grows with the bytes already deleted, so
 /// deletion keeps up with any write rate: the first gigabyte takes about twenty seconds, and a
 /// hundred take three minutes.
 ///

@@ -178,7 +178,8 @@ final class IndexFile {
         if (index >= windowFirst + windowCount) { // The file was truncated externally.
             windowCount = 0;
             throw new IllegalStateException(
-                    "%s is truncated: entry %s of %s is missing".formatted(file.path(), index, stored));
+                    "%s is truncated: entry %s of %s is missing"
+                            .formatted(file.path(), index, stored));
         }
     }
 

@@ -36,8 +36,15 @@ public final class PooledFile implements ByteSource {
     private volatile int descriptors;
 
     /// @param extension the file extension from [SegmentNames], such as `.log`
-    /// @param stateSuffix the suffix after the extension while the file is not yet or no longer in use
-    PooledFile(Disk disk, FilePool pool, Path directory, long baseOffset, String extension, String stateSuffix) {
+    /// @param stateSuffix the suffix after the extension while the file is not yet or no longer in
+    ///   use
+    PooledFile(
+            Disk disk,
+            FilePool pool,
+            Path directory,
+            long baseOffset,
+            String extension,
+            String stateSuffix) {
         this.disk = disk;
         this.pool = pool;
         this.directory = directory;

@@ -41,7 +41,8 @@ final class RecordSearch {
     /// Returns the first record with the largest timestamp among those at or after `fromOffset`.
     ///
     /// @param batch a scanner that is positioned on the batch that contains the offset
-    static Optional<TimestampAndOffset> withMaxTimestamp(PooledFile file, BatchScanner batch, long fromOffset) {
+    static Optional<TimestampAndOffset> withMaxTimestamp(
+            PooledFile file, BatchScanner batch, long fromOffset) {
         if (hasUniformTimestamp(batch)) {
             return Optional.of(firstFrom(batch, fromOffset));
         }

@@ -30,7 +30,12 @@ public final class Segment {
     private boolean tornTail;
 
     private Segment(
-            Disk disk, FilePool pool, Path directory, long baseOffset, String suffix, long createdMs) {
+            Disk disk,
+            FilePool pool,
+            Path directory,
+            long baseOffset,
+            String suffix,
+            long createdMs) {
         this.baseOffset = baseOffset;
         this.createdMs = createdMs;
         this.log = new PooledFile(disk, pool, directory, baseOffset, SegmentNames.LOG, suffix);
@@ -40,7 +45,8 @@ public final class Segment {
     }
 
     /// Opens an existing segment. Reads only the size of its file.
-    public static Segment open(Disk disk, FilePool pool, Path directory, long baseOffset, long nowMs) {
+    public static Segment open(
+            Disk disk, FilePool pool, Path directory, long baseOffset, long nowMs) {
         return openWithSuffix(disk, pool, directory, baseOffset, "", nowMs);
     }
 
@@ -102,7 +108,8 @@ public final class Segment {
     }
 
     private boolean isAborted(AbortedTransaction transaction) {
-        var batch = scan(positionOf(transaction.lastOffset()), sizeBytes, ScratchBuffers.forLookup());
+        var batch =
+                scan(positionOf(transaction.lastOffset()), sizeBytes, ScratchBuffers.forLookup());
         return batch.next()
                 && batch.baseOffset() == transaction.lastOffset()
                 && BatchLayout.isControl(batch.header(), batch.headerAt())
@@ -163,7 +170,8 @@ public final class Segment {
 
     /// Updates the max timestamp for a batch, and adds index entries if the index interval is
     /// exceeded.
-    void indexBatch(int position, int count, long lastOffset, long batchMaxTimestamp, int interval) {
+    void indexBatch(
+            int position, int count, long lastOffset, long batchMaxTimestamp, int interval) {
         if (batchMaxTimestamp > maxTimestamp) {
             maxTimestamp = batchMaxTimestamp;
             maxTimestampOffset = lastOffset;
@@ -190,7 +198,8 @@ public final class Segment {
         return sizeBytes > 0
                 && ((long) sizeBytes + batchBytes > bytesMax
                         || lastOffset - baseOffset > Integer.MAX_VALUE
-                        || (offsetIndex.file().count() + 1L) * OffsetIndex.ENTRY_BYTES > indexBytesMax
+                        || (offsetIndex.file().count() + 1L) * OffsetIndex.ENTRY_BYTES
+                                > indexBytesMax
                         || (timeIndex.file().count() + 1L) * TimeIndex.ENTRY_BYTES > indexBytesMax);
     }
 
@@ -260,7 +269,8 @@ public final class Segment {
     /// them, and the time index may have lost its last entries and still look valid.
     private void scanTailTimestamps() {
         int last = offsetIndex.file().isWellFormed() ? offsetIndex.file().count() - 1 : 0;
-        int start = last < 0 ? 0 : last < offsetIndex.file().count() ? offsetIndex.position(last) : -1;
+        int start =
+                last < 0 ? 0 : last < offsetIndex.file().count() ? offsetIndex.position(last) : -1;
         if (start < 0 || start >= sizeBytes) {
             rebuildIndexes();
             return;
@@ -436,7 +446,8 @@ public final class Segment {
         SegmentRecovery.Result result;
         try {
             result =
-                    new SegmentRecovery(this, false, SegmentRecovery.INTERVAL_BYTES, BatchCheck.NONE)
+                    new SegmentRecovery(
+                                    this, false, SegmentRecovery.INTERVAL_BYTES, BatchCheck.NONE)
                             .run(0);
         } finally {
             search.clearCache();
@@ -445,7 +456,11 @@ public final class Segment {
         if (result.error() != null) {
             throw new CorruptLogException(
                     new LogCorruption(
-                            log.path(), result.validBytes(), result.validEndOffset(), -1, result.error()));
+                            log.path(),
+                            result.validBytes(),
+                            result.validEndOffset(),
+                            -1,
+                            result.error()));
         }
     }
 

@@ -76,7 +76,10 @@ public final class SegmentFiles {
     /// stay readable.
     public List<PooledFile> renameForDeletion() {
         transactions(); // Resolve its path now, before the log file's suffix changes.
-        return List.of(renamedForDeletion(log), renamedForDeletion(offsetIndex), renamedForDeletion(timeIndex));
+        return List.of(
+                renamedForDeletion(log),
+                renamedForDeletion(offsetIndex),
+                renamedForDeletion(timeIndex));
     }
 
     /// Renames the transaction index for deletion. A crash must not restore the log file without

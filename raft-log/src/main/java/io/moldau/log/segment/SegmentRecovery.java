@@ -14,7 +14,8 @@ public final class SegmentRecovery {
     private final BatchCheck batchCheck;
     private boolean rejectsGaps;
 
-    SegmentRecovery(Segment segment, boolean checksCrc, int indexIntervalBytes, BatchCheck batchCheck) {
+    SegmentRecovery(
+            Segment segment, boolean checksCrc, int indexIntervalBytes, BatchCheck batchCheck) {
         this.segment = segment;
         this.checksCrc = checksCrc;
         this.indexIntervalBytes = indexIntervalBytes;
@@ -34,9 +35,9 @@ public final class SegmentRecovery {
     /// @param validBytes the size of the valid prefix, which is all that recovery keeps
     /// @param truncatedBytes the number of bytes truncated
     /// @param error the reason why the scan stopped early; null if it did not
-    /// @param validEndOffset equal to `nextOffset`, unless the offsets decrease after the last valid
-    ///     batch. That batch may then be the corrupt one, and this is the offset at which it should
-    ///     start.
+    /// @param validEndOffset equal to `nextOffset`, unless the offsets decrease after the last
+    ///   valid batch. That batch may then be the corrupt one, and this is the offset at which it
+    ///   should start.
     public record Result(
             long nextOffset,
             int validBytes,
@@ -52,7 +53,8 @@ public final class SegmentRecovery {
         long nextOffset = segment.baseOffset();
         truncateIndexesAfter(index, start);
 
-        segment.resetState(start, segment.timeIndex().lastTimestamp(), segment.timeIndex().lastOffset());
+        segment.resetState(
+                start, segment.timeIndex().lastTimestamp(), segment.timeIndex().lastOffset());
         var scanner =
                 new BatchScanner(
                         segment.file(),
@@ -68,7 +70,8 @@ public final class SegmentRecovery {
             boolean gap = rejectsGaps && !first && scanner.baseOffset() > nextOffset;
             batchError =
                     scanner.baseOffset() < nextOffset || gap || isOffsetOverflow(scanner)
-                            ? "offset %s follows offset %s".formatted(scanner.baseOffset(), nextOffset - 1)
+                            ? "offset %s follows offset %s"
+                                    .formatted(scanner.baseOffset(), nextOffset - 1)
                             : batchCheck.validate(scanner);
             if (batchError != null) {
                 break;
@@ -127,7 +130,8 @@ public final class SegmentRecovery {
         }
         // The indexes reach the disk independently, so ignore entries that the time index does not
         // cover.
-        int index = offsetIndex.floor(Math.min(recoveryPoint - 1, segment.timeIndex().lastOffset()));
+        int index =
+                offsetIndex.floor(Math.min(recoveryPoint - 1, segment.timeIndex().lastOffset()));
         if (index < 0) {
             return -1;
         }
@@ -137,7 +141,9 @@ public final class SegmentRecovery {
         }
         var scanner = segment.scan(position, fileBytes, ScratchBuffers.forLookup());
         boolean matches = scanner.next() && scanner.lastOffset() == offsetIndex.offset(index);
-        return matches && BatchLayout.magic(scanner.header(), scanner.headerAt()) == BatchLayout.MAGIC
+        return matches
+                        && BatchLayout.magic(scanner.header(), scanner.headerAt())
+                                == BatchLayout.MAGIC
                 ? index
                 : -1;
     }

@@ -46,7 +46,9 @@ public final class SegmentSearch {
     private int findByEntries(long offset) {
         var offsetIndex = segment.offsetIndex();
         int entry = offsetIndex.floor(offset);
-        if (entry < 0 || offsetIndex.offset(entry) == offset || entry + 1 == offsetIndex.file().count()) {
+        if (entry < 0
+                || offsetIndex.offset(entry) == offset
+                || entry + 1 == offsetIndex.file().count()) {
             return findFrom(entry < 0 ? 0 : offsetIndex.position(entry), offset);
         }
         int nextEntryPosition = offsetIndex.position(entry + 1);
@@ -100,7 +102,8 @@ public final class SegmentSearch {
         while (batches.next()) {
             next = batches.lastOffset() + 1;
         }
-        String reason = batches.error() == null ? "cannot locate offset " + offset : batches.error();
+        String reason =
+                batches.error() == null ? "cannot locate offset " + offset : batches.error();
         return new CorruptLogException(
                 new LogCorruption(segment.file().path(), batches.position(), next, -1, reason));
     }
@@ -160,8 +163,8 @@ public final class SegmentSearch {
         return entry < 1 ? segment.baseOffset() : segment.offsetIndex().offset(entry - 1) + 1;
     }
 
-    /// Returns the end offset of the records before `corruption` that can be kept. The reported offset
-    /// comes from the header of the preceding batch, which may itself be the corrupt one.
+    /// Returns the end offset of the records before `corruption` that can be kept. The reported
+    /// offset comes from the header of the preceding batch, which may itself be the corrupt one.
     public long validEndBefore(LogCorruption corruption) {
         var batches = segment.batchesFrom(0);
         long next = segment.baseOffset();

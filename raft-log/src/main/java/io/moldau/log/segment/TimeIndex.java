@@ -105,7 +105,9 @@ final class TimeIndex {
         long previousTimestamp = -1;
         long lastOffset = -1;
         for (int i = 0; i < entries.count(); i++) {
-            if (timestamp(i) <= previousTimestamp || offset(i) <= lastOffset || offset(i) >= endOffset) {
+            if (timestamp(i) <= previousTimestamp
+                    || offset(i) <= lastOffset
+                    || offset(i) >= endOffset) {
                 return false;
             }
             previousTimestamp = timestamp(i);

@@ -115,8 +115,8 @@ public final class TransactionIndex {
         return entries.buffer(index).getLong(at + field);
     }
 
-    /// Adds to `into` the aborted transactions that overlap the offsets from `fromOffset` to `endOffset`,
-    /// exclusive. Returns true if later segments cannot contain any more.
+    /// Adds to `into` the aborted transactions that overlap the offsets from `fromOffset` to
+    /// `endOffset`, exclusive. Returns true if later segments cannot contain any more.
     public boolean collect(long fromOffset, long endOffset, List<AbortedTransaction> into) {
         int count = entries.count();
         for (int i = firstEndedAtOrAfter(fromOffset, count); i < count; i++) {

@@ -24,7 +24,9 @@ class BatchLayoutTest {
         var kafkaBatch = MemoryRecords.readableRecords(bytes).batches().iterator().next();
 
         // then
-        assertThat(BatchLayout.baseOffset(bytes, 0)).isEqualTo(kafkaBatch.baseOffset()).isEqualTo(418);
+        assertThat(BatchLayout.baseOffset(bytes, 0))
+                .isEqualTo(kafkaBatch.baseOffset())
+                .isEqualTo(418);
         assertThat(BatchLayout.lastOffset(bytes, 0)).isEqualTo(kafkaBatch.lastOffset());
         assertThat(BatchLayout.sizeBytes(bytes, 0)).isEqualTo(kafkaBatch.sizeInBytes());
         assertThat(BatchLayout.leaderEpoch(bytes, 0)).isEqualTo(kafkaBatch.partitionLeaderEpoch());

@@ -176,7 +176,8 @@ class BatchValidatorTest {
     void limitsTheSizeOfADecompressedBatch() {
         var batch = batch().compressed(Compression.gzip().build()).records(1000).build();
 
-        var rejection = validator.check(batch, rulesWith(new DecompressionLimits(1000, 2000)), NOW_MS);
+        var rejection =
+                validator.check(batch, rulesWith(new DecompressionLimits(1000, 2000)), NOW_MS);
 
         assertThat(rejection.error()).isEqualTo(Errors.INVALID_RECORD);
         assertThat(rejection.message()).contains("max.decompressed.batch.bytes 2000");
@@ -328,7 +329,9 @@ class BatchValidatorTest {
 
         // then
         assertThat(rejection.error()).isEqualTo(Errors.INVALID_RECORD);
-        assertThat(rejection.records()).extracting(BatchValidationError.RecordError::index).containsExactly(1, 2);
+        assertThat(rejection.records())
+                .extracting(BatchValidationError.RecordError::index)
+                .containsExactly(1, 2);
     }
 
     @Test
@@ -348,7 +351,9 @@ class BatchValidatorTest {
 
         // then
         assertThat(rejection.error()).isEqualTo(Errors.INVALID_TIMESTAMP);
-        assertThat(rejection.records()).extracting(BatchValidationError.RecordError::index).containsExactly(0, 3);
+        assertThat(rejection.records())
+                .extracting(BatchValidationError.RecordError::index)
+                .containsExactly(0, 3);
     }
 
     @Test

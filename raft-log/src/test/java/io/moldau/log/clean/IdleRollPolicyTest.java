@@ -12,7 +12,8 @@ class IdleRollPolicyTest {
     void waitsForSegmentMsAndIdleTime() {
         assertThat(new IdleRollPolicy(5_000, -1).dueMs(NOW, NOW)).isEqualTo(NOW + 5_001);
         assertThat(new IdleRollPolicy(5_000, -1).dueMs(NOW, NOW + 9_000)).isEqualTo(NOW + 14_000);
-        assertThat(new IdleRollPolicy(HOUR, -1).dueMs(NOW - 2 * HOUR, NOW)).isEqualTo(NOW + 600_000);
+        assertThat(new IdleRollPolicy(HOUR, -1).dueMs(NOW - 2 * HOUR, NOW))
+                .isEqualTo(NOW + 600_000);
     }
 
     @Test
@@ -22,7 +23,8 @@ class IdleRollPolicyTest {
 
     @Test
     void neverRollsWithoutTimeLimits() {
-        assertThat(new IdleRollPolicy(Long.MAX_VALUE, -1).dueMs(NOW, NOW)).isEqualTo(Long.MAX_VALUE);
+        assertThat(new IdleRollPolicy(Long.MAX_VALUE, -1).dueMs(NOW, NOW))
+                .isEqualTo(Long.MAX_VALUE);
         assertThat(new IdleRollPolicy(Long.MAX_VALUE, Long.MAX_VALUE).dueMs(NOW, NOW))
                 .isEqualTo(Long.MAX_VALUE);
     }

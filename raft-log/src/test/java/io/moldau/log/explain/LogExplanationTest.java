@@ -43,7 +43,8 @@ class LogExplanationTest {
                 200);
     }
 
-    private static List<SegmentReport> explain(LogSummary log, LogConfig config, long highWatermark) {
+    private static List<SegmentReport> explain(
+            LogSummary log, LogConfig config, long highWatermark) {
         return LogExplanation.of(log, config, NOW, highWatermark, 5 * MINUTE);
     }
 
@@ -72,7 +73,8 @@ class LogExplanationTest {
         assertThat(reports.getFirst().next()).isEqualTo(NextAction.CLOSED);
         assertThat(reports.getFirst().reason())
                 .isEqualTo(
-                        "active segment; newest record 60 s old; rolls in 6.9 d, or when it reaches 1 GB; deleted in 6.9 d if no more records arrive");
+                        "active segment; newest record 60 s old; rolls in 6.9 d, or when it reaches"
+                                + " 1 GB; deleted in 6.9 d if no more records arrive");
     }
 
     @Test
@@ -97,7 +99,8 @@ class LogExplanationTest {
         assertThat(report.dueMs()).isEqualTo(NOW);
         assertThat(report.reason())
                 .isEqualTo(
-                        "newest record 8 d old, retention.ms is 7 d: deleted at the next check, within 5 min");
+                        "newest record 8 d old, retention.ms is 7 d: deleted at the next check,"
+                                + " within 5 min");
     }
 
     @Test
@@ -107,7 +110,8 @@ class LogExplanationTest {
         assertThat(report.dueMs()).isEqualTo(Long.MAX_VALUE);
         assertThat(report.reason())
                 .isEqualTo(
-                        "newest record 8 d old, retention.ms is 7 d, but not all records are committed: the high watermark is 50");
+                        "newest record 8 d old, retention.ms is 7 d, but not all records are"
+                                + " committed: the high watermark is 50");
     }
 
     @Test
@@ -116,7 +120,8 @@ class LogExplanationTest {
 
         assertThat(report.reason())
                 .isEqualTo(
-                        "newest record 8 d old, but an older segment is retained, and segments are deleted in order");
+                        "newest record 8 d old, but an older segment is retained, and segments are"
+                                + " deleted in order");
     }
 
     @Test
@@ -126,7 +131,8 @@ class LogExplanationTest {
 
         assertThat(reports.getFirst().reason())
                 .isEqualTo(
-                        "the log size is 3 MB, retention.bytes is 2 MB: deleted at the next check, within 5 min");
+                        "the log size is 3 MB, retention.bytes is 2 MB: deleted at the next check,"
+                                + " within 5 min");
     }
 
     @Test
@@ -135,7 +141,9 @@ class LogExplanationTest {
         var reports = explain(segments(MINUTE, MINUTE, MINUTE), config);
 
         assertThat(reports.getFirst().reason())
-                .isEqualTo("retention.ms is -1, retention.bytes is 5 MB: deleted after another 3 MB is written");
+                .isEqualTo(
+                        "retention.ms is -1, retention.bytes is 5 MB: deleted after another 3 MB is"
+                                + " written");
     }
 
     @Test
@@ -153,7 +161,8 @@ class LogExplanationTest {
 
         assertThat(report.reason())
                 .isEqualTo(
-                        "newest record dated 2 h in the future, retention.ms is 7 d: deleted in 7 d");
+                        "newest record dated 2 h in the future, retention.ms is 7 d: deleted in 7"
+                                + " d");
     }
 
     @Test
@@ -165,7 +174,8 @@ class LogExplanationTest {
     }
 
     private static List<SegmentReport> compacted(CleanPlan plan, long cleanedUpTo, String policy) {
-        var log = summary(segments(3 * MINUTE, 2 * MINUTE, MINUTE, 0).segments(), plan, cleanedUpTo);
+        var log =
+                summary(segments(3 * MINUTE, 2 * MINUTE, MINUTE, 0).segments(), plan, cleanedUpTo);
         return explain(
                 log, with("cleanup.policy", policy).with("min.compaction.lag.ms", "7200000"));
     }
@@ -200,7 +210,8 @@ class LogExplanationTest {
         assertThat(reports.get(1).dueMs()).isEqualTo(NOW + 118 * MINUTE);
         assertThat(reports.get(2).reason())
                 .isEqualTo(
-                        "only records below offset 200 are committed, flushed and not in an open transaction");
+                        "only records below offset 200 are committed, flushed and not in an open"
+                                + " transaction");
     }
 
     @Test
@@ -211,7 +222,8 @@ class LogExplanationTest {
         assertThat(report.next()).isEqualTo(NextAction.DELETED);
         assertThat(report.reason())
                 .isEqualTo(
-                        "min.cleanable.dirty.ratio not reached: 0.1 of 0.5; newest record 3 min old, retention.ms is 7 d: deleted in 6.9 d");
+                        "min.cleanable.dirty.ratio not reached: 0.1 of 0.5; newest record 3 min"
+                                + " old, retention.ms is 7 d: deleted in 6.9 d");
     }
 
     @Test

@@ -38,7 +38,8 @@ class BatchScannerPropertyTest {
 
     @Property(tries = 200)
     void reportsATruncatedBatch(
-            @ForAll("sizes") List<Integer> sizes, @ForAll @IntRange(min = 1, max = 60) int truncatedBytes) {
+            @ForAll("sizes") List<Integer> sizes,
+            @ForAll @IntRange(min = 1, max = 60) int truncatedBytes) {
         if (sizes.isEmpty()) {
             return;
         }

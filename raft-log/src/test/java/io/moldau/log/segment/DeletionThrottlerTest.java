@@ -29,7 +29,8 @@ class DeletionThrottlerTest {
     void slowChunkIsFollowedByEqualPause() {
         long elapsedNanos = Duration.ofMillis(40).toNanos();
 
-        assertThat(throttler.pauseNanosAfter(throttler.chunkBytes(), elapsedNanos)).isEqualTo(elapsedNanos);
+        assertThat(throttler.pauseNanosAfter(throttler.chunkBytes(), elapsedNanos))
+                .isEqualTo(elapsedNanos);
     }
 
     private Duration totalPause(long bytes, long fileBytes) {

@@ -39,7 +39,8 @@ class IndexSearchPropertyTest {
         var disk = new SimDisk(1);
         disk.createDirectories(DIRECTORY);
         var file =
-                new PooledFile(disk, new FilePool(4), DIRECTORY, BASE, SegmentNames.OFFSET_INDEX, "");
+                new PooledFile(
+                        disk, new FilePool(4), DIRECTORY, BASE, SegmentNames.OFFSET_INDEX, "");
         var index = new OffsetIndex(file, BASE);
         index.file().initEmpty();
         var expected = new TreeMap<Long, Integer>();

@@ -18,9 +18,7 @@ final class AclVersion {
     @SuppressWarnings("ReferenceEquality") // Images share the parts that did not change.
     synchronized long get() {
         var current = image.get();
-        if (last == null
-                || last.acls() != current.acls()
-                || last.users() != current.users()) {
+        if (last == null || last.acls() != current.acls() || last.users() != current.users()) {
             version++;
         }
         last = current;

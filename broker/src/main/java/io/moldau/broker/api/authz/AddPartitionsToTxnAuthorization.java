@@ -22,9 +22,11 @@ final class AddPartitionsToTxnAuthorization {
 
     private static final short BROKER_ONLY_VERSION = 4;
 
-    private static final AuthorizationCheck<AddPartitionsToTxnRequestData, AddPartitionsToTxnResponseData>
+    private static final AuthorizationCheck<
+                    AddPartitionsToTxnRequestData, AddPartitionsToTxnResponseData>
             BROKER_CHECK = require(CLUSTER_ACTION, cluster());
-    private static final AuthorizationCheck<AddPartitionsToTxnRequestData, AddPartitionsToTxnResponseData>
+    private static final AuthorizationCheck<
+                    AddPartitionsToTxnRequestData, AddPartitionsToTxnResponseData>
             CLIENT_CHECK =
                     AuthorizationChecks.all(
                             require(
@@ -34,14 +36,16 @@ final class AddPartitionsToTxnAuthorization {
                                                     ::v3AndBelowTransactionalId)),
                             AddPartitionsToTxnAuthorization::requireAllTopics);
 
-    static AuthorizationCheck<AddPartitionsToTxnRequestData, AddPartitionsToTxnResponseData> check() {
+    static AuthorizationCheck<AddPartitionsToTxnRequestData, AddPartitionsToTxnResponseData>
+            check() {
         return (context, request, next) ->
                 (context.client().apiVersion() < BROKER_ONLY_VERSION ? CLIENT_CHECK : BROKER_CHECK)
                         .apply(context, request, next);
     }
 
     private static CompletableFuture<AddPartitionsToTxnResponseData> requireAllTopics(
-            AuthorizationContext<AddPartitionsToTxnRequestData, AddPartitionsToTxnResponseData> context,
+            AuthorizationContext<AddPartitionsToTxnRequestData, AddPartitionsToTxnResponseData>
+                    context,
             AddPartitionsToTxnRequestData request,
             Function<
                             AddPartitionsToTxnRequestData,

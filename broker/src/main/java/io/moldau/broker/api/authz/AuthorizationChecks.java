@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Factory methods for the checks in [RequiredPermissions].
 final class AuthorizationChecks {
-    private static final AuthorizationCheck<?, ?> ALLOW_ALL = (_, request, next) -> next.apply(request);
+    private static final AuthorizationCheck<?, ?> ALLOW_ALL =
+            (_, request, next) -> next.apply(request);
 
     private AuthorizationChecks() {}
 
@@ -60,7 +61,8 @@ final class AuthorizationChecks {
 
     /// Resolves a config resource. Topic and group configs are authorized on the topic or group,
     /// and all other configs on the cluster.
-    static <I> ResourceResolver<I> configResource(Function<I, Byte> type, Function<I, String> name) {
+    static <I> ResourceResolver<I> configResource(
+            Function<I, Byte> type, Function<I, String> name) {
         return (_, part) ->
                 switch (ConfigResource.Type.forId(type.apply(part))) {
                     case TOPIC -> Resource.topic(name.apply(part));
@@ -71,9 +73,12 @@ final class AuthorizationChecks {
     }
 
     /// Skips the authorization of a resource if the client is allowed `onCluster` on the cluster.
-    static <I> ResourceResolver<I> unlessClusterAllows(AclOperation onCluster, ResourceResolver<I> resolver) {
+    static <I> ResourceResolver<I> unlessClusterAllows(
+            AclOperation onCluster, ResourceResolver<I> resolver) {
         return (context, part) ->
-                context.authorizeSilently(onCluster, Resource.CLUSTER) ? null : resolver.resolve(context, part);
+                context.authorizeSilently(onCluster, Resource.CLUSTER)
+                        ? null
+                        : resolver.resolve(context, part);
     }
 
     /// Returns a check that allows every request.
@@ -105,7 +110,9 @@ final class AuthorizationChecks {
 
     /// @param errorResponses builds the response if the operation is denied
     static <Q extends ApiMessage, S extends ApiMessage> AuthorizationCheck<Q, S> require(
-            AclOperation operation, ResourceResolver<Q> resolver, ErrorResponseFactory<Q, S> errorResponses) {
+            AclOperation operation,
+            ResourceResolver<Q> resolver,
+            ErrorResponseFactory<Q, S> errorResponses) {
         return (context, request, next) -> {
             var resource = resolver.resolve(context, request);
             return resource == null || context.authorize(operation, resource)
@@ -120,38 +127,55 @@ final class AuthorizationChecks {
     ///
     /// @param requestParts returns the parts of a request
     /// @param responseParts returns the corresponding parts of a response
-    static <Q extends ApiMessage, S extends ApiMessage, I, A> AuthorizationCheck<Q, S> requireForEach(
-            AclOperation operation,
-            Function<Q, ? extends Collection<I>> requestParts,
-            ResourceResolver<I> resolver,
-            Function<S, ? extends Collection<A>> responseParts) {
-        return requireForEach(operation, requestParts, resolver, responseParts, AuthorizationContext::errorResponse);
+    static <Q extends ApiMessage, S extends ApiMessage, I, A>
+            AuthorizationCheck<Q, S> requireForEach(
+                    AclOperation operation,
+                    Function<Q, ? extends Collection<I>> requestParts,
+                    ResourceResolver<I> resolver,
+                    Function<S, ? extends Collection<A>> responseParts) {
+        return requireForEach(
+                operation,
+                requestParts,
+                resolver,
+                responseParts,
+                AuthorizationContext::errorResponse);
     }
 
-    /// @param errorResponses builds the response from which the errors for the denied parts are taken
-    static <Q extends ApiMessage, S extends ApiMessage, I, A> AuthorizationCheck<Q, S> requireForEach(
-            AclOperation operation,
-            Function<Q, ? extends Collection<I>> requestParts,
-            ResourceResolver<I> resolver,
-            Function<S, ? extends Collection<A>> responseParts,
-            ErrorResponseFactory<Q, S> errorResponses) {
+    /// @param errorResponses builds the response from which the errors for the denied parts are
+    ///   taken
+    static <Q extends ApiMessage, S extends ApiMessage, I, A>
+            AuthorizationCheck<Q, S> requireForEach(
+                    AclOperation operation,
+                    Function<Q, ? extends Collection<I>> requestParts,
+                    ResourceResolver<I> resolver,
+                    Function<S, ? extends Collection<A>> responseParts,
+                    ErrorResponseFactory<Q, S> errorResponses) {
         return (context, request, next) -> {
             var denied = deniedResources(context, operation, requestParts.apply(request), resolver);
             if (denied.isEmpty()) {
                 return next.apply(request);
             }
             var allowedRequest = copy(request);
-            requestParts.apply(allowedRequest).removeIf(part -> denied.contains(resolver.resolve(context, part)));
+            requestParts
+                    .apply(allowedRequest)
+                    .removeIf(part -> denied.contains(resolver.resolve(context, part)));
             return next.apply(allowedRequest)
                     .thenApply(response -> {
                         var merged = copy(response);
                         for (var error : errors(denied)) {
                             var deniedRequest = copy(request);
-                            requestParts.apply(deniedRequest)
-                                    .removeIf(
-                                            part -> !isDenied(resolver.resolve(context, part), denied, error));
+                            requestParts
+                                    .apply(deniedRequest)
+                                    .removeIf(part ->
+                                            !isDenied(
+                                                    resolver.resolve(context, part),
+                                                    denied,
+                                                    error));
                             move(
-                                    responseParts.apply(copy(errorResponses.create(context, deniedRequest, error))),
+                                    responseParts.apply(
+                                            copy(
+                                                    errorResponses.create(
+                                                            context, deniedRequest, error))),
                                     responseParts.apply(merged));
                         }
                         return merged;
@@ -166,8 +190,12 @@ final class AuthorizationChecks {
     }
 
     private static <I> Set<Resource> deniedResources(
-            AuthorizationContext<?, ?> context, AclOperation operation, Collection<I> parts, ResourceResolver<I> resolver) {
-        context.permissions().prepare(operation, parts, part -> resolver.resolve(context, part), true);
+            AuthorizationContext<?, ?> context,
+            AclOperation operation,
+            Collection<I> parts,
+            ResourceResolver<I> resolver) {
+        context.permissions()
+                .prepare(operation, parts, part -> resolver.resolve(context, part), true);
         Set<Resource> denied = Set.of();
         for (var part : parts) {
             var resource = resolver.resolve(context, part);
@@ -200,7 +228,9 @@ final class AuthorizationChecks {
 
     /// Removes the parts of the response for which the client is not authorized.
     static <Q extends ApiMessage, S extends ApiMessage, A> AuthorizationCheck<Q, S> filterResponse(
-            AclOperation operation, Function<S, ? extends Collection<A>> responseParts, ResourceResolver<A> resolver) {
+            AclOperation operation,
+            Function<S, ? extends Collection<A>> responseParts,
+            ResourceResolver<A> resolver) {
         return (context, request, next) ->
                 next.apply(request)
                         .thenApply(response -> {
@@ -211,18 +241,24 @@ final class AuthorizationChecks {
                                             part -> resolver.resolve(context, part),
                                             false);
                             if (responseParts.apply(response).stream()
-                                    .allMatch(part -> isVisible(context, operation, resolver, part))) {
+                                    .allMatch(part ->
+                                            isVisible(context, operation, resolver, part))) {
                                 return response;
                             }
                             var filtered = copy(response);
-                            responseParts.apply(filtered)
-                                    .removeIf(part -> !isVisible(context, operation, resolver, part));
+                            responseParts
+                                    .apply(filtered)
+                                    .removeIf(
+                                            part -> !isVisible(context, operation, resolver, part));
                             return filtered;
                         });
     }
 
     private static <A> boolean isVisible(
-            AuthorizationContext<?, ?> context, AclOperation operation, ResourceResolver<A> resolver, A part) {
+            AuthorizationContext<?, ?> context,
+            AclOperation operation,
+            ResourceResolver<A> resolver,
+            A part) {
         var resource = resolver.resolve(context, part);
         return resource == null || context.authorizeSilently(operation, resource);
     }

@@ -23,8 +23,8 @@ record AuthorizationContext<Q extends ApiMessage, S extends ApiMessage>(
         return permissions.authorize(client, operation, resource);
     }
 
-    /// Like [#authorize], but does not record a denial. Used where a denial only filters the response or
-    /// leads to another check.
+    /// Like [#authorize], but does not record a denial. Used where a denial only filters the
+    /// response or leads to another check.
     boolean authorizeSilently(AclOperation operation, Resource resource) {
         return permissions.authorizeSilently(client, operation, resource);
     }

@@ -71,7 +71,8 @@ final class AuthorizedOperationsFilter {
         });
     }
 
-    static AuthorizationCheck<DescribeTopicPartitionsRequestData, DescribeTopicPartitionsResponseData>
+    static AuthorizationCheck<
+                    DescribeTopicPartitionsRequestData, DescribeTopicPartitionsResponseData>
             ofDescribedTopics() {
         return onResponse((context, response) -> {
             for (var topic : response.topics()) {
@@ -127,7 +128,8 @@ final class AuthorizedOperationsFilter {
                 : 0;
     }
 
-    private static int bits(AuthorizationContext<?, ?> context, Resource resource, List<AclOperation> operations) {
+    private static int bits(
+            AuthorizationContext<?, ?> context, Resource resource, List<AclOperation> operations) {
         int bits = 0;
         for (var operation : operations) {
             if (context.authorizeSilently(operation, resource)) {

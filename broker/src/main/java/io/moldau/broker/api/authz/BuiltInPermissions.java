@@ -30,13 +30,15 @@ final class BuiltInPermissions implements Permissions {
     }
 
     @Override
-    public boolean authorizeSilently(RequestContext client, AclOperation operation, Resource resource) {
+    public boolean authorizeSilently(
+            RequestContext client, AclOperation operation, Resource resource) {
         return authorizer.allows(authorizationRequest(client, operation, resource));
     }
 
     @Override
     public boolean authorizeByResourceType(
             RequestContext client, AclOperation operation, ResourceType type) {
-        return authorizer.allowsAnyResource(authorizationRequest(client, operation, new Resource(type, "")));
+        return authorizer.allowsAnyResource(
+                authorizationRequest(client, operation, new Resource(type, "")));
     }
 }

@@ -41,7 +41,8 @@ public final class BuiltInRequestAuthorizer implements RequestAuthorizer {
 
     private <Q extends ApiMessage, S extends ApiMessage> RequestHandler<Q, S> wrapHandler(
             RequestHandler<Q, S> handler) {
-        return new AuthorizingHandler<>(handler, requiredPermissions.checkFor(handler), permissions, image);
+        return new AuthorizingHandler<>(
+                handler, requiredPermissions.checkFor(handler), permissions, image);
     }
 
     @Override

@@ -28,18 +28,22 @@ final class ConsumerGroupAuthorization {
                 require(READ, group(ConsumerGroupHeartbeatRequestData::groupId)),
                 (context, request, next) ->
                         request.subscribedTopicNames() == null
-                                        || authorizeDescribe(context, request.subscribedTopicNames())
+                                        || authorizeDescribe(
+                                                context, request.subscribedTopicNames())
                                 ? next.apply(request)
                                 : CompletableFuture.completedFuture(
-                                        context.errorResponse(request, Errors.TOPIC_AUTHORIZATION_FAILED)));
+                                        context.errorResponse(
+                                                request, Errors.TOPIC_AUTHORIZATION_FAILED)));
     }
 
-    private static boolean authorizeDescribe(AuthorizationContext<?, ?> context, List<String> topics) {
+    private static boolean authorizeDescribe(
+            AuthorizationContext<?, ?> context, List<String> topics) {
         context.permissions().prepare(DESCRIBE, topics, Resource::topic, true);
         return topics.stream().allMatch(name -> context.authorize(DESCRIBE, Resource.topic(name)));
     }
 
-    static AuthorizationCheck<ConsumerGroupDescribeRequestData, ConsumerGroupDescribeResponseData> describe() {
+    static AuthorizationCheck<ConsumerGroupDescribeRequestData, ConsumerGroupDescribeResponseData>
+            describe() {
         return all(
                 requireForEach(
                         DESCRIBE,
@@ -51,7 +55,8 @@ final class ConsumerGroupAuthorization {
                                 .thenApply(response -> {
                                     return response.setGroups(
                                             response.groups().stream()
-                                                    .map(group -> authorizeAssignedTopics(context, group))
+                                                    .map(group ->
+                                                            authorizeAssignedTopics(context, group))
                                                     .toList());
                                 }),
                 AuthorizedOperationsFilter.ofConsumerGroups());
@@ -59,7 +64,8 @@ final class ConsumerGroupAuthorization {
 
     /// The assignments contain topic names, so a group is described only if the client is allowed
     /// DESCRIBE on all of those topics.
-    private static DescribedGroup authorizeAssignedTopics(AuthorizationContext<?, ?> context, DescribedGroup group) {
+    private static DescribedGroup authorizeAssignedTopics(
+            AuthorizationContext<?, ?> context, DescribedGroup group) {
         var topics =
                 group.members().stream()
                         .flatMap(member ->
@@ -69,12 +75,15 @@ final class ConsumerGroupAuthorization {
                         .distinct()
                         .toList();
         context.permissions().prepare(DESCRIBE, topics, Resource::topic, false);
-        return topics.stream().allMatch(topic -> context.authorizeSilently(DESCRIBE, Resource.topic(topic)))
+        return topics.stream()
+                        .allMatch(
+                                topic -> context.authorizeSilently(DESCRIBE, Resource.topic(topic)))
                 ? group
                 : new DescribedGroup()
                         .setGroupId(group.groupId())
                         .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code())
                         .setErrorMessage(
-                                "The group has assigned topics that the client is not authorized to describe.");
+                                "The group has assigned topics that the client is not authorized to"
+                                        + " describe.");
     }
 }

@@ -21,13 +21,15 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 final class DelegationTokenAuthorization {
     private DelegationTokenAuthorization() {}
 
-    static AuthorizationCheck<CreateDelegationTokenRequestData, CreateDelegationTokenResponseData> create() {
+    static AuthorizationCheck<CreateDelegationTokenRequestData, CreateDelegationTokenResponseData>
+            create() {
         return require(
                 AclOperation.CREATE_TOKENS,
                 (context, request) -> {
                     var requester = context.client().basePrincipal();
                     var owner = CreateDelegationTokenHandler.owner(request, requester);
-                    return owner.equals(requester) || !DelegationTokenOperations.allowsTokenRequests(requester)
+                    return owner.equals(requester)
+                                    || !DelegationTokenOperations.allowsTokenRequests(requester)
                             ? null
                             : user(owner);
                 });
@@ -37,13 +39,15 @@ final class DelegationTokenAuthorization {
         return new Resource(ResourceType.USER, principal.toString());
     }
 
-    static AuthorizationCheck<DescribeDelegationTokenRequestData, DescribeDelegationTokenResponseData>
+    static AuthorizationCheck<
+                    DescribeDelegationTokenRequestData, DescribeDelegationTokenResponseData>
             describe() {
         return (context, request, next) ->
                 next.apply(request)
                         .thenApply(response -> {
                             var filtered = copy(response);
-                            filtered.tokens().removeIf(token -> !isVisible(context, token.tokenId()));
+                            filtered.tokens()
+                                    .removeIf(token -> !isVisible(context, token.tokenId()));
                             return filtered;
                         });
     }
@@ -55,6 +59,7 @@ final class DelegationTokenAuthorization {
                         || context.authorizeSilently(
                                 AclOperation.DESCRIBE,
                                 new Resource(ResourceType.DELEGATION_TOKEN, id))
-                        || context.authorizeSilently(AclOperation.DESCRIBE_TOKENS, user(token.owner())));
+                        || context.authorizeSilently(
+                                AclOperation.DESCRIBE_TOKENS, user(token.owner())));
     }
 }

@@ -13,18 +13,20 @@ final class DeleteTopicsAuthorization {
 
     private static final short TOPIC_ID_VERSION = 6;
 
-    private static final AuthorizationCheck<DeleteTopicsRequestData, DeleteTopicsResponseData> BY_NAME =
-            requireForEach(
-                    DELETE,
-                    DeleteTopicsRequestData::topicNames,
-                    topic(name -> name),
-                    DeleteTopicsResponseData::responses);
-    private static final AuthorizationCheck<DeleteTopicsRequestData, DeleteTopicsResponseData> BY_NAME_OR_ID =
-            requireForEach(
-                    DELETE,
-                    DeleteTopicsRequestData::topics,
-                    topic(each -> each.name(), each -> each.topicId()),
-                    DeleteTopicsResponseData::responses);
+    private static final AuthorizationCheck<DeleteTopicsRequestData, DeleteTopicsResponseData>
+            BY_NAME =
+                    requireForEach(
+                            DELETE,
+                            DeleteTopicsRequestData::topicNames,
+                            topic(name -> name),
+                            DeleteTopicsResponseData::responses);
+    private static final AuthorizationCheck<DeleteTopicsRequestData, DeleteTopicsResponseData>
+            BY_NAME_OR_ID =
+                    requireForEach(
+                            DELETE,
+                            DeleteTopicsRequestData::topics,
+                            topic(each -> each.name(), each -> each.topicId()),
+                            DeleteTopicsResponseData::responses);
 
     static AuthorizationCheck<DeleteTopicsRequestData, DeleteTopicsResponseData> check() {
         return (context, request, next) ->

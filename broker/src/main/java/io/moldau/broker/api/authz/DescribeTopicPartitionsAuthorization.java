@@ -25,7 +25,9 @@ final class DescribeTopicPartitionsAuthorization {
                             topic(each -> each.name()),
                             DescribeTopicPartitionsResponseData::topics);
 
-    static AuthorizationCheck<DescribeTopicPartitionsRequestData, DescribeTopicPartitionsResponseData> check() {
+    static AuthorizationCheck<
+                    DescribeTopicPartitionsRequestData, DescribeTopicPartitionsResponseData>
+            check() {
         return (context, request, next) -> {
             if (!request.topics().isEmpty()) {
                 return AuthorizedOperationsFilter.ofDescribedTopics()
@@ -34,7 +36,9 @@ final class DescribeTopicPartitionsAuthorization {
                                 request,
                                 forwarded ->
                                         REQUESTED_TOPICS.apply(
-                                                context, forwarded, allowed -> describe(allowed, next)));
+                                                context,
+                                                forwarded,
+                                                allowed -> describe(allowed, next)));
             }
             var explicitRequest = AuthorizationChecks.copy(request);
             context.permissions()

@@ -11,7 +11,8 @@ import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 final class DescribeTransactionsAuthorization {
     private DescribeTransactionsAuthorization() {}
 
-    static AuthorizationCheck<DescribeTransactionsRequestData, DescribeTransactionsResponseData> filterTopics() {
+    static AuthorizationCheck<DescribeTransactionsRequestData, DescribeTransactionsResponseData>
+            filterTopics() {
         return (context, request, next) ->
                 next.apply(request)
                         .thenApply(response -> {

@@ -16,10 +16,10 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 final class FindCoordinatorAuthorization {
     private FindCoordinatorAuthorization() {}
 
-    private static final AuthorizationCheck<FindCoordinatorRequestData, FindCoordinatorResponseData> SHARE =
-            require(CLUSTER_ACTION, AuthorizationChecks.cluster());
-    private static final AuthorizationCheck<FindCoordinatorRequestData, FindCoordinatorResponseData> SINGLE_KEY =
-            require(DESCRIBE, (_, request) -> resource(request, request.key()));
+    private static final AuthorizationCheck<FindCoordinatorRequestData, FindCoordinatorResponseData>
+            SHARE = require(CLUSTER_ACTION, AuthorizationChecks.cluster());
+    private static final AuthorizationCheck<FindCoordinatorRequestData, FindCoordinatorResponseData>
+            SINGLE_KEY = require(DESCRIBE, (_, request) -> resource(request, request.key()));
 
     static AuthorizationCheck<FindCoordinatorRequestData, FindCoordinatorResponseData> check() {
         return (context, request, next) -> {
@@ -37,8 +37,8 @@ final class FindCoordinatorAuthorization {
     }
 
     /// Since v4, a request contains a list of keys.
-    private static AuthorizationCheck<FindCoordinatorRequestData, FindCoordinatorResponseData> batched(
-            FindCoordinatorRequestData request) {
+    private static AuthorizationCheck<FindCoordinatorRequestData, FindCoordinatorResponseData>
+            batched(FindCoordinatorRequestData request) {
         return requireForEach(
                 DESCRIBE,
                 FindCoordinatorRequestData::coordinatorKeys,

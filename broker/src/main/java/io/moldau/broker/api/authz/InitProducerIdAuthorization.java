@@ -18,15 +18,16 @@ final class InitProducerIdAuthorization {
     private static final AuthorizationCheck<InitProducerIdRequestData, InitProducerIdResponseData>
             TRANSACTIONAL =
                     require(WRITE, transactionalId(InitProducerIdRequestData::transactionalId));
-    private static final AuthorizationCheck<InitProducerIdRequestData, InitProducerIdResponseData> IDEMPOTENT =
-            require(IDEMPOTENT_WRITE, cluster());
+    private static final AuthorizationCheck<InitProducerIdRequestData, InitProducerIdResponseData>
+            IDEMPOTENT = require(IDEMPOTENT_WRITE, cluster());
 
     static AuthorizationCheck<InitProducerIdRequestData, InitProducerIdResponseData> check() {
         return (context, request, next) -> {
             if (request.transactionalId() != null) {
                 return TRANSACTIONAL.apply(context, request, next);
             }
-            return context.permissions().authorizeByResourceType(context.client(), WRITE, ResourceType.TOPIC)
+            return context.permissions()
+                            .authorizeByResourceType(context.client(), WRITE, ResourceType.TOPIC)
                     ? next.apply(request)
                     : IDEMPOTENT.apply(context, request, next);
         };

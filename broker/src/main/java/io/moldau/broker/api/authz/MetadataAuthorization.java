@@ -27,22 +27,29 @@ final class MetadataAuthorization {
 
     private static final AuthorizationCheck<MetadataRequestData, MetadataResponseData> ALL_TOPICS =
             filterResponse(DESCRIBE, MetadataResponseData::topics, topic(each -> each.name()));
-    private static final AuthorizationCheck<MetadataRequestData, MetadataResponseData> REQUESTED_TOPICS =
-            requireForEach(
-                    DESCRIBE,
-                    MetadataRequestData::topics,
-                    topic(each -> each.name(), each -> each.topicId()),
-                    MetadataResponseData::topics,
-                    MetadataAuthorization::errorResponse);
-    private static final AuthorizationCheck<MetadataRequestData, MetadataResponseData> AUTO_CREATED_TOPICS =
-            requireForEach(
-                    CREATE,
-                    MetadataRequestData::topics,
-                    (context, requestTopic) ->
-                            requestTopic.name() == null || context.image().topic(requestTopic.name()) != null
-                                    ? null
-                                    : unlessClusterAllows(CREATE, topic(MetadataAuthorization::name)).resolve(context, requestTopic),
-                    MetadataResponseData::topics);
+    private static final AuthorizationCheck<MetadataRequestData, MetadataResponseData>
+            REQUESTED_TOPICS =
+                    requireForEach(
+                            DESCRIBE,
+                            MetadataRequestData::topics,
+                            topic(each -> each.name(), each -> each.topicId()),
+                            MetadataResponseData::topics,
+                            MetadataAuthorization::errorResponse);
+    private static final AuthorizationCheck<MetadataRequestData, MetadataResponseData>
+            AUTO_CREATED_TOPICS =
+                    requireForEach(
+                            CREATE,
+                            MetadataRequestData::topics,
+                            (context, requestTopic) ->
+                                    requestTopic.name() == null
+                                                    || context.image().topic(requestTopic.name())
+                                                            != null
+                                            ? null
+                                            : unlessClusterAllows(
+                                                            CREATE,
+                                                            topic(MetadataAuthorization::name))
+                                                    .resolve(context, requestTopic),
+                            MetadataResponseData::topics);
 
     /// Omits the name of a denied topic that was requested by id. The name is nullable only since
     /// v12.
@@ -63,7 +70,8 @@ final class MetadataAuthorization {
         return requestTopic.name();
     }
 
-    static AuthorizationCheck<MetadataRequestData, MetadataResponseData> check(BooleanSupplier autoCreateTopics) {
+    static AuthorizationCheck<MetadataRequestData, MetadataResponseData> check(
+            BooleanSupplier autoCreateTopics) {
         return all(
                 AuthorizedOperationsFilter.ofTopics(),
                 (context, request, next) -> {
@@ -72,12 +80,18 @@ final class MetadataAuthorization {
                     }
                     boolean mayCreate =
                             request.allowAutoTopicCreation() && autoCreateTopics.getAsBoolean();
-                    return (mayCreate ? REQUESTED_TOPICS.and(AUTO_CREATED_TOPICS) : REQUESTED_TOPICS)
-                            .apply(context, request, allowed -> forwardRequestedTopics(allowed, next));
+                    return (mayCreate
+                                    ? REQUESTED_TOPICS.and(AUTO_CREATED_TOPICS)
+                                    : REQUESTED_TOPICS)
+                            .apply(
+                                    context,
+                                    request,
+                                    allowed -> forwardRequestedTopics(allowed, next));
                 });
     }
 
-    private static boolean isAllTopics(AuthorizationContext<?, ?> context, MetadataRequestData request) {
+    private static boolean isAllTopics(
+            AuthorizationContext<?, ?> context, MetadataRequestData request) {
         return request.topics() == null
                 || (context.client().apiVersion() == 0 && request.topics().isEmpty());
     }

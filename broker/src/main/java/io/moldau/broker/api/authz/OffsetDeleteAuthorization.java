@@ -31,12 +31,14 @@ final class OffsetDeleteAuthorization {
 
     /// Builds partition-level errors. The handler's own error response has only a group-level error
     /// and no topics.
-    private static OffsetDeleteResponseData errorResponse(OffsetDeleteRequestData request, Errors error) {
+    private static OffsetDeleteResponseData errorResponse(
+            OffsetDeleteRequestData request, Errors error) {
         var response = new OffsetDeleteResponseData();
         for (var topic : request.topics()) {
             var responseTopic = new OffsetDeleteResponseTopic().setName(topic.name());
             for (var partition : topic.partitions()) {
-                responseTopic.partitions()
+                responseTopic
+                        .partitions()
                         .add(
                                 new OffsetDeleteResponsePartition()
                                         .setPartitionIndex(partition.partitionIndex())

@@ -26,25 +26,31 @@ final class OffsetFetchAuthorization {
     private static final short BATCHED_VERSION = 8;
     private static final long NO_OFFSET = -1;
 
-    private static final AuthorizationCheck<OffsetFetchRequestData, OffsetFetchResponseData> SINGLE_GROUP =
-            all(
-                    require(
-                            DESCRIBE,
-                            group(OffsetFetchRequestData::groupId),
-                            OffsetFetchAuthorization::errorResponse),
-                    (context, request, next) ->
-                            next.apply(request).thenApply(response -> authorizeTopics(context, request, response)));
+    private static final AuthorizationCheck<OffsetFetchRequestData, OffsetFetchResponseData>
+            SINGLE_GROUP =
+                    all(
+                            require(
+                                    DESCRIBE,
+                                    group(OffsetFetchRequestData::groupId),
+                                    OffsetFetchAuthorization::errorResponse),
+                            (context, request, next) ->
+                                    next.apply(request)
+                                            .thenApply(response ->
+                                                    authorizeTopics(context, request, response)));
 
-    private static final AuthorizationCheck<OffsetFetchRequestData, OffsetFetchResponseData> BATCHED =
-            all(
-                    requireForEach(
-                            DESCRIBE,
-                            OffsetFetchRequestData::groups,
-                            group(each -> each.groupId()),
-                            OffsetFetchResponseData::groups),
-                    (context, request, next) ->
-                            next.apply(request)
-                                    .thenApply(response -> authorizeTopicsByGroup(context, request, response)));
+    private static final AuthorizationCheck<OffsetFetchRequestData, OffsetFetchResponseData>
+            BATCHED =
+                    all(
+                            requireForEach(
+                                    DESCRIBE,
+                                    OffsetFetchRequestData::groups,
+                                    group(each -> each.groupId()),
+                                    OffsetFetchResponseData::groups),
+                            (context, request, next) ->
+                                    next.apply(request)
+                                            .thenApply(response ->
+                                                    authorizeTopicsByGroup(
+                                                            context, request, response)));
 
     static AuthorizationCheck<OffsetFetchRequestData, OffsetFetchResponseData> check() {
         return (context, request, next) ->
@@ -64,10 +70,14 @@ final class OffsetFetchAuthorization {
     }
 
     private static OffsetFetchResponseData authorizeTopics(
-            AuthorizationContext<?, ?> context, OffsetFetchRequestData request, OffsetFetchResponseData response) {
+            AuthorizationContext<?, ?> context,
+            OffsetFetchRequestData request,
+            OffsetFetchResponseData response) {
         var filtered = AuthorizationChecks.copy(response);
         if (request.topics() == null) {
-            filtered.topics().removeIf(topic -> !context.authorizeSilently(DESCRIBE, Resource.topic(topic.name())));
+            filtered.topics()
+                    .removeIf(topic ->
+                            !context.authorizeSilently(DESCRIBE, Resource.topic(topic.name())));
         } else {
             filtered.topics().stream()
                     .filter(topic -> !context.authorize(DESCRIBE, Resource.topic(topic.name())))
@@ -79,7 +89,9 @@ final class OffsetFetchAuthorization {
     }
 
     private static OffsetFetchResponseData authorizeTopicsByGroup(
-            AuthorizationContext<?, ?> context, OffsetFetchRequestData request, OffsetFetchResponseData response) {
+            AuthorizationContext<?, ?> context,
+            OffsetFetchRequestData request,
+            OffsetFetchResponseData response) {
         var filtered = AuthorizationChecks.copy(response);
         for (var group : filtered.groups()) {
             boolean isAllTopics =
@@ -96,13 +108,15 @@ final class OffsetFetchAuthorization {
         return filtered;
     }
 
-    private static boolean isVisible(AuthorizationContext<?, ?> context, OffsetFetchResponseTopics topic) {
+    private static boolean isVisible(
+            AuthorizationContext<?, ?> context, OffsetFetchResponseTopics topic) {
         var resource = context.topic(topic.name(), topic.topicId());
         return resource != null && context.authorizeSilently(DESCRIBE, resource);
     }
 
     /// The handler reads a newer image, in which an id that is unknown here may resolve to a topic.
-    private static void authorize(AuthorizationContext<?, ?> context, OffsetFetchResponseTopics topic) {
+    private static void authorize(
+            AuthorizationContext<?, ?> context, OffsetFetchResponseTopics topic) {
         var resource =
                 Objects.requireNonNullElse(
                         context.topic(topic.name(), topic.topicId()), Resource.UNRESOLVED_TOPIC);

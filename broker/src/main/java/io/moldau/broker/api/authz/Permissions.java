@@ -15,12 +15,13 @@ interface Permissions {
     /// operator.
     boolean authorize(RequestContext client, AclOperation operation, Resource resource);
 
-    /// Like [#authorize], but does not record a denial. Used where a denial does not reject anything
-    /// that was requested.
+    /// Like [#authorize], but does not record a denial. Used where a denial does not reject
+    /// anything that was requested.
     boolean authorizeSilently(RequestContext client, AclOperation operation, Resource resource);
 
     /// Whether the client may perform the operation on any resource of the type.
-    boolean authorizeByResourceType(RequestContext client, AclOperation operation, ResourceType type);
+    boolean authorizeByResourceType(
+            RequestContext client, AclOperation operation, ResourceType type);
 
     /// Announces the resources that are checked next, so that a plug-in decides them in one call.
     ///
@@ -37,7 +38,8 @@ interface Permissions {
         return false;
     }
 
-    static AuthorizationRequest authorizationRequest(RequestContext client, AclOperation operation, Resource resource) {
+    static AuthorizationRequest authorizationRequest(
+            RequestContext client, AclOperation operation, Resource resource) {
         // Not toString(), which a principal builder's subclass may override.
         var principal = client.principal();
         return new AuthorizationRequest(

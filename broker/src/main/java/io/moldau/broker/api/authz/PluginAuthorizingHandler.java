@@ -49,10 +49,16 @@ final class PluginAuthorizingHandler<Q extends ApiMessage, S extends ApiMessage>
         if (AuthorizationChecks.isAllowAll(check)) {
             return handler.handle(context, request);
         }
-        var authorization = new AuthorizationContext<>(context, handler, permissions.apply(context), image.get());
+        var authorization =
+                new AuthorizationContext<>(
+                        context, handler, permissions.apply(context), image.get());
         return CompletableFuture.completedFuture(request)
                 .thenComposeAsync(
-                        fullRequest -> check.apply(authorization, fullRequest, allowed -> handleOnEventLoop(context, allowed)),
+                        fullRequest ->
+                                check.apply(
+                                        authorization,
+                                        fullRequest,
+                                        allowed -> handleOnEventLoop(context, allowed)),
                         PluginRequestAuthorizer.CHECK_EXECUTOR);
     }
 

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// for the time limit at most once.
 final class PluginPermissions implements Permissions {
     /// The result for an unknown topic id, which has no name to pass to the plug-in.
-    private static final AuthorizationResult UNRESOLVED_TOPIC_DENIED = new AuthorizationResult.ByPlugin(false);
+    private static final AuthorizationResult UNRESOLVED_TOPIC_DENIED =
+            new AuthorizationResult.ByPlugin(false);
 
     private record Key(AclOperation operation, Resource resource) {}
 
@@ -38,7 +39,9 @@ final class PluginPermissions implements Permissions {
     private @Nullable AuthorizationResult failure;
 
     PluginPermissions(
-            PluginAuthorizer authorizer, AuthorizableRequestContext context, RecentDenials denials) {
+            PluginAuthorizer authorizer,
+            AuthorizableRequestContext context,
+            RecentDenials denials) {
         this.authorizer = authorizer;
         this.context = context;
         this.denials = denials;
@@ -58,7 +61,8 @@ final class PluginPermissions implements Permissions {
     }
 
     @Override
-    public boolean authorizeSilently(RequestContext client, AclOperation operation, Resource resource) {
+    public boolean authorizeSilently(
+            RequestContext client, AclOperation operation, Resource resource) {
         return resultOf(new Key(operation, resource), false).isAllowed();
     }
 
@@ -66,7 +70,8 @@ final class PluginPermissions implements Permissions {
     public boolean authorizeByResourceType(
             RequestContext client, AclOperation operation, ResourceType type) {
         return failure == null
-                && recordFailure(authorizer.authorizeByResourceType(context, operation, type).join())
+                && recordFailure(
+                                authorizer.authorizeByResourceType(context, operation, type).join())
                         .isAllowed();
     }
 

@@ -34,7 +34,8 @@ import org.apache.kafka.server.authorizer.AclCreateResult;
 import org.apache.kafka.server.authorizer.AclDeleteResult;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
-/// Authorizes requests with an authorizer plug-in, using the same checks as [BuiltInRequestAuthorizer].
+/// Authorizes requests with an authorizer plug-in, using the same checks as
+/// [BuiltInRequestAuthorizer].
 public final class PluginRequestAuthorizer implements RequestAuthorizer {
     /// Runs the checks of one request, which wait for the plug-in. A connection has at most one
     /// request in progress, so the number of connections bounds these threads.
@@ -80,7 +81,11 @@ public final class PluginRequestAuthorizer implements RequestAuthorizer {
     private <Q extends ApiMessage, S extends ApiMessage> RequestHandler<Q, S> wrapHandler(
             RequestHandler<Q, S> handler) {
         return new PluginAuthorizingHandler<>(
-                handler, requiredPermissions.checkFor(handler), authorizer::isReady, this::permissions, image);
+                handler,
+                requiredPermissions.checkFor(handler),
+                authorizer::isReady,
+                this::permissions,
+                image);
     }
 
     private Permissions permissions(RequestContext client) {
@@ -129,7 +134,8 @@ public final class PluginRequestAuthorizer implements RequestAuthorizer {
             @Override
             public CompletableFuture<ReadableTopics> prepare(
                     RequestContext client, Supplier<Set<String>> topics) {
-                return CompletableFuture.supplyAsync(() -> readable(client, topics), CHECK_EXECUTOR);
+                return CompletableFuture.supplyAsync(
+                        () -> readable(client, topics), CHECK_EXECUTOR);
             }
         };
     }
@@ -141,7 +147,8 @@ public final class PluginRequestAuthorizer implements RequestAuthorizer {
         var allowed =
                 topics.get().stream()
                         .filter(topic ->
-                                permissions.authorize(client, AclOperation.READ, Resource.topic(topic)))
+                                permissions.authorize(
+                                        client, AclOperation.READ, Resource.topic(topic)))
                         .collect(Collectors.toSet());
         return (_, topic) -> allowed.contains(topic);
     }

@@ -64,8 +64,9 @@ import org.apache.kafka.common.protocol.ApiMessage;
 /// The operations and resources that each API requires, with one check per API key. It corresponds
 /// to the table "Operations and Resources on Protocols" in Kafka's documentation.
 ///
-/// [AuthorizationChecks#require] authorizes a whole request, [AuthorizationChecks#requireForEach] authorizes each part of a request, and
-/// [AuthorizationChecks#filterResponse] filters a response. APIs with more complex requirements have their own classes.
+/// [AuthorizationChecks#require] authorizes a whole request, [AuthorizationChecks#requireForEach]
+/// authorizes each part of a request, and [AuthorizationChecks#filterResponse] filters a response.
+/// APIs with more complex requirements have their own classes.
 final class RequiredPermissions {
     private final Map<ApiKeys, AuthorizationCheck<?, ?>> checks = new EnumMap<>(ApiKeys.class);
 
@@ -80,13 +81,15 @@ final class RequiredPermissions {
         registerClusterApis();
     }
 
-    private <Q extends ApiMessage, S extends ApiMessage> void register(ApiKeys key, AuthorizationCheck<Q, S> check) {
+    private <Q extends ApiMessage, S extends ApiMessage> void register(
+            ApiKeys key, AuthorizationCheck<Q, S> check) {
         checks.put(key, check);
     }
 
     /// @throws IllegalStateException if no check is registered for the handler's API key
     @SuppressWarnings("unchecked") // The check of an API key uses that API's message classes.
-    <Q extends ApiMessage, S extends ApiMessage> AuthorizationCheck<Q, S> checkFor(RequestHandler<Q, S> handler) {
+    <Q extends ApiMessage, S extends ApiMessage> AuthorizationCheck<Q, S> checkFor(
+            RequestHandler<Q, S> handler) {
         var check = (AuthorizationCheck<Q, S>) checks.get(handler.key());
         if (check == null) {
             throw new IllegalStateException("no authorization is defined for " + handler.key());
@@ -177,20 +180,28 @@ final class RequiredPermissions {
         register(
                 ApiKeys.ADD_OFFSETS_TO_TXN,
                 all(
-                        require(WRITE, transactionalId(AddOffsetsToTxnRequestData::transactionalId)),
+                        require(
+                                WRITE,
+                                transactionalId(AddOffsetsToTxnRequestData::transactionalId)),
                         require(READ, group(AddOffsetsToTxnRequestData::groupId))));
         register(
                 ApiKeys.TXN_OFFSET_COMMIT,
                 all(
-                        require(WRITE, transactionalId(TxnOffsetCommitRequestData::transactionalId)),
+                        require(
+                                WRITE,
+                                transactionalId(TxnOffsetCommitRequestData::transactionalId)),
                         require(READ, group(TxnOffsetCommitRequestData::groupId)),
                         requireForEach(
                                 READ,
                                 TxnOffsetCommitRequestData::topics,
                                 topic(each -> each.name(), each -> each.topicId()),
                                 TxnOffsetCommitResponseData::topics)));
-        register(ApiKeys.END_TXN, require(WRITE, transactionalId(EndTxnRequestData::transactionalId)));
-        register(ApiKeys.WRITE_TXN_MARKERS, require(CLUSTER_ACTION, unlessClusterAllows(ALTER, cluster())));
+        register(
+                ApiKeys.END_TXN,
+                require(WRITE, transactionalId(EndTxnRequestData::transactionalId)));
+        register(
+                ApiKeys.WRITE_TXN_MARKERS,
+                require(CLUSTER_ACTION, unlessClusterAllows(ALTER, cluster())));
         register(
                 ApiKeys.DESCRIBE_TRANSACTIONS,
                 all(

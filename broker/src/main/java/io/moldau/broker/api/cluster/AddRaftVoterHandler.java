@@ -32,7 +32,9 @@ public final class AddRaftVoterHandler
     @Override
     public CompletableFuture<AddRaftVoterResponseData> handle(
             RequestContext context, AddRaftVoterRequestData request) {
-        var mismatch = VoterRequestIds.clusterIdMismatch(request.clusterId(), metadata.image().clusterId());
+        var mismatch =
+                VoterRequestIds.clusterIdMismatch(
+                        request.clusterId(), metadata.image().clusterId());
         if (mismatch.isPresent()) {
             return CompletableFuture.completedFuture(
                     errorResponse(request, Errors.INCONSISTENT_CLUSTER_ID, mismatch.get()));

@@ -47,7 +47,8 @@ public final class DescribeClusterHandler
                             errorResponse(
                                     request,
                                     Errors.MISMATCHED_ENDPOINT_TYPE,
-                                    "This is a broker endpoint; this cluster has no separate controller endpoints.");
+                                    "This is a broker endpoint; this cluster has no separate"
+                                            + " controller endpoints.");
                     default ->
                             errorResponse(
                                     request,

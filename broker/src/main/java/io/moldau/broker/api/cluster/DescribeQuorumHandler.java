@@ -79,8 +79,12 @@ public final class DescribeQuorumHandler
                         isSinglePartition
                                 && topic.topicName().equals(Topic.CLUSTER_METADATA_TOPIC_NAME)
                                 && index == METADATA_PARTITION;
-                topicResponse.partitions()
-                        .add(isMetadataPartition ? describe(quorum, context) : unknown(topic.topicName(), index));
+                topicResponse
+                        .partitions()
+                        .add(
+                                isMetadataPartition
+                                        ? describe(quorum, context)
+                                        : unknown(topic.topicName(), index));
                 described |= isMetadataPartition;
             }
         }
@@ -154,7 +158,8 @@ public final class DescribeQuorumHandler
         return new PartitionData()
                 .setPartitionIndex(index)
                 .setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code())
-                .setErrorMessage("%s-%s is not the metadata quorum's partition.".formatted(topic, index));
+                .setErrorMessage(
+                        "%s-%s is not the metadata quorum's partition.".formatted(topic, index));
     }
 
     @Override

@@ -64,7 +64,8 @@ public final class GetTelemetrySubscriptionsHandler
                                 errorResponse(request, Errors.THROTTLING_QUOTA_EXCEEDED, "")));
     }
 
-    private GetTelemetrySubscriptionsResponseData response(Uuid instance, ResolvedSubscription subscription) {
+    private GetTelemetrySubscriptionsResponseData response(
+            Uuid instance, ResolvedSubscription subscription) {
         return new GetTelemetrySubscriptionsResponseData()
                 .setClientInstanceId(instance)
                 .setSubscriptionId(subscription.id())

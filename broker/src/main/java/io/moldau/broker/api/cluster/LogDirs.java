@@ -43,7 +43,8 @@ public interface LogDirs {
     /// logs are not opened.
     static LogDirs of(ReplicaManager partitions) {
         return filter ->
-                CompletableFuture.supplyAsync(() -> views(partitions, filter), Futures.BACKGROUND_EXECUTOR);
+                CompletableFuture.supplyAsync(
+                        () -> views(partitions, filter), Futures.BACKGROUND_EXECUTOR);
     }
 
     private static List<View> views(ReplicaManager partitions, Predicate<TopicPartition> filter) {

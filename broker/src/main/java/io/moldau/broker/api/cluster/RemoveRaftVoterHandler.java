@@ -30,7 +30,9 @@ public final class RemoveRaftVoterHandler
     @Override
     public CompletableFuture<RemoveRaftVoterResponseData> handle(
             RequestContext context, RemoveRaftVoterRequestData request) {
-        var mismatch = VoterRequestIds.clusterIdMismatch(request.clusterId(), metadata.image().clusterId());
+        var mismatch =
+                VoterRequestIds.clusterIdMismatch(
+                        request.clusterId(), metadata.image().clusterId());
         if (mismatch.isPresent()) {
             return CompletableFuture.completedFuture(
                     errorResponse(request, Errors.INCONSISTENT_CLUSTER_ID, mismatch.get()));

@@ -50,7 +50,10 @@ public final class UpdateFeaturesHandler
         }
         if (request.featureUpdates().isEmpty()) {
             return CompletableFuture.completedFuture(
-                    errorResponse(request, Errors.INVALID_REQUEST, "The request contains no feature updates."));
+                    errorResponse(
+                            request,
+                            Errors.INVALID_REQUEST,
+                            "The request contains no feature updates."));
         }
         var update = request.featureUpdates().find(MOLDAU_VERSION);
         if (update == null) {
@@ -82,7 +85,8 @@ public final class UpdateFeaturesHandler
         return Optional.of(
                 fixedLevel == null
                         ? "The feature %s is not supported.".formatted(update.feature())
-                        : "The feature %s is fixed at level %s.".formatted(update.feature(), fixedLevel));
+                        : "The feature %s is fixed at level %s."
+                                .formatted(update.feature(), fixedLevel));
     }
 
     private static boolean isDowngrade(FeatureUpdateKey update) {

@@ -11,7 +11,9 @@ final class VoterRequestIds {
     static Optional<String> clusterIdMismatch(String requested, String actual) {
         return requested == null || requested.equals(actual)
                 ? Optional.empty()
-                : Optional.of("The cluster id is %s, but the request is for cluster %s.".formatted(actual, requested));
+                : Optional.of(
+                        "The cluster id is %s, but the request is for cluster %s."
+                                .formatted(actual, requested));
     }
 
     /// Returns empty for the zero id, which matches any directory of the node.

@@ -37,7 +37,8 @@ public final class AlterClientQuotasHandler
     /// All entries for a duplicate entity are rejected, because the intended change is ambiguous.
     private static final Outcome DUPLICATE_ENTITY =
             new Outcome.Rejected(
-                    Errors.INVALID_REQUEST, "The request contains this quota entity more than once.");
+                    Errors.INVALID_REQUEST,
+                    "The request contains this quota entity more than once.");
 
     private final MetadataAccess metadata;
 
@@ -100,7 +101,8 @@ public final class AlterClientQuotasHandler
         try {
             InetAddress.ofLiteral(address);
         } catch (IllegalArgumentException e) {
-            throw new InvalidRequestException("%s is not a valid IP address.".formatted(address), e);
+            throw new InvalidRequestException(
+                    "%s is not a valid IP address.".formatted(address), e);
         }
     }
 
@@ -117,7 +119,8 @@ public final class AlterClientQuotasHandler
                                     key.get(),
                                     new QuotaChange(key.get(), op.remove() ? null : op.value()))
                             != null) {
-                throw new InvalidRequestException("The quota key %s is changed more than once.".formatted(op.key()));
+                throw new InvalidRequestException(
+                        "The quota key %s is changed more than once.".formatted(op.key()));
             }
         }
         return List.copyOf(changes.values());

@@ -57,7 +57,8 @@ public final class AlterConfigsHandler
                 validateOnly);
     }
 
-    private static AlterConfigsResourceResponse resourceResponse(AlterConfigsResource resource, ItemResult result) {
+    private static AlterConfigsResourceResponse resourceResponse(
+            AlterConfigsResource resource, ItemResult result) {
         return new AlterConfigsResourceResponse()
                 .setErrorCode(result.error().code())
                 .setErrorMessage(result.message())
@@ -71,7 +72,8 @@ public final class AlterConfigsHandler
         var response = new AlterConfigsResponseData();
         request.resources()
                 .forEach(resource ->
-                        response.responses().add(resourceResponse(resource, new ItemResult(error, message))));
+                        response.responses()
+                                .add(resourceResponse(resource, new ItemResult(error, message))));
         return response;
     }
 }

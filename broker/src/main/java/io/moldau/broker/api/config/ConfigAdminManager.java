@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 /// Validates and applies config changes for AlterConfigs and IncrementalAlterConfigs.
 public final class ConfigAdminManager {
     private static final ItemResult DUPLICATE_RESOURCE =
-            new ItemResult(Errors.INVALID_REQUEST, "The request contains this resource more than once.");
+            new ItemResult(
+                    Errors.INVALID_REQUEST, "The request contains this resource more than once.");
 
     /// The prefix of the start-up reports that a node stores among its configs. Clients never see
     /// them.
@@ -47,8 +48,8 @@ public final class ConfigAdminManager {
     private final AdminPolicies policies;
 
     /// @param settings the current broker configuration
-    /// @param localValidator returns the reason why this node could not use a proposed configuration; reads
-    ///     files
+    /// @param localValidator returns the reason why this node could not use a proposed
+    ///   configuration; reads files
     public ConfigAdminManager(
             int nodeId,
             MetadataAccess metadata,
@@ -84,7 +85,8 @@ public final class ConfigAdminManager {
                                     occurrences.get(name) == 1
                                             ? change.apply(resource, name)
                                             : CompletableFuture.completedFuture(DUPLICATE_RESOURCE);
-                            return result.thenApply(completed -> toResponse.apply(resource, completed));
+                            return result.thenApply(
+                                    completed -> toResponse.apply(resource, completed));
                         })
                         .toList());
     }
@@ -124,7 +126,8 @@ public final class ConfigAdminManager {
     /// Replaces the whole configuration of a resource.
     CompletableFuture<ItemResult> replace(
             ConfigResource resource, List<Operation> assignments, boolean validateOnly) {
-        var rejection = resourceValidator.validateAlter(resource).or(() -> checkReplaceable(resource));
+        var rejection =
+                resourceValidator.validateAlter(resource).or(() -> checkReplaceable(resource));
         if (rejection.isPresent()) {
             return CompletableFuture.completedFuture(rejection.get());
         }
@@ -156,7 +159,8 @@ public final class ConfigAdminManager {
                 : Optional.empty();
     }
 
-    private ConfigAlteration validateReplacement(ConfigResource resource, List<Operation> assignments) {
+    private ConfigAlteration validateReplacement(
+            ConfigResource resource, List<Operation> assignments) {
         if (resource.type() != ConfigResource.Type.BROKER) {
             return validateSteps(resource, Map.of(), assignments);
         }
@@ -204,7 +208,8 @@ public final class ConfigAdminManager {
     /// unset config.
     private @Nullable String listDefault(ConfigResource resource, String name) {
         var emptyAppend = List.of(new Operation(OpType.APPEND, name, ""));
-        return validateSteps(resource, Map.of(), emptyAppend) instanceof ConfigAlteration.Accepted(var lists)
+        return validateSteps(resource, Map.of(), emptyAppend)
+                        instanceof ConfigAlteration.Accepted(var lists)
                 ? lists.get(name)
                 : "";
     }

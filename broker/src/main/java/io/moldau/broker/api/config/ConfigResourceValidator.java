@@ -59,7 +59,9 @@ final class ConfigResourceValidator {
     private Optional<ItemResult> validateNode(String name) {
         return name.equals(Integer.toString(nodeId))
                 ? Optional.empty()
-                : invalidRequest("This is node %s, but the request is for node '%s'.".formatted(nodeId, name));
+                : invalidRequest(
+                        "This is node %s, but the request is for node '%s'."
+                                .formatted(nodeId, name));
     }
 
     private static Optional<ItemResult> validateNotEmpty(String name, String resourceType) {

@@ -79,7 +79,8 @@ public final class DescribeClientQuotasHandler
                                 .formatted(type));
             }
             if (!types.add(type)) {
-                throw new InvalidRequestException("The filter contains the entity type %s more than once.".formatted(type));
+                throw new InvalidRequestException(
+                        "The filter contains the entity type %s more than once.".formatted(type));
             }
             checkMatch(component);
         }

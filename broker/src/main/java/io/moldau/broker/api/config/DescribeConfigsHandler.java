@@ -72,7 +72,8 @@ public final class DescribeConfigsHandler
     public CompletableFuture<DescribeConfigsResponseData> handle(
             RequestContext context, DescribeConfigsRequestData request) {
         return request.resources().size() > INLINE_RESOURCES_MAX
-                ? CompletableFuture.supplyAsync(() -> describe(request), Futures.BACKGROUND_EXECUTOR)
+                ? CompletableFuture.supplyAsync(
+                        () -> describe(request), Futures.BACKGROUND_EXECUTOR)
                 : CompletableFuture.completedFuture(describe(request));
     }
 
@@ -88,7 +89,8 @@ public final class DescribeConfigsHandler
         var response = new DescribeConfigsResponseData();
         boolean hasGroups =
                 request.resources().stream()
-                        .anyMatch(requested -> requested.resourceType() == ConfigResource.Type.GROUP.id());
+                        .anyMatch(requested ->
+                                requested.resourceType() == ConfigResource.Type.GROUP.id());
         Function<String, Optional<ConfigEntry>> groupDefaults =
                 hasGroups ? brokerGroupDefaults() : _ -> Optional.empty();
         for (var requested : request.resources()) {
@@ -103,7 +105,8 @@ public final class DescribeConfigsHandler
             Function<String, Optional<ConfigEntry>> groupDefaults) {
         var resource =
                 new ConfigResource(
-                        ConfigResource.Type.forId(requested.resourceType()), requested.resourceName());
+                        ConfigResource.Type.forId(requested.resourceType()),
+                        requested.resourceName());
         var rejection = resourceValidator.validateDescribe(resource);
         if (rejection.isPresent()) {
             return resourceError(requested, rejection.get().error(), rejection.get().message());
@@ -134,7 +137,8 @@ public final class DescribeConfigsHandler
                             ? settings.get().describeClusterDefault()
                             : Stream.concat(
                                             settings.get().describeBroker().stream(),
-                                            CertificateConfigEntries.of(certificates.get()).stream())
+                                            CertificateConfigEntries.of(certificates.get())
+                                                    .stream())
                                     .toList();
             case BROKER_LOGGER ->
                     levels.levels().entrySet().stream()
@@ -216,7 +220,8 @@ public final class DescribeConfigsHandler
             DescribeConfigsRequestData request, Errors error, String message) {
         var response = new DescribeConfigsResponseData();
         request.resources()
-                .forEach(requested -> response.results().add(resourceError(requested, error, message)));
+                .forEach(requested ->
+                        response.results().add(resourceError(requested, error, message)));
         return response;
     }
 }

@@ -67,7 +67,8 @@ public final class IncrementalAlterConfigsHandler
         return configManager.alterIncrementally(target, steps, validateOnly);
     }
 
-    private static AlterConfigsResourceResponse resourceResponse(AlterConfigsResource resource, ItemResult result) {
+    private static AlterConfigsResourceResponse resourceResponse(
+            AlterConfigsResource resource, ItemResult result) {
         return new AlterConfigsResourceResponse()
                 .setErrorCode(result.error().code())
                 .setErrorMessage(result.message())
@@ -81,7 +82,8 @@ public final class IncrementalAlterConfigsHandler
         var response = new IncrementalAlterConfigsResponseData();
         request.resources()
                 .forEach(resource ->
-                        response.responses().add(resourceResponse(resource, new ItemResult(error, message))));
+                        response.responses()
+                                .add(resourceResponse(resource, new ItemResult(error, message))));
         return response;
     }
 }

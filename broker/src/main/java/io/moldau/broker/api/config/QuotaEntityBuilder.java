@@ -24,7 +24,8 @@ final class QuotaEntityBuilder {
             throw new InvalidRequestException("The %s name must not be empty.".formatted(type));
         }
         if (names.put(type, name == null ? Name.DEFAULT : new Name(name)) != null) {
-            throw new InvalidRequestException("The quota entity contains the type %s more than once.".formatted(type));
+            throw new InvalidRequestException(
+                    "The quota entity contains the type %s more than once.".formatted(type));
         }
     }
 

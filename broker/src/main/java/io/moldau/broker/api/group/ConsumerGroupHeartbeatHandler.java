@@ -84,7 +84,8 @@ public final class ConsumerGroupHeartbeatHandler
                 : errorResponse(
                         request,
                         Errors.UNSUPPORTED_VERSION,
-                        "The consumer protocol is not available until the cluster upgrade is finalized: see 'moldau cluster upgrade finalize'.");
+                        "The consumer protocol is not available until the cluster upgrade is"
+                                + " finalized: see 'moldau cluster upgrade finalize'.");
     }
 
     /// Returns the error message for a request that is invalid regardless of the group's state.
@@ -95,7 +96,8 @@ public final class ConsumerGroupHeartbeatHandler
         if (request.groupId().isEmpty()) {
             return Optional.of("The group id is empty.");
         }
-        if (request.memberId().isEmpty() && (version >= CLIENT_GENERATED_ID_VERSION || !isJoining)) {
+        if (request.memberId().isEmpty()
+                && (version >= CLIENT_GENERATED_ID_VERSION || !isJoining)) {
             return Optional.of("The member id is empty.");
         }
         if (isEmpty(request.instanceId()) || isEmpty(request.rackId())) {
@@ -105,7 +107,8 @@ public final class ConsumerGroupHeartbeatHandler
             return Optional.of("Invalid member epoch %s.".formatted(epoch));
         }
         if (epoch == ConsumerHeartbeat.LEAVING_TEMPORARILY && request.instanceId() == null) {
-            return Optional.of("Only a static member can leave temporarily; the instance id is missing.");
+            return Optional.of(
+                    "Only a static member can leave temporarily; the instance id is missing.");
         }
         return isJoining ? validateJoin(request) : Optional.empty();
     }
@@ -118,7 +121,8 @@ public final class ConsumerGroupHeartbeatHandler
             return Optional.of("A joining member must set topicPartitions to an empty list.");
         }
         return request.subscribedTopicNames() == null && request.subscribedTopicRegex() == null
-                ? Optional.of("A joining member must set subscribedTopicNames or subscribedTopicRegex.")
+                ? Optional.of(
+                        "A joining member must set subscribedTopicNames or subscribedTopicRegex.")
                 : Optional.empty();
     }
 

@@ -47,7 +47,8 @@ public final class DeleteGroupsHandler
 
     private CompletableFuture<Errors> delete(String groupId) {
         return groups.delete(groupId)
-                .exceptionally(failure -> RequestFailure.of(ApiKeys.DELETE_GROUPS, failure).error());
+                .exceptionally(
+                        failure -> RequestFailure.of(ApiKeys.DELETE_GROUPS, failure).error());
     }
 
     private static DeletableGroupResult result(String groupId, Errors error) {

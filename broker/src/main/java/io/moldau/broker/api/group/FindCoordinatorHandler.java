@@ -62,7 +62,9 @@ public final class FindCoordinatorHandler
             RequestContext context, FindCoordinatorRequestData request) {
         boolean isGroup = request.keyType() == CoordinatorType.GROUP.id();
         if (!isGroup && request.keyType() != CoordinatorType.TRANSACTION.id()) {
-            var rejection = coordinatorError(Errors.INVALID_REQUEST, unsupportedTypeMessage(request.keyType()));
+            var rejection =
+                    coordinatorError(
+                            Errors.INVALID_REQUEST, unsupportedTypeMessage(request.keyType()));
             return CompletableFuture.completedFuture(response(context, request, _ -> rejection));
         }
         var topic = isGroup ? groups : transactions;
@@ -92,8 +94,12 @@ public final class FindCoordinatorHandler
     private Coordinator coordinator(RequestContext context, boolean isGroup, String id) {
         var image = metadata.image();
         var found =
-                isGroup ? CoordinatorPartition.of(id, image) : CoordinatorPartition.ofTransactions(id, image);
-        var node = found.map(partition -> image.node(partition.node())).filter(leader -> !leader.fenced());
+                isGroup
+                        ? CoordinatorPartition.of(id, image)
+                        : CoordinatorPartition.ofTransactions(id, image);
+        var node =
+                found.map(partition -> image.node(partition.node()))
+                        .filter(leader -> !leader.fenced());
         if (node.isEmpty()) {
             return coordinatorError(
                     Errors.COORDINATOR_NOT_AVAILABLE,

@@ -61,10 +61,13 @@ public final class JoinGroupHandler
                     new JoinGroupResponseData()
                             .setErrorCode(Errors.INVALID_GROUP_ID.code())
                             .setMemberId(request.memberId());
-            return CompletableFuture.completedFuture(rejection.setProtocolName(noProtocol(version)));
+            return CompletableFuture.completedFuture(
+                    rejection.setProtocolName(noProtocol(version)));
         }
         return groups.handleClassicRequest(
-                        request.groupId(), JoinGroupResult.class, caller -> event(context, request, caller))
+                        request.groupId(),
+                        JoinGroupResult.class,
+                        caller -> event(context, request, caller))
                 .thenApply(joined -> {
                     if (joined.error() == Errors.MESSAGE_TOO_LARGE) {
                         logTooLarge(context, request);

@@ -47,7 +47,10 @@ public final class LeaveGroupHandler
                 batch
                         ? request.members().stream().map(LeaveGroupHandler::leavingMember).toList()
                         : List.of(new LeavingMember(request.memberId(), Optional.empty(), ""));
-        return groups.handleClassicRequest(request.groupId(), LeaveGroupResult.class, caller -> new Leave(caller, leavingMembers))
+        return groups.handleClassicRequest(
+                        request.groupId(),
+                        LeaveGroupResult.class,
+                        caller -> new Leave(caller, leavingMembers))
                 .thenApply(result -> batch ? batchResponse(result) : singleResponse(result));
     }
 
@@ -59,7 +62,8 @@ public final class LeaveGroupHandler
     }
 
     private static LeaveGroupResponseData singleResponse(LeaveGroupResult result) {
-        return new LeaveGroupResponseData().setErrorCode(result.members().getFirst().error().code());
+        return new LeaveGroupResponseData()
+                .setErrorCode(result.members().getFirst().error().code());
     }
 
     private static LeaveGroupResponseData batchResponse(LeaveGroupResult result) {

@@ -102,7 +102,9 @@ public final class OffsetCommitHandler
                                     .setTopicId(topic.topicId())
                                     .setPartitions(
                                             topic.partitions().stream()
-                                                    .map(p -> partitionError(p.partitionIndex(), error))
+                                                    .map(p ->
+                                                            partitionError(
+                                                                    p.partitionIndex(), error))
                                                     .toList()));
         }
         return response;

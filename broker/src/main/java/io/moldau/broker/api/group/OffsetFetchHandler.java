@@ -117,14 +117,19 @@ public final class OffsetFetchHandler
                 context.connection().eventLoop());
     }
 
-    private OffsetFetchResponseData readOffsets(RequestContext context, OffsetFetchRequestData request) {
+    private OffsetFetchResponseData readOffsets(
+            RequestContext context, OffsetFetchRequestData request) {
         boolean byId = context.apiVersion() >= TOPIC_ID_VERSION;
         var response = new OffsetFetchResponseData();
         if (context.apiVersion() >= GROUPS_VERSION) {
             request.groups()
                     .forEach(group ->
                             response.groups()
-                                    .add(readOffsets(group, byId, unstable(request, group.groupId()))));
+                                    .add(
+                                            readOffsets(
+                                                    group,
+                                                    byId,
+                                                    unstable(request, group.groupId()))));
         } else if (!groups.coordinates(request.groupId())) {
             return errorResponse(request, Errors.NOT_COORDINATOR, "");
         } else {
@@ -139,7 +144,9 @@ public final class OffsetFetchHandler
     }
 
     private Set<PartitionId> unstable(OffsetFetchRequestData request, String group) {
-        return request.requireStable() ? store.image().transactions().unstablePartitions(group) : Set.of();
+        return request.requireStable()
+                ? store.image().transactions().unstablePartitions(group)
+                : Set.of();
     }
 
     private OffsetFetchResponseGroup readOffsets(
@@ -155,7 +162,9 @@ public final class OffsetFetchHandler
                         group.topics() == null
                                 ? allOffsets(group.groupId(), unstable)
                                 : group.topics().stream()
-                                        .map(topic -> topicOffsets(group.groupId(), topic, byId, unstable))
+                                        .map(topic ->
+                                                topicOffsets(
+                                                        group.groupId(), topic, byId, unstable))
                                         .toList());
     }
 

@@ -63,7 +63,8 @@ public final class ParsedOffsetCommit {
 
     private OffsetCommitResponseTopic parseTopic(
             OffsetCommitRequestTopic topic, Optional<TopicImage> found) {
-        var partitionResponses = new ArrayList<OffsetCommitResponsePartition>(topic.partitions().size());
+        var partitionResponses =
+                new ArrayList<OffsetCommitResponsePartition>(topic.partitions().size());
         var committed = new ArrayList<PartitionCommit>(topic.partitions().size());
         for (var partition : topic.partitions()) {
             var error = found.isPresent() ? check(partition, found.get()) : unknownTopicError();
@@ -110,7 +111,8 @@ public final class ParsedOffsetCommit {
         switch (outcome) {
             case Outcome.Rejected(var error, _) ->
                     response.topics().forEach(topic -> fail(topic, error));
-            case Outcome.OffsetsCommitted(var deletedTopics) when !deletedTopics.isEmpty() -> failDeletedTopics(deletedTopics);
+            case Outcome.OffsetsCommitted(var deletedTopics) when !deletedTopics.isEmpty() ->
+                    failDeletedTopics(deletedTopics);
             case Outcome.Accepted _ -> {}
         }
         return response;

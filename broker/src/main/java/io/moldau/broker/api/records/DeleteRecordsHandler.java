@@ -70,7 +70,10 @@ public final class DeleteRecordsHandler
     }
 
     private CompletableFuture<?> delete(
-            TopicPartition name, long offset, int timeoutMs, DeleteRecordsPartitionResult partitionResult) {
+            TopicPartition name,
+            long offset,
+            int timeoutMs,
+            DeleteRecordsPartitionResult partitionResult) {
         if (Topic.isInternal(name.topic())) {
             partitionResult.setErrorCode(Errors.INVALID_TOPIC_EXCEPTION.code());
             return CompletableFuture.completedFuture(null);
@@ -82,7 +85,8 @@ public final class DeleteRecordsHandler
                         .shard()
                         .execute(() -> deleteFrom(partition, offset, timeoutMs, deleted::complete));
                 yield deleted.thenAccept(result ->
-                        partitionResult.setLowWatermark(result.logStartOffset())
+                        partitionResult
+                                .setLowWatermark(result.logStartOffset())
                                 .setErrorCode(result.error().code()));
             }
             case PartitionLookup.Unavailable(var error, _, _) -> {
@@ -93,7 +97,10 @@ public final class DeleteRecordsHandler
     }
 
     private static void deleteFrom(
-            Partition partition, long offset, int timeoutMs, Consumer<RecordDeletionResult> callback) {
+            Partition partition,
+            long offset,
+            int timeoutMs,
+            Consumer<RecordDeletionResult> callback) {
         // An empty cleanup policy allows deletion too; a compact-only log must keep its latest
         // values.
         boolean deletable =

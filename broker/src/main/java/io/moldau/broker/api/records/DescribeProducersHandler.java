@@ -59,7 +59,8 @@ public final class DescribeProducersHandler
         var nameError = TopicNameRules.validate(name.topic());
         if (nameError.isPresent()) {
             return CompletableFuture.completedFuture(
-                    partitionError(name.partition(), Errors.INVALID_TOPIC_EXCEPTION, nameError.get()));
+                    partitionError(
+                            name.partition(), Errors.INVALID_TOPIC_EXCEPTION, nameError.get()));
         }
         // The admin client may query a specific replica, so followers respond too.
         return switch (partitions.findReplica(name, -1)) {
@@ -117,7 +118,8 @@ public final class DescribeProducersHandler
         for (var topic : request.topics()) {
             var topicResponse = new TopicResponse().setName(topic.name());
             topic.partitionIndexes()
-                    .forEach(index -> topicResponse.partitions().add(partitionError(index, error, message)));
+                    .forEach(index ->
+                            topicResponse.partitions().add(partitionError(index, error, message)));
             response.topics().add(topicResponse);
         }
         return response;

@@ -164,9 +164,14 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
             if (previous == null || !target.hasSameTopicAs(previous)) {
                 isReadable = isReadable(context, target, allowed);
             }
-            items.add(isReadable ? itemOf(context, request, target, limitBytes) : FetchItem.unauthorized());
+            items.add(
+                    isReadable
+                            ? itemOf(context, request, target, limitBytes)
+                            : FetchItem.unauthorized());
             previous = target;
-            limitBytes = Math.max(0, limitBytes); // A negative limit applies only to the first partition.
+            limitBytes =
+                    Math.max(
+                            0, limitBytes); // A negative limit applies only to the first partition.
         }
         return items;
     }
@@ -230,7 +235,8 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
         return job.start()
                 .whenComplete((_, _) -> deregister.run())
                 .thenCompose(fetched -> outOfRangeVerifier.verify(fetched, connection))
-                .thenApply(fetched -> new ResponseBuilder(context, request, plan, bytesMax).build(fetched));
+                .thenApply(fetched ->
+                        new ResponseBuilder(context, request, plan, bytesMax).build(fetched));
     }
 
     private FetchItem itemOf(
@@ -261,7 +267,9 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
                     : partitions.findLeader(target.topicId(), target.partition(), epoch);
         }
         var name = new TopicPartition(target.topic(), target.partition());
-        return anyReplica ? partitions.findReplica(name, epoch) : partitions.findLeader(name, epoch);
+        return anyReplica
+                ? partitions.findReplica(name, epoch)
+                : partitions.findLeader(name, epoch);
     }
 
     /// A follower serves every consumer. The leader redirects a consumer that has a closer replica.
@@ -401,7 +409,9 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
                             .setTopic(topic.topic())
                             .setTopicId(topic.topicId());
             for (var requested : topic.partitions()) {
-                topicResponse.partitions().add(FetchResponse.partitionResponse(requested.partition(), error));
+                topicResponse
+                        .partitions()
+                        .add(FetchResponse.partitionResponse(requested.partition(), error));
             }
             response.responses().add(topicResponse);
         }

@@ -55,7 +55,8 @@ final class LeaderHints {
             }
             addresses
                     .of(node, context)
-                    .ifPresent(address -> writer.node(id, address.host(), address.port(), node.rack()));
+                    .ifPresent(address ->
+                            writer.node(id, address.host(), address.port(), node.rack()));
         }
     }
 }

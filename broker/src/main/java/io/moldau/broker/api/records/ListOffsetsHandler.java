@@ -80,7 +80,8 @@ public final class ListOffsetsHandler
                 var error = errorOf(query, context.apiVersion(), occurrences.get(name));
                 futures.add(
                         error == Errors.NONE
-                                ? listOffset(name, query, request.isolationLevel() == READ_COMMITTED)
+                                ? listOffset(
+                                        name, query, request.isolationLevel() == READ_COMMITTED)
                                 : CompletableFuture.completedFuture(partitionError(query, error)));
             }
         }
@@ -90,7 +91,8 @@ public final class ListOffsetsHandler
                     for (int i = 0; i < request.topics().size(); i++) {
                         var partitionResponses = response.topics().get(i).partitions();
                         for (var _ : request.topics().get(i).partitions()) {
-                            partitionResponses.add(forVersion(context.apiVersion(), next.next().join()));
+                            partitionResponses.add(
+                                    forVersion(context.apiVersion(), next.next().join()));
                         }
                     }
                     return response;
@@ -107,7 +109,9 @@ public final class ListOffsetsHandler
 
     private static boolean isSupported(long timestamp, short version) {
         return timestamp >= 0
-                || version >= SPECIAL_TIMESTAMP_MIN_VERSIONS.getOrDefault(timestamp, Integer.MAX_VALUE);
+                || version
+                        >= SPECIAL_TIMESTAMP_MIN_VERSIONS.getOrDefault(
+                                timestamp, Integer.MAX_VALUE);
     }
 
     /// Adapts the result to older versions, which librdkafka uses, for example. They cannot
@@ -136,7 +140,8 @@ public final class ListOffsetsHandler
             Partition partition, ListOffsetsPartition query, boolean committedOnly) {
         return partition.query(
                 log -> {
-                    if (needsHighWatermark(query.timestamp()) && !partition.isHighWatermarkCurrent()) {
+                    if (needsHighWatermark(query.timestamp())
+                            && !partition.isHighWatermarkCurrent()) {
                         return partitionError(query, Errors.OFFSET_NOT_AVAILABLE);
                     }
                     long highWatermark = partition.highWatermark();
@@ -164,7 +169,7 @@ public final class ListOffsetsHandler
     }
 
     /// @param leaderEpoch the current leader epoch, which starts at the log end offset while it has
-    ///     no records
+    ///   no records
     private static Optional<TimestampOffset> offsetFor(
             PartitionLog log, long end, int leaderEpoch, long timestamp) {
         if (timestamp == ListOffsetsRequest.LATEST_TIMESTAMP) {
@@ -185,7 +190,8 @@ public final class ListOffsetsHandler
         return log.offsetForTimestamp(timestamp).filter(match -> match.offset() < end);
     }
 
-    private static ListOffsetsPartitionResponse partitionError(ListOffsetsPartition query, Errors error) {
+    private static ListOffsetsPartitionResponse partitionError(
+            ListOffsetsPartition query, Errors error) {
         return new ListOffsetsPartitionResponse()
                 .setPartitionIndex(query.partitionIndex())
                 .setErrorCode(error.code());
@@ -197,7 +203,8 @@ public final class ListOffsetsHandler
         var response = new ListOffsetsResponseData();
         for (var topic : request.topics()) {
             var topicResponse = new ListOffsetsTopicResponse().setName(topic.name());
-            topic.partitions().forEach(query -> topicResponse.partitions().add(partitionError(query, error)));
+            topic.partitions()
+                    .forEach(query -> topicResponse.partitions().add(partitionError(query, error)));
             response.topics().add(topicResponse);
         }
         return response;

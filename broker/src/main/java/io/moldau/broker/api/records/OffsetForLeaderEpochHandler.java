@@ -49,7 +49,11 @@ public final class OffsetForLeaderEpochHandler
             for (var requested : topic.partitions()) {
                 var partitionResult = new EpochEndOffset().setPartition(requested.partition());
                 result.partitions().add(partitionResult);
-                futures.add(find(new TopicPartition(topic.topic(), requested.partition()), requested, partitionResult));
+                futures.add(
+                        find(
+                                new TopicPartition(topic.topic(), requested.partition()),
+                                requested,
+                                partitionResult));
             }
         }
         return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
@@ -61,7 +65,9 @@ public final class OffsetForLeaderEpochHandler
     }
 
     private CompletableFuture<?> find(
-            TopicPartition name, OffsetForLeaderPartition requested, EpochEndOffset partitionResult) {
+            TopicPartition name,
+            OffsetForLeaderPartition requested,
+            EpochEndOffset partitionResult) {
         return switch (partitions.findLeader(name, requested.currentLeaderEpoch())) {
             case PartitionLookup.Found(var partition) ->
                     CompletableFuture.runAsync(
@@ -74,13 +80,16 @@ public final class OffsetForLeaderEpochHandler
         };
     }
 
-    private static void findIn(Partition partition, int leaderEpoch, EpochEndOffset partitionResult) {
+    private static void findIn(
+            Partition partition, int leaderEpoch, EpochEndOffset partitionResult) {
         boolean found =
                 partition.query(
                         log -> {
                             int currentEpoch = partition.leadership().leaderEpoch();
                             var end = log.visibleEndFor(leaderEpoch, currentEpoch);
-                            partitionResult.setLeaderEpoch(end.epoch()).setEndOffset(end.endOffset());
+                            partitionResult
+                                    .setLeaderEpoch(end.epoch())
+                                    .setEndOffset(end.endOffset());
                             return true;
                         },
                         false);

@@ -25,14 +25,17 @@ final class OffsetOutOfRangeVerifier {
     /// items fail with NOT_LEADER_OR_FOLLOWER, so that the consumer looks up the leader again.
     ///
     /// @param connection the response continues on its event loop, not on the thread that applies
-    ///     metadata
+    ///   metadata
     CompletableFuture<List<FetchItem>> verify(List<FetchItem> items, ClientConnection connection) {
         if (!needsVerification(items)) {
             return CompletableFuture.completedFuture(items);
         }
         var isMetadataCurrent = new CompletableFuture<Boolean>();
-        var cancelTimeout = connection.schedule(WAIT_MS_MAX, () -> isMetadataCurrent.complete(false));
-        var _ = metadata.barrier().whenComplete((_, failure) -> isMetadataCurrent.complete(failure == null));
+        var cancelTimeout =
+                connection.schedule(WAIT_MS_MAX, () -> isMetadataCurrent.complete(false));
+        var _ =
+                metadata.barrier()
+                        .whenComplete((_, failure) -> isMetadataCurrent.complete(failure == null));
         return isMetadataCurrent.thenApplyAsync(
                 current -> {
                     cancelTimeout.run();

@@ -144,7 +144,8 @@ public final class ProduceHandler
         return new AppendJob(items, options)
                 .withWorkTime(context.connection().workTime())
                 .start()
-                .thenApply(done -> applyAcks(context, request, buildResponse(context, request, done)));
+                .thenApply(
+                        done -> applyAcks(context, request, buildResponse(context, request, done)));
     }
 
     private ProduceResponseData reject(
@@ -175,7 +176,8 @@ public final class ProduceHandler
     private static List<PartitionId> partitionsOf(List<AppendJob.Item> items) {
         var partitions = new ArrayList<PartitionId>(items.size());
         for (var item : items) {
-            if (item.lookup() instanceof PartitionLookup.Found(var partition) && item.isTransactional()) {
+            if (item.lookup() instanceof PartitionLookup.Found(var partition)
+                    && item.isTransactional()) {
                 partitions.add(new PartitionId(partition.topicId(), partition.name().partition()));
             }
         }
@@ -206,8 +208,9 @@ public final class ProduceHandler
         if (remaining.size() < count) {
             for (var topic : request.topicData()) {
                 topic.partitionData()
-                        .removeIf(
-                                data -> remaining.merge(PartitionKey.of(topic, data), -1, Integer::sum) > 0);
+                        .removeIf(data ->
+                                remaining.merge(PartitionKey.of(topic, data), -1, Integer::sum)
+                                        > 0);
             }
             request.topicData().removeIf(topic -> topic.partitionData().isEmpty());
         }
@@ -215,9 +218,11 @@ public final class ProduceHandler
 
     /// Rejects client writes to internal topics. Leadership is not checked here: the partition's
     /// shard determines whether this node is, or is about to become, the leader.
-    private static PartitionLookup rejectIfInternal(RequestContext context, PartitionLookup lookup) {
+    private static PartitionLookup rejectIfInternal(
+            RequestContext context, PartitionLookup lookup) {
         return lookup instanceof PartitionLookup.Found(var partition)
-                        && TopicNameRules.isWriteForbidden(context.clientId(), partition.name().topic())
+                        && TopicNameRules.isWriteForbidden(
+                                context.clientId(), partition.name().topic())
                 ? new PartitionLookup.Unavailable(Errors.INVALID_TOPIC_EXCEPTION, -1, -1)
                 : lookup;
     }
@@ -228,8 +233,11 @@ public final class ProduceHandler
             for (var data : topic.partitionData()) {
                 var records = recordsOf(data);
                 var lookup = rejectIfInternal(context, find(context, topic, data.index()));
-                if (lookup instanceof PartitionLookup.Found && !isSupportedCodec(context, records)) {
-                    lookup = new PartitionLookup.Unavailable(Errors.UNSUPPORTED_COMPRESSION_TYPE, -1, -1);
+                if (lookup instanceof PartitionLookup.Found
+                        && !isSupportedCodec(context, records)) {
+                    lookup =
+                            new PartitionLookup.Unavailable(
+                                    Errors.UNSUPPORTED_COMPRESSION_TYPE, -1, -1);
                 }
                 items.add(new AppendJob.Item(lookup, records));
             }
@@ -264,7 +272,9 @@ public final class ProduceHandler
         for (var topic : request.topicData()) {
             var topicResponse = addTopicResponse(response, topic);
             for (var data : topic.partitionData()) {
-                topicResponse.partitionResponses().add(partitionResponse(data.index(), next.next(), hints));
+                topicResponse
+                        .partitionResponses()
+                        .add(partitionResponse(data.index(), next.next(), hints));
             }
         }
         hints.writeTo((id, host, port, rack) ->
@@ -280,7 +290,8 @@ public final class ProduceHandler
 
     private static TopicProduceResponse addTopicResponse(
             ProduceResponseData response, TopicProduceData topic) {
-        var topicResponse = new TopicProduceResponse().setName(topic.name()).setTopicId(topic.topicId());
+        var topicResponse =
+                new TopicProduceResponse().setName(topic.name()).setTopicId(topic.topicId());
         response.responses().add(topicResponse);
         return topicResponse;
     }
@@ -288,7 +299,8 @@ public final class ProduceHandler
     private static PartitionProduceResponse partitionResponse(
             int index, AppendJob.Item item, LeaderHints hints) {
         var response = new PartitionProduceResponse().setIndex(index).setBaseOffset(-1);
-        if (item.lookup() instanceof PartitionLookup.Unavailable(var error, var leaderId, var leaderEpoch)) {
+        if (item.lookup()
+                instanceof PartitionLookup.Unavailable(var error, var leaderId, var leaderEpoch)) {
             if (error == Errors.NOT_LEADER_OR_FOLLOWER) {
                 setCurrentLeader(response, leaderId, leaderEpoch, hints);
             }
@@ -307,7 +319,8 @@ public final class ProduceHandler
                 if (rejection.error() == Errors.NOT_LEADER_OR_FOLLOWER
                         && item.lookup() instanceof PartitionLookup.Found(var partition)) {
                     var leadership = partition.leadership();
-                    setCurrentLeader(response, leadership.leader(), leadership.leaderEpoch(), hints);
+                    setCurrentLeader(
+                            response, leadership.leader(), leadership.leaderEpoch(), hints);
                 }
                 if (ERRORS_WITH_LOG_START_OFFSET.contains(rejection.error())) {
                     response.setLogStartOffset(item.logStartOffset());
@@ -365,7 +378,8 @@ public final class ProduceHandler
         for (var topic : request.topicData()) {
             var topicResponse = addTopicResponse(response, topic);
             for (var data : topic.partitionData()) {
-                topicResponse.partitionResponses()
+                topicResponse
+                        .partitionResponses()
                         .add(
                                 new PartitionProduceResponse()
                                         .setIndex(data.index())

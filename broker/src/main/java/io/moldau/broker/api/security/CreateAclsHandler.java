@@ -96,7 +96,8 @@ public final class CreateAclsHandler
     public CreateAclsResponseData errorResponse(
             CreateAclsRequestData request, Errors error, String message) {
         var response = new CreateAclsResponseData();
-        request.creations().forEach(_ -> response.results().add(result(new ItemResult(error, message))));
+        request.creations()
+                .forEach(_ -> response.results().add(result(new ItemResult(error, message))));
         return response;
     }
 }

@@ -50,7 +50,8 @@ public final class CreateDelegationTokenHandler
         var rejection = tokens.validateClient(context.basePrincipal());
         if (rejection == Errors.NONE
                 && request.renewers().stream()
-                        .anyMatch(renewer -> !renewer.principalType().equals(KafkaPrincipal.USER_TYPE))) {
+                        .anyMatch(renewer ->
+                                !renewer.principalType().equals(KafkaPrincipal.USER_TYPE))) {
             rejection = Errors.INVALID_PRINCIPAL_TYPE;
         }
         if (rejection != Errors.NONE) {
@@ -76,11 +77,15 @@ public final class CreateDelegationTokenHandler
                 owner(request, requester),
                 requester,
                 request.renewers().stream()
-                        .map(renewer -> new KafkaPrincipal(renewer.principalType(), renewer.principalName()))
+                        .map(renewer ->
+                                new KafkaPrincipal(
+                                        renewer.principalType(), renewer.principalName()))
                         .toList(),
                 nowMs,
                 maxMs,
-                Math.min(maxMs, DelegationTokenOperations.saturatedAdd(nowMs, tokens.renewPeriodMs(0))));
+                Math.min(
+                        maxMs,
+                        DelegationTokenOperations.saturatedAdd(nowMs, tokens.renewPeriodMs(0))));
     }
 
     private CreateDelegationTokenResponseData response(RequestContext context, TokenImage token) {

@@ -9,7 +9,8 @@ import java.util.concurrent.CompletableFuture;
 final class DelayedAuthenticationFailure {
     private DelayedAuthenticationFailure() {}
 
-    static <S> CompletableFuture<S> respondAndClose(ClientConnection connection, SaslAuthenticator authenticator, S response) {
+    static <S> CompletableFuture<S> respondAndClose(
+            ClientConnection connection, SaslAuthenticator authenticator, S response) {
         var future = new CompletableFuture<S>();
         connection.schedule(
                 authenticator.failedAuthenticationDelayMs(),

@@ -43,7 +43,10 @@ public final class DescribeDelegationTokenHandler
         return CompletableFuture.completedFuture(
                 rejection == Errors.NONE
                         ? new DescribeDelegationTokenResponse(
-                                        context.apiVersion(), 0, Errors.NONE, requestedTokens(request))
+                                        context.apiVersion(),
+                                        0,
+                                        Errors.NONE,
+                                        requestedTokens(request))
                                 .data()
                         : errorResponse(request, rejection, ""));
     }
@@ -58,7 +61,9 @@ public final class DescribeDelegationTokenHandler
                                                 owner.principalType(), owner.principalName()))
                                 .toList();
         return tokens.metadata().image().tokens().values().stream()
-                .filter(token -> owners == null || owners.stream().anyMatch(token::isOwnerRequesterOrRenewer))
+                .filter(token ->
+                        owners == null
+                                || owners.stream().anyMatch(token::isOwnerRequesterOrRenewer))
                 .sorted(Comparator.comparingLong(TokenImage::issueTimestampMs))
                 .map(this::toDelegationToken)
                 .toList();

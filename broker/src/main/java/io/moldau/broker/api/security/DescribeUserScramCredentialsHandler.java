@@ -56,7 +56,8 @@ public final class DescribeUserScramCredentialsHandler
         return CompletableFuture.completedFuture(response);
     }
 
-    private static Map<String, Integer> countRequestedUsers(Collection<UserName> requested, ClusterImage image) {
+    private static Map<String, Integer> countRequestedUsers(
+            Collection<UserName> requested, ClusterImage image) {
         var occurrences = new LinkedHashMap<String, Integer>();
         if (requested == null || requested.isEmpty()) {
             new TreeSet<>(image.users().keySet()).forEach(name -> occurrences.put(name, 1));

@@ -45,7 +45,8 @@ public final class ExpireDelegationTokenHandler
     private CompletableFuture<DelegationTokenOperations.Expiry> expire(
             RequestContext context, ExpireDelegationTokenRequestData request, TokenImage token) {
         if (!token.isRenewableBy(context.basePrincipal())) {
-            return DelegationTokenOperations.Expiry.rejected(Errors.DELEGATION_TOKEN_OWNER_MISMATCH);
+            return DelegationTokenOperations.Expiry.rejected(
+                    Errors.DELEGATION_TOKEN_OWNER_MISMATCH);
         }
         if (request.expiryTimePeriodMs() < 0) {
             return remove(token);

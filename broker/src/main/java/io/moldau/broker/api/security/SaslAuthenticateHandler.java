@@ -18,10 +18,10 @@ import org.slf4j.event.Level;
 /// - v1: session lifetime (KIP-368)
 /// - v2: flexible versions
 ///
-/// The response to a raw token ([#RAW_TOKEN_VERSION]) is a raw token. That format cannot carry an error,
-/// so on failure the client only sees the connection close. If the mechanism has no further token,
-/// nothing is sent, which kafka-python relies on with Kerberos. A listener without SASL responds
-/// with ILLEGAL_SASL_STATE.
+/// The response to a raw token ([#RAW_TOKEN_VERSION]) is a raw token. That format cannot carry an
+/// error, so on failure the client only sees the connection close. If the mechanism has no further
+/// token, nothing is sent, which kafka-python relies on with Kerberos. A listener without SASL
+/// responds with ILLEGAL_SASL_STATE.
 public final class SaslAuthenticateHandler
         implements RequestHandler<SaslAuthenticateRequestData, SaslAuthenticateResponseData> {
     /// The pseudo-version of a raw SASL token, which has no request header (after SaslHandshake
@@ -46,7 +46,8 @@ public final class SaslAuthenticateHandler
             return CompletableFuture.completedFuture(
                     errorResponse(request, Errors.ILLEGAL_SASL_STATE, SASL_NOT_ENABLED));
         }
-        return authenticator.get()
+        return authenticator
+                .get()
                 .authenticate(request.authBytes(), context.connection().eventLoop())
                 .thenCompose(result -> respond(context, request, authenticator.get(), result));
     }
@@ -70,7 +71,8 @@ public final class SaslAuthenticateHandler
                         context.apiVersion() == RAW_TOKEN_VERSION
                                 ? null
                                 : errorResponse(request, error, message);
-                yield DelayedAuthenticationFailure.respondAndClose(context.connection(), authenticator, response);
+                yield DelayedAuthenticationFailure.respondAndClose(
+                        context.connection(), authenticator, response);
             }
         };
     }

@@ -28,14 +28,16 @@ public final class SaslHandshakeHandler
             RequestContext context, SaslHandshakeRequestData request) {
         var authenticator = context.connection().saslAuthenticator();
         if (authenticator.isEmpty()) {
-            return CompletableFuture.completedFuture(response(Errors.ILLEGAL_SASL_STATE, List.of()));
+            return CompletableFuture.completedFuture(
+                    response(Errors.ILLEGAL_SASL_STATE, List.of()));
         }
         boolean rawTokens = context.apiVersion() == 0;
         var error = authenticator.get().selectMechanism(request.mechanism(), rawTokens);
         var response = response(error, authenticator.get().mechanisms());
         return error == Errors.NONE
                 ? CompletableFuture.completedFuture(response)
-                : DelayedAuthenticationFailure.respondAndClose(context.connection(), authenticator.get(), response);
+                : DelayedAuthenticationFailure.respondAndClose(
+                        context.connection(), authenticator.get(), response);
     }
 
     private static SaslHandshakeResponseData response(Errors error, List<String> mechanisms) {

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// The SCRAM credential changes that one request makes for one user.
 final class ScramAlteration {
     private final String name;
-    private final Map<ScramMechanism, SaltedCredential> upsertions = new EnumMap<>(ScramMechanism.class);
+    private final Map<ScramMechanism, SaltedCredential> upsertions =
+            new EnumMap<>(ScramMechanism.class);
     private final Set<ScramMechanism> deletions = EnumSet.noneOf(ScramMechanism.class);
     private Outcome.@Nullable Rejected rejection;
 
@@ -34,7 +35,8 @@ final class ScramAlteration {
     static Collection<ScramAlteration> of(AlterUserScramCredentialsRequestData request) {
         var alterations = new LinkedHashMap<String, ScramAlteration>();
         for (var deletion : request.deletions()) {
-            alterations.computeIfAbsent(deletion.name(), ScramAlteration::new)
+            alterations
+                    .computeIfAbsent(deletion.name(), ScramAlteration::new)
                     .delete(ScramMechanism.fromType(deletion.mechanism()));
         }
         for (var upsertion : request.upsertions()) {
@@ -68,8 +70,10 @@ final class ScramAlteration {
             rejection =
                     new Outcome.Rejected(
                             Errors.UNSUPPORTED_SASL_MECHANISM,
-                            "Unknown SCRAM mechanism; the supported mechanisms are SCRAM-SHA-256 and SCRAM-SHA-512.");
-        } else if (rejection == null && (upsertions.containsKey(mechanism) || deletions.contains(mechanism))) {
+                            "Unknown SCRAM mechanism; the supported mechanisms are SCRAM-SHA-256"
+                                    + " and SCRAM-SHA-512.");
+        } else if (rejection == null
+                && (upsertions.containsKey(mechanism) || deletions.contains(mechanism))) {
             rejection =
                     new Outcome.Rejected(
                             Errors.DUPLICATE_RESOURCE,

@@ -63,7 +63,8 @@ public final class AlterPartitionReassignmentsHandler
                                     partition.replicas()));
                 } else {
                     rejected.put(
-                            new TopicPartition(topic.name(), partition.partitionIndex()), rejection);
+                            new TopicPartition(topic.name(), partition.partitionIndex()),
+                            rejection);
                 }
             }
         }
@@ -72,9 +73,12 @@ public final class AlterPartitionReassignmentsHandler
     }
 
     /// Returns an error if the reassignment would change the replication factor, otherwise null.
-    private @Nullable ItemResult checkReplicationFactor(String topic, ReassignablePartition requested) {
+    private @Nullable ItemResult checkReplicationFactor(
+            String topic, ReassignablePartition requested) {
         var partition = metadata.image().partition(topic, requested.partitionIndex());
-        if (partition == null || requested.replicas() == null || !isValidReplicaList(requested.replicas())) {
+        if (partition == null
+                || requested.replicas() == null
+                || !isValidReplicaList(requested.replicas())) {
             return null;
         }
         int currentFactor = partition.targetReplicas().size();
@@ -84,7 +88,11 @@ public final class AlterPartitionReassignmentsHandler
                 : new ItemResult(
                         Errors.INVALID_REPLICATION_FACTOR,
                         "The replication factor of %s-%s would change from %s to %s, which the request does not allow."
-                                .formatted(topic, requested.partitionIndex(), currentFactor, requestedFactor));
+                                .formatted(
+                                        topic,
+                                        requested.partitionIndex(),
+                                        currentFactor,
+                                        requestedFactor));
     }
 
     /// An invalid replica list is left for the metadata state machine to reject, whatever its
@@ -105,18 +113,21 @@ public final class AlterPartitionReassignmentsHandler
                 var results = new HashMap<>(alreadyRejected);
                 for (var partitionResult : partitionResults) {
                     results.put(
-                            new TopicPartition(partitionResult.topic(), partitionResult.partition()),
+                            new TopicPartition(
+                                    partitionResult.topic(), partitionResult.partition()),
                             new ItemResult(partitionResult.error(), partitionResult.message()));
                 }
                 yield response(request, results);
             }
             case Outcome.Accepted other ->
-                    throw new IllegalStateException("unexpected outcome of a reassignment: " + other);
+                    throw new IllegalStateException(
+                            "unexpected outcome of a reassignment: " + other);
         };
     }
 
     private static AlterPartitionReassignmentsResponseData response(
-            AlterPartitionReassignmentsRequestData request, Map<TopicPartition, ItemResult> results) {
+            AlterPartitionReassignmentsRequestData request,
+            Map<TopicPartition, ItemResult> results) {
         var response =
                 new AlterPartitionReassignmentsResponseData()
                         .setErrorMessage(null)
@@ -151,7 +162,8 @@ public final class AlterPartitionReassignmentsHandler
         for (var topic : request.topics()) {
             var topicResponse = new ReassignableTopicResponse().setName(topic.name());
             topic.partitions()
-                    .forEach(partition -> topicResponse.partitions().add(partitionResponse(partition, result)));
+                    .forEach(partition ->
+                            topicResponse.partitions().add(partitionResponse(partition, result)));
             response.responses().add(topicResponse);
         }
         return response;

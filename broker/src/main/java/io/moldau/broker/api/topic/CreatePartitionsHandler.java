@@ -44,7 +44,8 @@ public final class CreatePartitionsHandler
     public CompletableFuture<CreatePartitionsResponseData> handle(
             RequestContext context, CreatePartitionsRequestData request) {
         var quota = context.connection().mutationQuota();
-        return Futures.offloadIfMany(request.topics().size(), () -> addPartitionsToAll(request, quota));
+        return Futures.offloadIfMany(
+                request.topics().size(), () -> addPartitionsToAll(request, quota));
     }
 
     private CompletableFuture<CreatePartitionsResponseData> addPartitionsToAll(
@@ -115,7 +116,8 @@ public final class CreatePartitionsHandler
                 "The request contains the topic %s more than once.".formatted(name));
     }
 
-    private static CreatePartitionsTopicResult topicError(String name, Errors error, String message) {
+    private static CreatePartitionsTopicResult topicError(
+            String name, Errors error, String message) {
         return new CreatePartitionsTopicResult()
                 .setName(name)
                 .setErrorCode(error.code())

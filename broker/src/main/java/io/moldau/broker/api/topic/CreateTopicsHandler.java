@@ -109,23 +109,28 @@ public final class CreateTopicsHandler
                 .sum();
     }
 
-    private CompletableFuture<CreatableTopicResult> create(CreatableTopic requested, CommandExecutor executor) {
+    private CompletableFuture<CreatableTopicResult> create(
+            CreatableTopic requested, CommandExecutor executor) {
         return switch (topicCreator.validate(requested)) {
             case TopicCreator.Validation.Invalid(var error, var message) ->
                     CompletableFuture.completedFuture(topicError(requested.name(), error, message));
             case TopicCreator.Validation.Valid(var command) ->
                     topicCreator
                             .ifPermitted(requested, command, () -> executor.execute(command))
-                            .thenApplyAsync(outcome -> result(command, outcome), Futures.BACKGROUND_EXECUTOR);
+                            .thenApplyAsync(
+                                    outcome -> result(command, outcome),
+                                    Futures.BACKGROUND_EXECUTOR);
         };
     }
 
     private CreatableTopicResult result(CreateTopic command, Outcome outcome) {
         return switch (outcome) {
-            case Outcome.Rejected(var error, var message) -> topicError(command.name(), error, message);
+            case Outcome.Rejected(var error, var message) ->
+                    topicError(command.name(), error, message);
             case Outcome.TopicPlaced(var topic) -> created(topic, command.configs());
             case Outcome.Accepted other ->
-                    throw new IllegalStateException("unexpected outcome of a topic creation: " + other);
+                    throw new IllegalStateException(
+                            "unexpected outcome of a topic creation: " + other);
         };
     }
 

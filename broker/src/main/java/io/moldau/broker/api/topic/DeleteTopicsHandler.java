@@ -76,7 +76,8 @@ public final class DeleteTopicsHandler
             Map<TopicRef, Integer> requested, MutationQuota quota) {
         var image = metadata.image();
         var futures = new ArrayList<CompletableFuture<DeletableTopicResult>>();
-        requested.forEach((topic, occurrences) -> futures.add(delete(topic, occurrences, requested, image, quota)));
+        requested.forEach((topic, occurrences) ->
+                futures.add(delete(topic, occurrences, requested, image, quota)));
         return Futures.inOrder(futures)
                 .thenApply(results -> {
                     var response = responseFor(results.size());
@@ -86,13 +87,15 @@ public final class DeleteTopicsHandler
     }
 
     /// Returns the topics in the request, with the number of occurrences of each.
-    private static Map<TopicRef, Integer> requested(DeleteTopicsRequestData request, boolean byState) {
+    private static Map<TopicRef, Integer> requested(
+            DeleteTopicsRequestData request, boolean byState) {
         var requested = new LinkedHashMap<TopicRef, Integer>();
         if (byState) {
             request.topics().forEach(state -> requested.merge(TopicRef.of(state), 1, Integer::sum));
         } else {
             request.topicNames()
-                    .forEach(name -> requested.merge(new TopicRef(name, Uuid.ZERO_UUID), 1, Integer::sum));
+                    .forEach(name ->
+                            requested.merge(new TopicRef(name, Uuid.ZERO_UUID), 1, Integer::sum));
         }
         return requested;
     }
@@ -114,7 +117,9 @@ public final class DeleteTopicsHandler
 
         /// Returns the reference by id for a reference by name, and vice versa.
         TopicRef alternateRef(TopicImage topic) {
-            return hasId() ? new TopicRef(topic.name(), Uuid.ZERO_UUID) : new TopicRef(null, topic.id());
+            return hasId()
+                    ? new TopicRef(topic.name(), Uuid.ZERO_UUID)
+                    : new TopicRef(null, topic.id());
         }
     }
 
@@ -149,9 +154,11 @@ public final class DeleteTopicsHandler
                     topicError(
                             ref,
                             Errors.INVALID_REQUEST,
-                            "The request contains the topic %s more than once.".formatted(topic.name())));
+                            "The request contains the topic %s more than once."
+                                    .formatted(topic.name())));
         }
-        return metadata.submitWithinQuota(quota, topic.partitions().size(), new DeleteTopic(topic.id()))
+        return metadata.submitWithinQuota(
+                        quota, topic.partitions().size(), new DeleteTopic(topic.id()))
                 .thenApply(outcome -> result(ref, topic, outcome));
     }
 

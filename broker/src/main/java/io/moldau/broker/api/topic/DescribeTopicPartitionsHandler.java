@@ -65,8 +65,7 @@ public final class DescribeTopicPartitionsHandler
         var rest = names.tailSet(cursor.topicName());
         if (cursor.partitionIndex() < 0 || (rest.isEmpty() && !names.isEmpty())) {
             return CompletableFuture.completedFuture(
-                    errorResponse(
-                            request, Errors.INVALID_REQUEST, "The cursor is invalid."));
+                    errorResponse(request, Errors.INVALID_REQUEST, "The cursor is invalid."));
         }
         return CompletableFuture.completedFuture(
                 page(
@@ -78,8 +77,8 @@ public final class DescribeTopicPartitionsHandler
                         cursor.topicName()));
     }
 
-    /// @param startPartition the first partition to return of the topic `startTopic`; other topics start at
-    ///     partition 0
+    /// @param startPartition the first partition to return of the topic `startTopic`; other topics
+    ///   start at partition 0
     private DescribeTopicPartitionsResponseData page(
             RequestContext context,
             DescribeTopicPartitionsRequestData request,
@@ -123,7 +122,8 @@ public final class DescribeTopicPartitionsHandler
                         .setTopicAuthorizedOperations(AuthorizedOperations.TOPIC);
         for (int i = from; i < end; i++) {
             var partition = topic.partitions().get(i);
-            topicResponse.partitions()
+            topicResponse
+                    .partitions()
                     .add(
                             new DescribeTopicPartitionsResponsePartition()
                                     .setErrorCode(nodes.leaderError(partition).code())

@@ -49,8 +49,7 @@ public final class ElectLeadersHandler
                     errorResponse(
                                     request,
                                     Errors.INVALID_REQUEST,
-                                    "Unknown election type %s."
-                                            .formatted(request.electionType()))
+                                    "Unknown election type %s.".formatted(request.electionType()))
                             .setErrorCode(Errors.INVALID_REQUEST.code()));
         }
         var topics =
@@ -90,7 +89,8 @@ public final class ElectLeadersHandler
                 yield response;
             }
             case Outcome.Accepted other ->
-                    throw new IllegalStateException("unexpected outcome of a leader election: " + other);
+                    throw new IllegalStateException(
+                            "unexpected outcome of a leader election: " + other);
         };
     }
 
@@ -118,7 +118,8 @@ public final class ElectLeadersHandler
             var result = new ReplicaElectionResult().setTopic(topic.topic());
             topic.partitions()
                     .forEach(index ->
-                            result.partitionResult().add(result(index, new ItemResult(error, message))));
+                            result.partitionResult()
+                                    .add(result(index, new ItemResult(error, message))));
             response.replicaElectionResults().add(result);
         }
         return response;

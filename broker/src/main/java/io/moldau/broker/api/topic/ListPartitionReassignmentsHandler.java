@@ -90,7 +90,8 @@ public final class ListPartitionReassignmentsHandler
                 var topicResponse = new OngoingTopicReassignment().setName(topic.name());
                 topic.partitionIndexes()
                         .forEach(index ->
-                                topicResponse.partitions()
+                                topicResponse
+                                        .partitions()
                                         .add(
                                                 new OngoingPartitionReassignment()
                                                         .setPartitionIndex(index)));

@@ -125,13 +125,16 @@ public final class MetadataHandler
             if (topic.name() == null) {
                 return CompletableFuture.completedFuture(
                         errorResponse(
-                                request, Errors.INVALID_REQUEST, "A topic has neither a name nor an id."));
+                                request,
+                                Errors.INVALID_REQUEST,
+                                "A topic has neither a name nor an id."));
             }
             names.add(topic.name());
         }
         return create(context, request, names)
                 .thenApply(creationErrors -> {
-                    var builder = new ResponseBuilder(context, request, metadata.image(), creationErrors);
+                    var builder =
+                            new ResponseBuilder(context, request, metadata.image(), creationErrors);
                     // Presized, because growing the table would cost more than filling it.
                     builder.response.setTopics(
                             new MetadataResponseData.MetadataResponseTopicCollection(names.size()));
@@ -180,7 +183,8 @@ public final class MetadataHandler
         var quota = context.connection().mutationQuota();
         Map<String, Errors> creationErrors = new ConcurrentHashMap<>();
         var created =
-                Futures.offloadIfMany(missing.size(), () -> createAll(missing, quota, creationErrors));
+                Futures.offloadIfMany(
+                        missing.size(), () -> createAll(missing, quota, creationErrors));
         var _ = created.whenComplete((_, _) -> creationsInFlight.addAndGet(-missing.size()));
         // Build the response on the event loop, not on the thread that applies metadata.
         return created.copy()

@@ -32,7 +32,8 @@ public final class TopicCreator {
     private final AdminPolicies policies;
 
     /// @param settings the current broker configuration
-    public TopicCreator(MetadataAccess metadata, Supplier<BrokerConfig> settings, AdminPolicies policies) {
+    public TopicCreator(
+            MetadataAccess metadata, Supplier<BrokerConfig> settings, AdminPolicies policies) {
         this.policies = policies;
         this.metadata = metadata;
         this.settings = settings;
@@ -91,7 +92,8 @@ public final class TopicCreator {
         if (TopicNameRules.isReserved(requested.name())) {
             return new Validation.Invalid(
                     Errors.INVALID_REQUEST,
-                    "The topic name %s is reserved for the cluster metadata.".formatted(requested.name()));
+                    "The topic name %s is reserved for the cluster metadata."
+                            .formatted(requested.name()));
         }
         var nameError = TopicNameRules.validate(requested.name());
         if (nameError.isPresent()) {
@@ -121,7 +123,8 @@ public final class TopicCreator {
     private Validation validateConfigs(
             CreatableTopic requested, List<List<Integer>> replicas, Map<String, String> configs) {
         return switch (new ConfigChangeValidator(settings.get()).replaceTopic(configs)) {
-            case ConfigAlteration.Rejected(var error, var message) -> new Validation.Invalid(error, message);
+            case ConfigAlteration.Rejected(var error, var message) ->
+                    new Validation.Invalid(error, message);
             case ConfigAlteration.Accepted(var overrides) ->
                     new Validation.Valid(
                             command(
@@ -164,10 +167,12 @@ public final class TopicCreator {
         if (assignments.isEmpty()) {
             return new Assignment.Parsed(List.of());
         }
-        if (requested.numPartitions() != USE_DEFAULT || requested.replicationFactor() != USE_DEFAULT) {
+        if (requested.numPartitions() != USE_DEFAULT
+                || requested.replicationFactor() != USE_DEFAULT) {
             return new Assignment.Invalid(
                     Errors.INVALID_REQUEST,
-                    "With a manual replica assignment, the number of partitions and the replication factor must both be -1.");
+                    "With a manual replica assignment, the number of partitions and the replication"
+                            + " factor must both be -1.");
         }
         var replicas = new ArrayList<List<Integer>>();
         for (int i = 0; i < assignments.size(); i++) {
@@ -177,7 +182,8 @@ public final class TopicCreator {
                         Errors.INVALID_REPLICA_ASSIGNMENT,
                         "An assignment of %s partitions must contain each partition from 0 to %s once; it"
                                         .formatted(assignments.size(), assignments.size() - 1)
-                                + " contains partition %s %s times.".formatted(i, forPartition.size()));
+                                + " contains partition %s %s times."
+                                        .formatted(i, forPartition.size()));
             }
             replicas.add(List.copyOf(forPartition.getFirst().brokerIds()));
         }

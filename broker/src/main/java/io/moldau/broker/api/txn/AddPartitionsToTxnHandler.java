@@ -119,7 +119,8 @@ public final class AddPartitionsToTxnHandler
                                 .addToTransaction(transactionalId, producer, partitions, List.of())
                                 .thenApply(TransactionErrors::of))
                 .thenApply(error -> {
-                    var versionedError = TransactionErrors.forVersion(FENCED_VERSION, context, error);
+                    var versionedError =
+                            TransactionErrors.forVersion(FENCED_VERSION, context, error);
                     return results(topics, (_, _) -> versionedError);
                 });
     }

@@ -119,6 +119,8 @@ public final class DescribeTransactionsHandler
             DescribeTransactionsRequestData request, Errors error, String message) {
         return new DescribeTransactionsResponseData()
                 .setTransactionStates(
-                        request.transactionalIds().stream().map(id -> transactionError(id, error)).toList());
+                        request.transactionalIds().stream()
+                                .map(id -> transactionError(id, error))
+                                .toList());
     }
 }

@@ -69,7 +69,8 @@ public final class InitProducerIdHandler
                     .addKeyValue("transactionalId", request.transactionalId())
                     .addKeyValue("clientId", context.clientId())
                     .log(
-                            "rejected transactional producer: the cluster upgrade is not finalized, see moldau cluster upgrade status");
+                            "rejected transactional producer: the cluster upgrade is not finalized,"
+                                    + " see moldau cluster upgrade status");
             return CompletableFuture.completedFuture(rejection(Errors.UNSUPPORTED_VERSION));
         }
         if (!transactions.isValidTimeout(request.transactionTimeoutMs())) {
@@ -90,7 +91,8 @@ public final class InitProducerIdHandler
                                                     FENCED_VERSION, context, asFenced(error)));
                             case Outcome.Accepted other ->
                                     throw new IllegalStateException(
-                                            "unexpected outcome of a producer initialization: " + other);
+                                            "unexpected outcome of a producer initialization: "
+                                                    + other);
                         });
     }
 

@@ -62,7 +62,9 @@ public final class ProducerIdManager {
             case Outcome.Rejected(_, var message) ->
                     fail(new CoordinatorLoadInProgressException(message));
             case Outcome.Accepted other ->
-                    fail(new IllegalStateException("unexpected outcome of a producer id allocation: " + other));
+                    fail(
+                            new IllegalStateException(
+                                    "unexpected outcome of a producer id allocation: " + other));
         }
     }
 

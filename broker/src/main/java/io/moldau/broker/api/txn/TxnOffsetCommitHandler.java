@@ -119,7 +119,8 @@ public final class TxnOffsetCommitHandler
                                                 OffsetBlock.of(commit),
                                                 nowMs)))
                 .thenCompose(outcome -> addGroupIfRejected(context, request, outcome))
-                .thenApply(outcome -> toTxnResponse(commits.complete(asAbortable(context, outcome))));
+                .thenApply(
+                        outcome -> toTxnResponse(commits.complete(asAbortable(context, outcome))));
     }
 
     /// Kafka adds the group to the transaction before it validates the member. So the transaction
@@ -132,7 +133,8 @@ public final class TxnOffsetCommitHandler
         }
         var producer = new ProducerEpoch(request.producerId(), request.producerEpoch());
         return transactions
-                .addToTransaction(request.transactionalId(), producer, List.of(), List.of(request.groupId()))
+                .addToTransaction(
+                        request.transactionalId(), producer, List.of(), List.of(request.groupId()))
                 .thenApply(joined -> joined instanceof Outcome.Rejected ? joined : outcome);
     }
 
@@ -162,7 +164,8 @@ public final class TxnOffsetCommitHandler
                 .setCommittedMetadata(partition.committedMetadata());
     }
 
-    private static TxnOffsetCommitResponseData toTxnResponse(OffsetCommitResponseData commitResponse) {
+    private static TxnOffsetCommitResponseData toTxnResponse(
+            OffsetCommitResponseData commitResponse) {
         var response = new TxnOffsetCommitResponseData();
         for (var topic : commitResponse.topics()) {
             var partitions =

@@ -52,14 +52,14 @@ public final class AccessSettings {
                     ofInt(
                                     "access.plugin.timeout.ms",
                                     10_000,
-                                    "The time limit for one call of an authorizer or policy plug-in."
-                                            + " The request is rejected when it is exceeded.")
+                                    "The time limit for one call of an authorizer or policy"
+                                            + " plug-in. The request is rejected when it is exceeded.")
                             .withValidator(Range.atLeast(1)),
                     ofInt(
                                     "max.request.partition.size.limit",
                                     2000,
-                                    "The maximum number of partitions in one DescribeTopicPartitions"
-                                            + " response.")
+                                    "The maximum number of partitions in one"
+                                            + " DescribeTopicPartitions response.")
                             .withValidator(Range.atLeast(1)));
 
     private AccessSettings() {}

@@ -17,8 +17,12 @@ public final class CleanerSettings {
                     ofBoolean(
                             "log.cleaner.enable",
                             true,
-                            "Whether this node compacts the logs whose cleanup policy includes compact."),
-                    ofInt("log.cleaner.threads", 1, "The number of logs that are compacted concurrently.")
+                            "Whether this node compacts the logs whose cleanup policy includes"
+                                    + " compact."),
+                    ofInt(
+                                    "log.cleaner.threads",
+                                    1,
+                                    "The number of logs that are compacted concurrently.")
                             .withValidator(Range.atLeast(0))
                             .clusterWide(),
                     ofLong(
@@ -30,25 +34,32 @@ public final class CleanerSettings {
                     ofLong(
                                     "log.cleaner.dedupe.buffer.size",
                                     134_217_728,
-                                    "The memory for the key maps of all cleaner threads together, at 24 bytes per key. The node uses at most a quarter of the heap, and only as much as the keys need. A log with more keys than fit is compacted in several passes.")
+                                    "The memory for the key maps of all cleaner threads together,"
+                                            + " at 24 bytes per key. The node uses at most a quarter of"
+                                            + " the heap, and only as much as the keys need. A log with"
+                                            + " more keys than fit is compacted in several passes.")
                             .clusterWide(),
                     ofInt(
                                     "log.cleaner.io.buffer.size",
                                     524_288,
-                                    "The memory for the read and write buffers of all cleaner threads together.")
+                                    "The memory for the read and write buffers of all cleaner"
+                                            + " threads together.")
                             .withValidator(Range.atLeast(0))
                             .clusterWide(),
                     ofType(
                                     "log.cleaner.io.buffer.load.factor",
                                     ConfigDef.Type.DOUBLE,
                                     0.9,
-                                    "The maximum load factor of the key map; the node uses a value between 0.1 and 0.95. A higher value means fewer but slower passes.")
+                                    "The maximum load factor of the key map; the node uses a value"
+                                            + " between 0.1 and 0.95. A higher value means fewer but"
+                                            + " slower passes.")
                             .clusterWide(),
                     ofType(
                                     "log.cleaner.io.max.bytes.per.second",
                                     ConfigDef.Type.DOUBLE,
                                     Double.MAX_VALUE,
-                                    "The limit on the bytes per second that all cleaner threads together read and write.")
+                                    "The limit on the bytes per second that all cleaner threads"
+                                            + " together read and write.")
                             .clusterWide());
 
     public static final List<Setting> TOPIC_DEFAULTS =
@@ -57,13 +68,15 @@ public final class CleanerSettings {
                                     "log.cleaner.min.cleanable.ratio",
                                     ConfigDef.Type.DOUBLE,
                                     0.5,
-                                    "The fraction of a log that must be uncompacted (its dirty ratio) before the log is compacted.")
+                                    "The fraction of a log that must be uncompacted (its dirty"
+                                            + " ratio) before the log is compacted.")
                             .withValidator(Range.between(0, 1))
                             .clusterWide(),
                     ofLong(
                                     "log.cleaner.delete.retention.ms",
                                     86_400_000,
-                                    "How long a compacted log retains tombstones, the records that mark a key as deleted.")
+                                    "How long a compacted log retains tombstones, the records that"
+                                            + " mark a key as deleted.")
                             .withValidator(Range.atLeast(0))
                             .clusterWide(),
                     ofLong(
@@ -75,7 +88,8 @@ public final class CleanerSettings {
                     ofLong(
                                     "log.cleaner.max.compaction.lag.ms",
                                     Long.MAX_VALUE,
-                                    "The age of the oldest uncompacted record at which the log is compacted, regardless of its dirty ratio.")
+                                    "The age of the oldest uncompacted record at which the log is"
+                                            + " compacted, regardless of its dirty ratio.")
                             .withValidator(Range.atLeast(1))
                             .clusterWide());
 

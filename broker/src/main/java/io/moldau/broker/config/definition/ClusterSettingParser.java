@@ -30,7 +30,8 @@ public final class ClusterSettingParser {
 
     static final Validator ADDRESS =
             LambdaValidator.with(
-                    (name, value) -> checkAddress(name, (String) value, CLUSTER_PORT), () -> "HOST:PORT");
+                    (name, value) -> checkAddress(name, (String) value, CLUSTER_PORT),
+                    () -> "HOST:PORT");
 
     static final Validator ADDRESS_OR_NONE =
             LambdaValidator.with(

@@ -19,90 +19,148 @@ public final class ClusterSettings {
                     withoutDefault(
                                     "cluster.listen",
                                     ConfigDef.Type.STRING,
-                                    "The address of the port between nodes, as HOST:PORT; all traffic between nodes uses this port. With Kafka's KRaft settings the default is the controller listener, or port 9700 + node.id mod 100 on a broker-only node. Otherwise it is port 9094 on the host of the first listener; if that port is in use, a node without peers runs without it.")
+                                    "The address of the port between nodes, as HOST:PORT; all"
+                                            + " traffic between nodes uses this port. With Kafka's"
+                                            + " KRaft settings the default is the controller listener,"
+                                            + " or port 9700 + node.id mod 100 on a broker-only node."
+                                            + " Otherwise it is port 9094 on the host of the first"
+                                            + " listener; if that port is in use, a node without peers"
+                                            + " runs without it.")
                             .withValidator(ClusterSettingParser.ADDRESS),
                     withoutDefault(
                                     "cluster.join",
                                     ConfigDef.Type.LIST,
-                                    "The cluster.listen addresses of the other nodes, as HOST or HOST:PORT separated by commas; the list may include this node. New nodes that list each other bootstrap a cluster together, or join the cluster that already exists. Without this setting or a list of controllers, the node is a single-node cluster that other nodes may join. MOLDAU_JOIN and --join also set it.")
+                                    "The cluster.listen addresses of the other nodes, as HOST or"
+                                            + " HOST:PORT separated by commas; the list may include"
+                                            + " this node. New nodes that list each other bootstrap a"
+                                            + " cluster together, or join the cluster that already"
+                                            + " exists. Without this setting or a list of controllers,"
+                                            + " the node is a single-node cluster that other nodes may"
+                                            + " join. MOLDAU_JOIN and --join also set it.")
                             .withValidator(ClusterSettingParser.ADDRESSES),
                     withoutDefault(
                             "cluster.tls.certificate",
                             ConfigDef.Type.STRING,
-                            "The PEM file with the certificate chain that this node presents to other nodes. It must be set together with cluster.tls.key and cluster.tls.trusted."),
+                            "The PEM file with the certificate chain that this node presents to"
+                                    + " other nodes. It must be set together with cluster.tls.key and"
+                                    + " cluster.tls.trusted."),
                     withoutDefault(
                             "cluster.tls.key",
                             ConfigDef.Type.STRING,
-                            "The PEM file with the unencrypted private key for cluster.tls.certificate, in PKCS#8 or OpenSSL's traditional format."),
+                            "The PEM file with the unencrypted private key for"
+                                    + " cluster.tls.certificate, in PKCS#8 or OpenSSL's traditional"
+                                    + " format."),
                     withoutDefault(
                             "cluster.tls.trusted",
                             ConfigDef.Type.STRING,
-                            "The PEM file with the trusted certificates for connections between nodes. Both ends of a connection verify the other's certificate against it."),
+                            "The PEM file with the trusted certificates for connections between"
+                                    + " nodes. Both ends of a connection verify the other's certificate"
+                                    + " against it."),
                     withoutDefault(
                             "cluster.secret",
                             ConfigDef.Type.PASSWORD,
-                            "A shared secret of at least 16 characters with which both ends of a connection between nodes authenticate before any other traffic. It does not encrypt the connection; use cluster.tls.* for that."),
+                            "A shared secret of at least 16 characters with which both ends of a"
+                                    + " connection between nodes authenticate before any other traffic."
+                                    + " It does not encrypt the connection; use cluster.tls.* for"
+                                    + " that."),
                     withoutDefault(
                             "cluster.secret.file",
                             ConfigDef.Type.STRING,
-                            "A file whose first line is the cluster secret; an alternative to cluster.secret."),
+                            "A file whose first line is the cluster secret; an alternative to"
+                                    + " cluster.secret."),
                     ofBoolean(
                             "cluster.secret.required",
                             true,
-                            "Whether this node rejects nodes that do not authenticate with the cluster secret. Set it to false only during the rolling restarts that add or change the secret."),
+                            "Whether this node rejects nodes that do not authenticate with the"
+                                    + " cluster secret. Set it to false only during the rolling"
+                                    + " restarts that add or change the secret."),
                     ofType(
                                     "cluster.protection",
                                     ConfigDef.Type.STRING,
                                     "auto",
-                                    "How the credentials of the controller or inter-broker listener protect the port between nodes when neither cluster.secret nor cluster.tls.* is set. auto: they are required, except in a cluster that was bootstrapped without protection. optional: they are used, but nodes without them are accepted, for a rolling change. required: they are always required. none: anyone who reaches the port can join.")
+                                    "How the credentials of the controller or inter-broker listener"
+                                            + " protect the port between nodes when neither"
+                                            + " cluster.secret nor cluster.tls.* is set. auto: they are"
+                                            + " required, except in a cluster that was bootstrapped"
+                                            + " without protection. optional: they are used, but nodes"
+                                            + " without them are accepted, for a rolling change."
+                                            + " required: they are always required. none: anyone who"
+                                            + " reaches the port can join.")
                             .withValidator(ValidString.in("auto", "optional", "required", "none")),
                     ofType(
                             "ssl.endpoint.identification.algorithm",
                             ConfigDef.Type.STRING,
                             "https",
-                            "Whether a node verifies the host name when it connects to another node with a listener's certificates: https, or empty for no verification."),
+                            "Whether a node verifies the host name when it connects to another node"
+                                    + " with a listener's certificates: https, or empty for no"
+                                    + " verification."),
                     ofInt(
                                     "broker.session.timeout.ms",
                                     2000,
-                                    "How long the controller waits for a heartbeat before it fences a node and elects other leaders for its partitions. A node whose process has exited is fenced immediately.")
+                                    "How long the controller waits for a heartbeat before it fences"
+                                            + " a node and elects other leaders for its partitions. A"
+                                            + " node whose process has exited is fenced immediately.")
                             .withValidator(Range.atLeast(100)),
                     ofLong(
                                     ClusterSettingParser.REPLACE_AFTER,
                                     600_000,
-                                    "How long a voter of the metadata quorum may be offline before another node replaces it as a voter. quorum.voter.replace.after accepts the same value with a unit, such as 10m.")
+                                    "How long a voter of the metadata quorum may be offline before"
+                                            + " another node replaces it as a voter."
+                                            + " quorum.voter.replace.after accepts the same value with"
+                                            + " a unit, such as 10m.")
                             .withValidator(Range.atLeast(0)),
                     ofLong(
                                     "cluster.upgrade.finalize.after.ms",
                                     86_400_000,
-                                    "How long all nodes must have run a newer version before the controller finalizes its feature level; until then, any node can be downgraded to the previous version. The period restarts when the controller changes. With -1, only moldau cluster upgrade finalize completes the upgrade.")
+                                    "How long all nodes must have run a newer version before the"
+                                            + " controller finalizes its feature level; until then, any"
+                                            + " node can be downgraded to the previous version. The"
+                                            + " period restarts when the controller changes. With -1,"
+                                            + " only moldau cluster upgrade finalize completes the"
+                                            + " upgrade.")
                             .withValidator(Range.atLeast(-1)),
                     ofBoolean(
                             "controlled.shutdown.enable",
                             true,
-                            "Whether a node transfers the leadership of its partitions to other nodes before it shuts down."),
+                            "Whether a node transfers the leadership of its partitions to other"
+                                    + " nodes before it shuts down."),
                     ofBoolean(
                             "auto.leader.rebalance.enable",
                             true,
-                            "Whether leadership moves back to a partition's preferred replica, the first in its assignment, once that replica is in sync."),
+                            "Whether leadership moves back to a partition's preferred replica, the"
+                                    + " first in its assignment, once that replica is in sync."),
                     ofLong(
                                     "leader.imbalance.check.interval.seconds",
                                     300,
-                                    "The interval between the controller's checks for partitions that their preferred replica does not lead. An additional check runs after a restart of the whole cluster.")
+                                    "The interval between the controller's checks for partitions"
+                                            + " that their preferred replica does not lead. An"
+                                            + " additional check runs after a restart of the whole"
+                                            + " cluster.")
                             .withValidator(Range.atLeast(1)),
                     ofLong(
                             "replica.lag.time.max.ms",
                             30_000,
-                            "A follower is removed from the ISR if it has not caught up with the leader's log end offset within this time."),
+                            "A follower is removed from the ISR if it has not caught up with the"
+                                    + " leader's log end offset within this time."),
                     withoutDefault(
                                     "admin.listen",
                                     ConfigDef.Type.STRING,
-                                    "The address of the HTTP admin endpoint, as HOST:PORT; none disables it. It serves /livez, /readyz, /safe-to-stop, /metrics and /segments, and, only to clients on the same machine, /clients, /admins, /denials, /groups, /past and /expiring. The default is 127.0.0.1:9644; if that port is in use, the node runs without the endpoint.")
+                                    "The address of the HTTP admin endpoint, as HOST:PORT; none"
+                                            + " disables it. It serves /livez, /readyz, /safe-to-stop,"
+                                            + " /metrics and /segments, and, only to clients on the"
+                                            + " same machine, /clients, /admins, /denials, /groups,"
+                                            + " /past and /expiring. The default is 127.0.0.1:9644; if"
+                                            + " that port is in use, the node runs without the"
+                                            + " endpoint.")
                             .withValidator(ClusterSettingParser.ADDRESS_OR_NONE),
                     ofType(
                             "admin.allowed.hosts",
                             ConfigDef.Type.LIST,
                             "",
-                            "Host names that the admin endpoint accepts in the Host header, besides IP addresses, localhost and the node's own names; *.suffix and * are patterns. If empty, probes and metrics on an address other than loopback accept any name."));
+                            "Host names that the admin endpoint accepts in the Host header, besides"
+                                    + " IP addresses, localhost and the node's own names; *.suffix and"
+                                    + " * are patterns. If empty, probes and metrics on an address"
+                                    + " other than loopback accept any name."));
 
     private ClusterSettings() {}
 }

@@ -13,17 +13,31 @@ public final class DiskSettings {
                     ofLong(
                                     "disk.min.free.bytes",
                                     -1,
-                                    "The free space on the disk of a data directory below which produce requests for its partitions are rejected with a retriable error. Below half of this value, replication to the directory stops too. Fetches, deletions and offset commits continue. Producers are accepted again at 125% of this value. -1 means 5% of the disk, at most 1 GiB; 0 disables the check.")
+                                    "The free space on the disk of a data directory below which"
+                                            + " produce requests for its partitions are rejected with a"
+                                            + " retriable error. Below half of this value, replication"
+                                            + " to the directory stops too. Fetches, deletions and"
+                                            + " offset commits continue. Producers are accepted again"
+                                            + " at 125% of this value. -1 means 5% of the disk, at most"
+                                            + " 1 GiB; 0 disables the check.")
                             .withValidator(Range.atLeast(-1)),
                     ofLong(
                                     "disk.reserve.bytes",
                                     -1,
-                                    "The size of the .reserve file in each data directory. The node releases it when other programs fill the disk, so that it can still write metadata and delete records. -1 means 2% of the disk, between 4 and 16 MiB; 0 disables the reserve.")
+                                    "The size of the .reserve file in each data directory. The node"
+                                            + " releases it when other programs fill the disk, so that"
+                                            + " it can still write metadata and delete records. -1"
+                                            + " means 2% of the disk, between 4 and 16 MiB; 0 disables"
+                                            + " the reserve.")
                             .withValidator(Range.atLeast(-1)),
                     ofLong(
                                     "log.scrub.interval.ms",
                                     604_800_000,
-                                    "The pause between two scrubs. A scrub reads all closed segments in the background and verifies their checksums; corrupt records are fetched again from other replicas. An interrupted scrub resumes one minute after startup. -1 disables scrubbing.")
+                                    "The pause between two scrubs. A scrub reads all closed"
+                                            + " segments in the background and verifies their"
+                                            + " checksums; corrupt records are fetched again from other"
+                                            + " replicas. An interrupted scrub resumes one minute after"
+                                            + " startup. -1 disables scrubbing.")
                             .withValidator(Range.atLeast(-1)),
                     ofLong(
                                     "log.scrub.bytes.per.second",
@@ -33,7 +47,9 @@ public final class DiskSettings {
                     ofInt(
                                     "num.recovery.threads.per.data.dir",
                                     2,
-                                    "The number of logs per data directory that are recovered concurrently after an unclean shutdown. A change takes effect at the next startup.")
+                                    "The number of logs per data directory that are recovered"
+                                            + " concurrently after an unclean shutdown. A change takes"
+                                            + " effect at the next startup.")
                             .withValidator(Range.atLeast(1))
                             .clusterWide());
 

@@ -33,7 +33,8 @@ final class GroupSettingValidators {
                 throw new ConfigException(
                         name,
                         assignor,
-                        "custom assignors are not supported; use uniform or range, or keep the assignor in the consumers with group.protocol=classic");
+                        "custom assignors are not supported; use uniform or range, or keep the"
+                                + " assignor in the consumers with group.protocol=classic");
             }
         }
     }

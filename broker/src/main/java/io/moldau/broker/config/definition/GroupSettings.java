@@ -15,15 +15,18 @@ public final class GroupSettings {
                     ofInt(
                             "group.min.session.timeout.ms",
                             6000,
-                            "The shortest session timeout that a group member with the classic protocol may request."),
+                            "The shortest session timeout that a group member with the classic"
+                                    + " protocol may request."),
                     ofInt(
                             "group.max.session.timeout.ms",
                             1_800_000,
-                            "The longest session timeout that a group member with the classic protocol may request."),
+                            "The longest session timeout that a group member with the classic"
+                                    + " protocol may request."),
                     ofInt(
                             "group.initial.rebalance.delay.ms",
                             3000,
-                            "How long the first rebalance of an empty classic group waits for more members to join."),
+                            "How long the first rebalance of an empty classic group waits for more"
+                                    + " members to join."),
                     ofInt(
                                     "group.max.size",
                                     Integer.MAX_VALUE,
@@ -32,17 +35,23 @@ public final class GroupSettings {
                     ofInt(
                                     "group.consumer.session.timeout.ms",
                                     45_000,
-                                    "A member of a consumer group (KIP-848) is removed if it sends no heartbeat for this long. A group can override it with consumer.session.timeout.ms.")
+                                    "A member of a consumer group (KIP-848) is removed if it sends"
+                                            + " no heartbeat for this long. A group can override it"
+                                            + " with consumer.session.timeout.ms.")
                             .withValidator(Range.atLeast(1)),
                     ofInt(
                                     "group.consumer.heartbeat.interval.ms",
                                     5_000,
-                                    "The interval at which members of a consumer group must send heartbeats. A group can override it with consumer.heartbeat.interval.ms.")
+                                    "The interval at which members of a consumer group must send"
+                                            + " heartbeats. A group can override it with"
+                                            + " consumer.heartbeat.interval.ms.")
                             .withValidator(Range.atLeast(1)),
                     ofInt(
                                     "group.consumer.assignment.interval.ms",
                                     1_000,
-                                    "The minimum time between two computations of a consumer group's target assignment. A group can override it with consumer.assignment.interval.ms.")
+                                    "The minimum time between two computations of a consumer"
+                                            + " group's target assignment. A group can override it with"
+                                            + " consumer.assignment.interval.ms.")
                             .withValidator(Range.atLeast(0))
                             .clusterWide(),
                     ofInt(
@@ -60,31 +69,42 @@ public final class GroupSettings {
                                     "group.consumer.assignors",
                                     ConfigDef.Type.LIST,
                                     "uniform,range",
-                                    "The assignors that members of a consumer group can select: uniform and range, by name or by Kafka's class name. The first is the default. With any other class, the node does not start.")
+                                    "The assignors that members of a consumer group can select:"
+                                            + " uniform and range, by name or by Kafka's class name."
+                                            + " The first is the default. With any other class, the"
+                                            + " node does not start.")
                             .withValidator(GroupSettingValidators.ASSIGNORS),
                     ofType(
                                     "group.coordinator.rebalance.protocols",
                                     ConfigDef.Type.LIST,
                                     "classic,consumer,streams",
-                                    "The enabled group protocols; classic is required. Without consumer, the requests of"
-                                            + " KIP-848 are rejected. streams and share have no effect.")
+                                    "The enabled group protocols; classic is required. Without"
+                                            + " consumer, the requests of KIP-848 are rejected. streams"
+                                            + " and share have no effect.")
                             .withValidator(GroupSettingValidators.PROTOCOLS),
                     ofType(
                                     "group.consumer.migration.policy",
                                     ConfigDef.Type.STRING,
                                     "bidirectional",
-                                    "Whether a non-empty classic group may become a consumer group when the first member with the consumer protocol joins (upgrade), and a classic group again when the last such member leaves (downgrade).")
+                                    "Whether a non-empty classic group may become a consumer group"
+                                            + " when the first member with the consumer protocol joins"
+                                            + " (upgrade), and a classic group again when the last such"
+                                            + " member leaves (downgrade).")
                             .withValidator(
                                     ConfigDef.CaseInsensitiveValidString.in(
                                             "disabled", "upgrade", "downgrade", "bidirectional")),
                     ofInt(
                             "offset.metadata.max.bytes",
                             4096,
-                            "The maximum size of the metadata string that a client may commit with an offset."),
+                            "The maximum size of the metadata string that a client may commit with"
+                                    + " an offset."),
                     ofInt(
                                     "offsets.retention.minutes",
                                     10080,
-                                    "How long committed offsets are retained after their group becomes empty. With manual assignment, and for topics that no member subscribes to, the period starts at the commit.")
+                                    "How long committed offsets are retained after their group"
+                                            + " becomes empty. With manual assignment, and for topics"
+                                            + " that no member subscribes to, the period starts at the"
+                                            + " commit.")
                             .withValidator(Range.atLeast(1)),
                     ofLong(
                                     "offsets.retention.check.interval.ms",
@@ -94,13 +114,16 @@ public final class GroupSettings {
                     ofInt(
                                     "offsets.topic.num.partitions",
                                     50,
-                                    "The number of partitions of __consumer_offsets, whose leaders coordinate the groups. The offsets themselves are stored in the metadata quorum.")
+                                    "The number of partitions of __consumer_offsets, whose leaders"
+                                            + " coordinate the groups. The offsets themselves are"
+                                            + " stored in the metadata quorum.")
                             .withValidator(Range.atLeast(1)),
                     ofType(
                                     "offsets.topic.replication.factor",
                                     ConfigDef.Type.SHORT,
                                     3,
-                                    "The replication factor of __consumer_offsets, capped by the number of brokers.")
+                                    "The replication factor of __consumer_offsets, capped by the"
+                                            + " number of brokers.")
                             .withValidator(Range.atLeast(1)),
                     ofInt(
                                     "offsets.topic.segment.bytes",
@@ -110,7 +133,8 @@ public final class GroupSettings {
                     ofInt(
                                     "producer.id.expiration.ms",
                                     86_400_000,
-                                    "How long a partition keeps the state of an idle producer, which it needs to detect duplicate batches.")
+                                    "How long a partition keeps the state of an idle producer,"
+                                            + " which it needs to detect duplicate batches.")
                             .withValidator(Range.atLeast(1))
                             .clusterWide());
 

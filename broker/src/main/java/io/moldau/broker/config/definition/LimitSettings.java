@@ -14,64 +14,81 @@ public final class LimitSettings {
                     ofInt(
                                     "max.request.entries",
                                     200_000,
-                                    "The maximum number of array elements and tagged fields in one request, including nested ones.")
+                                    "The maximum number of array elements and tagged fields in one"
+                                            + " request, including nested ones.")
                             .withValidator(Range.atLeast(1000)),
                     ofInt(
                                     "max.request.keyed.entries",
                                     12_000,
-                                    "The maximum number of elements in the long lists of one request that are indexed by key, such as the topics of Produce and CreateTopics.")
+                                    "The maximum number of elements in the long lists of one"
+                                            + " request that are indexed by key, such as the topics of"
+                                            + " Produce and CreateTopics.")
                             .withValidator(Range.atLeast(1000)),
                     ofInt(
                                     "max.request.field.bytes",
                                     32 << 20,
-                                    "The maximum total size of the strings and byte arrays in one request, excluding records.")
+                                    "The maximum total size of the strings and byte arrays in one"
+                                            + " request, excluding records.")
                             .withValidator(Range.atLeast(1 << 20)),
                     ofInt(
                                     "max.request.resources",
                                     10_000,
-                                    "The maximum number of topics, ACLs, users, quotas, groups or configuration resources that one request may change.")
+                                    "The maximum number of topics, ACLs, users, quotas, groups or"
+                                            + " configuration resources that one request may change.")
                             .withValidator(Range.atLeast(1))
                             .clusterWide(),
                     ofInt(
                                     "auto.create.topics.max.in.flight",
                                     500,
-                                    "The maximum number of topics that one node auto-creates concurrently; further topics are created when clients request them again.")
+                                    "The maximum number of topics that one node auto-creates"
+                                            + " concurrently; further topics are created when clients"
+                                            + " request them again.")
                             .withValidator(Range.atLeast(1))
                             .clusterWide(),
                     ofInt(
                                     "max.decompressed.batch.bytes",
                                     100 << 20,
-                                    "The maximum size of the records of one compressed batch after decompression; max.message.bytes applies instead if it is larger.")
+                                    "The maximum size of the records of one compressed batch after"
+                                            + " decompression; max.message.bytes applies instead if it"
+                                            + " is larger.")
                             .withValidator(Range.atLeast(1))
                             .clusterWide(),
                     ofInt("max.topics", 100_000, "The maximum number of topics in the cluster.")
                             .withValidator(Range.atLeast(0))
                             .clusterWide(),
-                    ofInt("max.partitions", 500_000, "The maximum number of partitions in the cluster.")
+                    ofInt(
+                                    "max.partitions",
+                                    500_000,
+                                    "The maximum number of partitions in the cluster.")
                             .withValidator(Range.atLeast(0))
                             .clusterWide(),
                     ofInt(
                                     "max.groups",
                                     200_000,
-                                    "The maximum number of groups in the cluster, including those that only have committed offsets.")
+                                    "The maximum number of groups in the cluster, including those"
+                                            + " that only have committed offsets.")
                             .withValidator(Range.atLeast(0))
                             .clusterWide(),
                     ofInt(
                                     "max.group.members.per.node",
                                     200_000,
-                                    "The maximum total number of members in the groups that one node coordinates.")
+                                    "The maximum total number of members in the groups that one"
+                                            + " node coordinates.")
                             .withValidator(Range.atLeast(0))
                             .clusterWide(),
                     ofLong(
                                     "max.group.member.bytes.per.node",
                                     -1,
-                                    "The maximum total size of the metadata and assignments of the classic group members that one node coordinates; -1 means a quarter of the heap.")
+                                    "The maximum total size of the metadata and assignments of the"
+                                            + " classic group members that one node coordinates; -1"
+                                            + " means a quarter of the heap.")
                             .withValidator(Range.atLeast(-1))
                             .clusterWide(),
                     ofInt(
                                     "max.committed.offsets",
                                     10_000_000,
-                                    "The maximum number of committed offsets in the cluster, counting one for each group and partition.")
+                                    "The maximum number of committed offsets in the cluster,"
+                                            + " counting one for each group and partition.")
                             .withValidator(Range.atLeast(0))
                             .clusterWide(),
                     ofInt(
@@ -83,7 +100,8 @@ public final class LimitSettings {
                     ofInt(
                                     "max.producer.ids.per.partition",
                                     1_000_000,
-                                    "The maximum number of producer ids whose state one partition keeps.")
+                                    "The maximum number of producer ids whose state one partition"
+                                            + " keeps.")
                             .withValidator(Range.atLeast(1))
                             .clusterWide(),
                     ofInt("max.acls", 500_000, "The maximum number of ACLs in the cluster.")
@@ -92,7 +110,8 @@ public final class LimitSettings {
                     ofInt(
                                     "max.scram.users",
                                     100_000,
-                                    "The maximum number of users with SCRAM credentials in the cluster.")
+                                    "The maximum number of users with SCRAM credentials in the"
+                                            + " cluster.")
                             .withValidator(Range.atLeast(0))
                             .clusterWide(),
                     ofInt(
@@ -104,19 +123,23 @@ public final class LimitSettings {
                     ofInt(
                                     "max.quota.entities",
                                     100_000,
-                                    "The maximum number of users, client ids and addresses with quotas in the cluster.")
+                                    "The maximum number of users, client ids and addresses with"
+                                            + " quotas in the cluster.")
                             .withValidator(Range.atLeast(0))
                             .clusterWide(),
                     ofInt(
                                     "max.config.resources",
                                     100_000,
-                                    "The maximum number of groups and client metrics subscriptions with a configuration in the cluster.")
+                                    "The maximum number of groups and client metrics subscriptions"
+                                            + " with a configuration in the cluster.")
                             .withValidator(Range.atLeast(0))
                             .clusterWide(),
                     ofInt(
                                     "max.incremental.fetch.session.cache.partitions",
                                     1_000_000,
-                                    "The maximum number of partitions in all fetch sessions of one node. Clients that get no session send full fetch requests.")
+                                    "The maximum number of partitions in all fetch sessions of one"
+                                            + " node. Clients that get no session send full fetch"
+                                            + " requests.")
                             .withValidator(Range.atLeast(0)));
 
     private LimitSettings() {}

@@ -18,39 +18,56 @@ public final class LogSettings {
                     ofInt(
                                     "log.segment.bytes",
                                     1073741824,
-                                    "The size at which the active segment is closed and a new segment starts.")
+                                    "The size at which the active segment is closed and a new"
+                                            + " segment starts.")
                             .withValidator(Range.atLeast(1024 * 1024))
                             .clusterWide(),
                     withoutDefault(
                                     "log.roll.ms",
                                     ConfigDef.Type.LONG,
-                                    "The age at which the active segment is closed. The log rolls on the next append or, if it is idle, within log.retention.check.interval.ms. If not set, log.roll.hours applies.")
+                                    "The age at which the active segment is closed. The log rolls"
+                                            + " on the next append or, if it is idle, within"
+                                            + " log.retention.check.interval.ms. If not set,"
+                                            + " log.roll.hours applies.")
                             .clusterWide(),
-                    ofInt("log.roll.hours", 168, "The same as log.roll.ms, in hours; it applies if that is not set.")
+                    ofInt(
+                                    "log.roll.hours",
+                                    168,
+                                    "The same as log.roll.ms, in hours; it applies if that is not"
+                                            + " set.")
                             .withValidator(Range.atLeast(1)),
                     withoutDefault(
                                     "log.roll.jitter.ms",
                                     ConfigDef.Type.LONG,
-                                    "The upper bound of a random time by which a segment is closed earlier, so that partitions do not all roll at once. If not set, log.roll.jitter.hours applies.")
+                                    "The upper bound of a random time by which a segment is closed"
+                                            + " earlier, so that partitions do not all roll at once. If"
+                                            + " not set, log.roll.jitter.hours applies.")
                             .clusterWide(),
-                    ofInt("log.roll.jitter.hours", 0, "The same as log.roll.jitter.ms, in hours; it applies if that is not set.")
+                    ofInt(
+                                    "log.roll.jitter.hours",
+                                    0,
+                                    "The same as log.roll.jitter.ms, in hours; it applies if that"
+                                            + " is not set.")
                             .withValidator(Range.atLeast(0)),
                     ofInt(
                                     "log.index.size.max.bytes",
                                     10485760,
-                                    "The maximum size of a segment's offset index. The log rolls to a new segment when the index is full.")
+                                    "The maximum size of a segment's offset index. The log rolls to"
+                                            + " a new segment when the index is full.")
                             .withValidator(Range.atLeast(4))
                             .clusterWide(),
                     ofInt(
                                     "log.index.interval.bytes",
                                     4096,
-                                    "The approximate number of record bytes between two entries of the offset index.")
+                                    "The approximate number of record bytes between two entries of"
+                                            + " the offset index.")
                             .withValidator(Range.atLeast(0))
                             .clusterWide(),
                     ofLong(
                                     "log.segment.delete.delay.ms",
                                     60_000,
-                                    "How long the files of a deleted segment remain on disk before they are removed.")
+                                    "How long the files of a deleted segment remain on disk before"
+                                            + " they are removed.")
                             .withValidator(Range.atLeast(0))
                             .clusterWide());
 
@@ -60,23 +77,34 @@ public final class LogSettings {
                                     "log.cleanup.policy",
                                     ConfigDef.Type.LIST,
                                     "delete",
-                                    "How old records are removed: delete removes whole segments by age or size, and compact keeps the latest record of each key. Both may be listed. If empty, no records are removed.")
+                                    "How old records are removed: delete removes whole segments by"
+                                            + " age or size, and compact keeps the latest record of"
+                                            + " each key. Both may be listed. If empty, no records are"
+                                            + " removed.")
                             .withValidator(SettingValidators.CLEANUP_POLICY)
                             .clusterWide(),
                     withoutDefault(
                                     "log.retention.ms",
                                     ConfigDef.Type.LONG,
-                                    "How long records are retained before their segment is deleted; -1 means no time limit. If not set, log.retention.minutes applies.")
+                                    "How long records are retained before their segment is deleted;"
+                                            + " -1 means no time limit. If not set,"
+                                            + " log.retention.minutes applies.")
                             .clusterWide(),
                     withoutDefault(
                             "log.retention.minutes",
                             ConfigDef.Type.INT,
-                            "The same as log.retention.ms, in minutes. If neither is set, log.retention.hours applies."),
-                    ofInt("log.retention.hours", 168, "The same as log.retention.ms, in hours; it applies if neither that nor log.retention.minutes is set."),
+                            "The same as log.retention.ms, in minutes. If neither is set,"
+                                    + " log.retention.hours applies."),
+                    ofInt(
+                            "log.retention.hours",
+                            168,
+                            "The same as log.retention.ms, in hours; it applies if neither that nor"
+                                    + " log.retention.minutes is set."),
                     ofLong(
                                     "log.retention.bytes",
                                     -1,
-                                    "The size of a partition's log above which its oldest segments are deleted; -1 means no size limit.")
+                                    "The size of a partition's log above which its oldest segments"
+                                            + " are deleted; -1 means no size limit.")
                             .clusterWide(),
                     ofLong(
                                     "log.retention.check.interval.ms",
@@ -89,13 +117,16 @@ public final class LogSettings {
                     ofLong(
                                     "log.flush.interval.messages",
                                     Long.MAX_VALUE,
-                                    "The number of unflushed records at which a partition is flushed to disk. With 1, every write is flushed before it is acknowledged.")
+                                    "The number of unflushed records at which a partition is"
+                                            + " flushed to disk. With 1, every write is flushed before"
+                                            + " it is acknowledged.")
                             .withValidator(Range.atLeast(1))
                             .clusterWide(),
                     withoutDefault(
                                     "log.flush.interval.ms",
                                     ConfigDef.Type.LONG,
-                                    "The maximum time that an appended record remains unflushed. If not set, log.flush.scheduler.interval.ms applies.")
+                                    "The maximum time that an appended record remains unflushed. If"
+                                            + " not set, log.flush.scheduler.interval.ms applies.")
                             .clusterWide(),
                     ofLong(
                             "log.flush.scheduler.interval.ms",
@@ -104,7 +135,9 @@ public final class LogSettings {
                     ofInt(
                                     "log.flush.offset.checkpoint.interval.ms",
                                     60_000,
-                                    "The interval between checkpoints of each log's flushed offset and start offset. A recent checkpoint shortens recovery.")
+                                    "The interval between checkpoints of each log's flushed offset"
+                                            + " and start offset. A recent checkpoint shortens"
+                                            + " recovery.")
                             .withValidator(Range.atLeast(0)));
 
     public static final List<Setting> RECORDS =
@@ -112,39 +145,48 @@ public final class LogSettings {
                     ofInt(
                                     "message.max.bytes",
                                     1048588,
-                                    "The maximum size of a record batch as the producer sends it, that is, after compression.")
+                                    "The maximum size of a record batch as the producer sends it,"
+                                            + " that is, after compression.")
                             .withValidator(Range.atLeast(0))
                             .clusterWide(),
                     ofInt(
                                     "max.decompressed.message.bytes",
                                     Integer.MAX_VALUE - 8,
-                                    "The maximum size of one record in a compressed batch, after decompression.")
+                                    "The maximum size of one record in a compressed batch, after"
+                                            + " decompression.")
                             .withValidator(Range.between(1, Integer.MAX_VALUE - 8))
                             .clusterWide(),
                     ofType(
                                     "log.message.timestamp.type",
                                     ConfigDef.Type.STRING,
                                     "CreateTime",
-                                    "The source of record timestamps: CreateTime keeps the producer's timestamp, and LogAppendTime replaces it with the leader's clock.")
+                                    "The source of record timestamps: CreateTime keeps the"
+                                            + " producer's timestamp, and LogAppendTime replaces it"
+                                            + " with the leader's clock.")
                             .withValidator(SettingValidators.TIMESTAMP_TYPE)
                             .clusterWide(),
                     ofLong(
                                     "log.message.timestamp.before.max.ms",
                                     Long.MAX_VALUE,
-                                    "With CreateTime, a record is rejected if its timestamp is more than this far behind the leader's clock.")
+                                    "With CreateTime, a record is rejected if its timestamp is more"
+                                            + " than this far behind the leader's clock.")
                             .withValidator(Range.atLeast(0))
                             .clusterWide(),
                     ofLong(
                                     "log.message.timestamp.after.max.ms",
                                     3_600_000,
-                                    "With CreateTime, a record is rejected if its timestamp is more than this far ahead of the leader's clock.")
+                                    "With CreateTime, a record is rejected if its timestamp is more"
+                                            + " than this far ahead of the leader's clock.")
                             .withValidator(Range.atLeast(0))
                             .clusterWide(),
                     ofType(
                                     "compression.type",
                                     ConfigDef.Type.STRING,
                                     "producer",
-                                    "The compression codec of batches on disk. With producer, batches are stored as they were sent; with any other value, the leader recompresses batches that use a different codec.")
+                                    "The compression codec of batches on disk. With producer,"
+                                            + " batches are stored as they were sent; with any other"
+                                            + " value, the leader recompresses batches that use a"
+                                            + " different codec.")
                             .withValidator(SettingValidators.COMPRESSION_TYPE)
                             .clusterWide(),
                     ofInt(
@@ -171,28 +213,36 @@ public final class LogSettings {
                     ofInt(
                                     "num.partitions",
                                     1,
-                                    "The number of partitions of a new topic that is auto-created or whose request specifies none.")
+                                    "The number of partitions of a new topic that is auto-created"
+                                            + " or whose request specifies none.")
                             .withValidator(Range.atLeast(1)),
                     ofInt(
                             "default.replication.factor",
                             1,
-                            "The replication factor of a new topic that is auto-created or whose request specifies none."),
+                            "The replication factor of a new topic that is auto-created or whose"
+                                    + " request specifies none."),
                     ofInt(
                                     "min.insync.replicas",
                                     1,
-                                    "The number of in-sync replicas that a write with acks=all requires,"
-                                            + " capped by the replication factor.")
+                                    "The number of in-sync replicas that a write with acks=all"
+                                            + " requires, capped by the replication factor.")
                             .withValidator(Range.atLeast(1))
                             .clusterWide(),
                     ofBoolean(
                             "auto.create.topics.enable",
                             true,
-                            "Whether a topic that does not exist is created when a client requests its metadata."),
+                            "Whether a topic that does not exist is created when a client requests"
+                                    + " its metadata."),
                     ofBoolean("delete.topic.enable", true, "Whether topics can be deleted."),
                     ofBoolean(
                                     "unclean.leader.election.enable",
                                     false,
-                                    "Whether a replica that may lack acknowledged records can become the leader. If false, the partition stays offline until a replica with all acknowledged records returns. If true, the first live replica is elected at once; the records that it lacks are lost, and the other replicas truncate their logs to match.")
+                                    "Whether a replica that may lack acknowledged records can"
+                                            + " become the leader. If false, the partition stays"
+                                            + " offline until a replica with all acknowledged records"
+                                            + " returns. If true, the first live replica is elected at"
+                                            + " once; the records that it lacks are lost, and the other"
+                                            + " replicas truncate their logs to match.")
                             .clusterWide());
 
     private LogSettings() {}

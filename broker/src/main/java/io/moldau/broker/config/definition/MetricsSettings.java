@@ -26,17 +26,24 @@ public final class MetricsSettings {
                     ofInt(
                                     "telemetry.max.bytes",
                                     1024 * 1024,
-                                    "The maximum size of the metrics that a client may send in one PushTelemetry request. Clients send metrics if they match a subscription created with kafka-client-metrics.")
+                                    "The maximum size of the metrics that a client may send in one"
+                                            + " PushTelemetry request. Clients send metrics if they"
+                                            + " match a subscription created with"
+                                            + " kafka-client-metrics.")
                             .withValidator(Range.atLeast(1)),
                     withoutDefault(
                                     "otel.exporter.otlp.endpoint",
                                     ConfigDef.Type.STRING,
-                                    "The base URL of an OpenTelemetry collector, such as http://localhost:4318, to which this node exports the metrics of /metrics over HTTP. OTEL_EXPORTER_OTLP_ENDPOINT also sets it.")
+                                    "The base URL of an OpenTelemetry collector, such as"
+                                            + " http://localhost:4318, to which this node exports the"
+                                            + " metrics of /metrics over HTTP."
+                                            + " OTEL_EXPORTER_OTLP_ENDPOINT also sets it.")
                             .withValidator(ENDPOINT),
                     withoutDefault(
                                     "otel.exporter.otlp.metrics.endpoint",
                                     ConfigDef.Type.STRING,
-                                    "The complete URL for metrics, used unchanged. Overrides otel.exporter.otlp.endpoint.")
+                                    "The complete URL for metrics, used unchanged. Overrides"
+                                            + " otel.exporter.otlp.endpoint.")
                             .withValidator(ENDPOINT),
                     withoutDefault(
                             "otel.metrics.exporter",
@@ -45,7 +52,8 @@ public final class MetricsSettings {
                     ofInt(
                                     "otel.metric.export.interval",
                                     60_000,
-                                    "The interval between exports to the collector, in milliseconds.")
+                                    "The interval between exports to the collector, in"
+                                            + " milliseconds.")
                             .withValidator(Range.atLeast(1)));
 
     public static final List<Setting> ALL =
@@ -58,27 +66,33 @@ public final class MetricsSettings {
                             exporterOption(
                                     "timeout",
                                     ConfigDef.Type.STRING,
-                                    "The timeout for connecting to the collector and for its response, in milliseconds; 10000 if not set."),
+                                    "The timeout for connecting to the collector and for its"
+                                            + " response, in milliseconds; 10000 if not set."),
                             exporterOption(
                                     "compression",
                                     ConfigDef.Type.STRING,
-                                    "The compression of export requests: gzip or none; gzip if not set."),
+                                    "The compression of export requests: gzip or none; gzip if not"
+                                            + " set."),
                             exporterOption(
                                     "protocol",
                                     ConfigDef.Type.STRING,
-                                    "The OTLP transport. Only http/protobuf is supported; any other value is logged and ignored."),
+                                    "The OTLP transport. Only http/protobuf is supported; any other"
+                                            + " value is logged and ignored."),
                             exporterOption(
                                     "certificate",
                                     ConfigDef.Type.STRING,
-                                    "A PEM file with the certificates to trust for an https endpoint."),
+                                    "A PEM file with the certificates to trust for an https"
+                                            + " endpoint."),
                             exporterOption(
                                     "client.certificate",
                                     ConfigDef.Type.STRING,
-                                    "A PEM file with the certificate chain to present to the collector."),
+                                    "A PEM file with the certificate chain to present to the"
+                                            + " collector."),
                             exporterOption(
                                     "client.key",
                                     ConfigDef.Type.STRING,
-                                    "A PEM file with the PKCS#8 private key for the client certificate."))
+                                    "A PEM file with the PKCS#8 private key for the client"
+                                            + " certificate."))
                     .flatMap(List::stream)
                     .toList();
 
@@ -89,7 +103,10 @@ public final class MetricsSettings {
         var general = "otel.exporter.otlp." + option;
         return List.of(
                 withoutDefault(general, type, doc),
-                withoutDefault("otel.exporter.otlp.metrics." + option, type, "Overrides " + general + "."));
+                withoutDefault(
+                        "otel.exporter.otlp.metrics." + option,
+                        type,
+                        "Overrides " + general + "."));
     }
 
     private static void checkEndpoint(String name, String value) {
@@ -108,6 +125,7 @@ public final class MetricsSettings {
     }
 
     private static ConfigException invalidEndpoint(String name, String value) {
-        return new ConfigException(name, value, "Value must be an http or https URL, such as http://host:port");
+        return new ConfigException(
+                name, value, "Value must be an http or https URL, such as http://host:port");
     }
 }

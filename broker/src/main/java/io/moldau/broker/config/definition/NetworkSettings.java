@@ -17,16 +17,21 @@ public final class NetworkSettings {
                             "listeners",
                             ConfigDef.Type.LIST,
                             "PLAINTEXT://:9092",
-                            "The addresses that the node binds, as NAME://host:port separated by commas; an empty host means all interfaces."),
+                            "The addresses that the node binds, as NAME://host:port separated by"
+                                    + " commas; an empty host means all interfaces."),
                     withoutDefault(
                             "advertised.listeners",
                             ConfigDef.Type.LIST,
-                            "The addresses that Metadata responses give to clients, as NAME://host:port for each listener. A listener without an entry advertises its bound address or, if it is bound to all interfaces, the address that the client connected to."),
+                            "The addresses that Metadata responses give to clients, as"
+                                    + " NAME://host:port for each listener. A listener without an entry"
+                                    + " advertises its bound address or, if it is bound to all"
+                                    + " interfaces, the address that the client connected to."),
                     ofType(
                             "listener.security.protocol.map",
                             ConfigDef.Type.STRING,
                             "SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT",
-                            "The security protocol of each listener, as NAME:PROTOCOL separated by commas."),
+                            "The security protocol of each listener, as NAME:PROTOCOL separated by"
+                                    + " commas."),
                     ofType(
                                     "security.inter.broker.protocol",
                                     ConfigDef.Type.STRING,
@@ -39,59 +44,79 @@ public final class NetworkSettings {
                     withoutDefault(
                             "inter.broker.listener.name",
                             ConfigDef.Type.STRING,
-                            "The inter-broker listener. Nodes do not replicate through it, but its host is the default host of cluster.listen, and its credentials can protect that port; see cluster.protection."),
+                            "The inter-broker listener. Nodes do not replicate through it, but its"
+                                    + " host is the default host of cluster.listen, and its credentials"
+                                    + " can protect that port; see cluster.protection."),
                     withoutDefault(
                             "controller.listener.names",
                             ConfigDef.Type.LIST,
-                            "The listeners that do not serve clients. With controller.quorum.voters or controller.quorum.bootstrap.servers, the first one is the port between nodes."),
+                            "The listeners that do not serve clients. With controller.quorum.voters"
+                                    + " or controller.quorum.bootstrap.servers, the first one is the"
+                                    + " port between nodes."),
                     ofInt(
                                     "num.network.threads",
                                     Math.clamp(
                                             Runtime.getRuntime().availableProcessors() / 2, 1, 3),
-                                    "The number of threads that read requests from sockets and write responses. The default is half the number of processors, between 1 and 3; a larger value is reduced to the default.")
+                                    "The number of threads that read requests from sockets and"
+                                            + " write responses. The default is half the number of"
+                                            + " processors, between 1 and 3; a larger value is reduced"
+                                            + " to the default.")
                             .withValidator(Range.atLeast(1)),
                     ofInt(
                                     "num.io.threads",
                                     Runtime.getRuntime().availableProcessors(),
-                                    "The number of shard threads, which append to and read from the logs; each partition belongs to one of them. The default is the number of processors; Kafka's is 8.")
+                                    "The number of shard threads, which append to and read from the"
+                                            + " logs; each partition belongs to one of them. The"
+                                            + " default is the number of processors; Kafka's is 8.")
                             .withValidator(Range.atLeast(1)),
                     ofInt(
                             "socket.send.buffer.bytes",
                             102400,
-                            "The size of the send buffer (SO_SNDBUF) of client connections; -1 uses the operating system's default."),
+                            "The size of the send buffer (SO_SNDBUF) of client connections; -1 uses"
+                                    + " the operating system's default."),
                     ofInt(
                             "socket.receive.buffer.bytes",
                             102400,
-                            "The size of the receive buffer (SO_RCVBUF) of client connections; -1 uses the operating system's default."),
+                            "The size of the receive buffer (SO_RCVBUF) of client connections; -1"
+                                    + " uses the operating system's default."),
                     ofInt(
                                     "socket.request.max.bytes",
                                     104857600,
-                                    "The maximum size of a request. A connection is closed if it announces a larger one.")
+                                    "The maximum size of a request. A connection is closed if it"
+                                            + " announces a larger one.")
                             .withValidator(Range.atLeast(1)),
                     ofInt(
                                     "socket.listen.backlog.size",
                                     50,
-                                    "The length of each listener's queue of connections that have not been accepted yet.")
+                                    "The length of each listener's queue of connections that have"
+                                            + " not been accepted yet.")
                             .withValidator(Range.atLeast(1)),
                     ofLong(
                             "queued.max.request.bytes",
                             -1,
-                            "The total size of in-flight requests at which the node stops reading from sockets; -1 means a third of the JVM's direct memory limit, at least 16 MiB."),
+                            "The total size of in-flight requests at which the node stops reading"
+                                    + " from sockets; -1 means a third of the JVM's direct memory"
+                                    + " limit, at least 16 MiB."),
                     ofInt(
                                     "max.connections",
                                     Integer.MAX_VALUE,
-                                    "The maximum number of concurrent client connections to this node. The limit on open files of the process can lower it.")
+                                    "The maximum number of concurrent client connections to this"
+                                            + " node. The limit on open files of the process can lower"
+                                            + " it.")
                             .withValidator(Range.atLeast(0)),
                     ofInt(
                                     "max.connections.per.ip",
                                     Integer.MAX_VALUE,
-                                    "The maximum number of concurrent connections from one IP address. With 0, only the addresses in max.connections.per.ip.overrides can connect.")
+                                    "The maximum number of concurrent connections from one IP"
+                                            + " address. With 0, only the addresses in"
+                                            + " max.connections.per.ip.overrides can connect.")
                             .withValidator(Range.atLeast(0)),
                     ofType(
                                     "max.connections.per.ip.overrides",
                                     ConfigDef.Type.STRING,
                                     "",
-                                    "Overrides of max.connections.per.ip for individual addresses, as host:count separated by commas.")
+                                    "Overrides of max.connections.per.ip for individual addresses,"
+                                            + " as host:count separated by commas.")
                             .withValidator(SettingValidators.CONNECTIONS_PER_HOST),
                     ofLong(
                             "connections.max.idle.ms",
@@ -100,12 +125,15 @@ public final class NetworkSettings {
                     ofInt(
                                     "fetch.max.bytes",
                                     57671680,
-                                    "The maximum size of the records in one Fetch response, even if the client requests more. The first batch is always returned in full.")
+                                    "The maximum size of the records in one Fetch response, even if"
+                                            + " the client requests more. The first batch is always"
+                                            + " returned in full.")
                             .withValidator(Range.atLeast(1024)),
                     ofInt(
                                     "max.incremental.fetch.session.cache.slots",
                                     1000,
-                                    "The maximum number of fetch sessions on one node. Clients that get no session send full fetch requests.")
+                                    "The maximum number of fetch sessions on one node. Clients that"
+                                            + " get no session send full fetch requests.")
                             .withValidator(Range.atLeast(0)));
 
     private NetworkSettings() {}

@@ -12,7 +12,9 @@ public final class QuotaSettings {
             ofInt(
                             "max.connection.creation.rate",
                             Integer.MAX_VALUE,
-                            "The maximum number of new connections per second that this node accepts; further connections are delayed. With the prefix listener.name.NAME. it limits one listener.")
+                            "The maximum number of new connections per second that this node"
+                                    + " accepts; further connections are delayed. With the prefix"
+                                    + " listener.name.NAME. it limits one listener.")
                     .withValidator(Range.atLeast(0))
                     .clusterWide();
 
@@ -21,19 +23,26 @@ public final class QuotaSettings {
                     ofInt(
                                     "quota.window.num",
                                     11,
-                                    "The number of quota windows. A client accumulates unused quota for one window less than this number, but at least one window, and may use it in a burst.")
+                                    "The number of quota windows. A client accumulates unused quota"
+                                            + " for one window less than this number, but at least one"
+                                            + " window, and may use it in a burst.")
                             .withValidator(Range.atLeast(1)),
                     ofInt(
                                     "quota.window.size.seconds",
                                     1,
-                                    "The length of a quota window. It is also the maximum throttle time for request_percentage.")
+                                    "The length of a quota window. It is also the maximum throttle"
+                                            + " time for request_percentage.")
                             .withValidator(Range.atLeast(1)),
                     ofInt(
                                     "controller.quota.window.num",
                                     11,
-                                    "The number of windows for which a client accumulates unused controller_mutation_rate quota.")
+                                    "The number of windows for which a client accumulates unused"
+                                            + " controller_mutation_rate quota.")
                             .withValidator(Range.atLeast(1)),
-                    ofInt("controller.quota.window.size.seconds", 1, "The length of a window for controller_mutation_rate.")
+                    ofInt(
+                                    "controller.quota.window.size.seconds",
+                                    1,
+                                    "The length of a window for controller_mutation_rate.")
                             .withValidator(Range.atLeast(1)),
                     CONNECTION_RATE);
 

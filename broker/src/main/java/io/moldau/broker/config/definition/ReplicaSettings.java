@@ -14,18 +14,26 @@ public final class ReplicaSettings {
                     withoutDefault(
                                     "replica.selector.class",
                                     ConfigDef.Type.STRING,
-                                    "Selects the replica that a consumer fetches from. The only supported class is Kafka's RackAwareReplicaSelector, which selects an in-sync replica in the consumer's client.rack. If not set, consumers fetch from the leader.")
+                                    "Selects the replica that a consumer fetches from. The only"
+                                            + " supported class is Kafka's RackAwareReplicaSelector,"
+                                            + " which selects an in-sync replica in the consumer's"
+                                            + " client.rack. If not set, consumers fetch from the"
+                                            + " leader.")
                             .withValidator(SettingValidators.REPLICA_SELECTOR),
                     ofLong(
                                     "leader.replication.throttled.rate",
                                     Long.MAX_VALUE,
-                                    "The limit on the bytes per second that this node sends to out-of-sync followers, for the replicas in leader.replication.throttled.replicas.")
+                                    "The limit on the bytes per second that this node sends to"
+                                            + " out-of-sync followers, for the replicas in"
+                                            + " leader.replication.throttled.replicas.")
                             .withValidator(Range.atLeast(0))
                             .clusterWide(),
                     ofLong(
                                     "follower.replication.throttled.rate",
                                     Long.MAX_VALUE,
-                                    "The limit on the bytes per second that this node receives as an out-of-sync follower, for the replicas in follower.replication.throttled.replicas.")
+                                    "The limit on the bytes per second that this node receives as"
+                                            + " an out-of-sync follower, for the replicas in"
+                                            + " follower.replication.throttled.replicas.")
                             .withValidator(Range.atLeast(0))
                             .clusterWide());
 

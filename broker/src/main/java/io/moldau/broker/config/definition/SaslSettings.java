@@ -19,34 +19,44 @@ public final class SaslSettings {
                                     "sasl.enabled.mechanisms",
                                     ConfigDef.Type.LIST,
                                     "GSSAPI",
-                                    "The SASL mechanisms that clients may use: SCRAM-SHA-256, SCRAM-SHA-512, PLAIN, OAUTHBEARER, GSSAPI, or one that a login module provides. GSSAPI requires gssapi.sasl.jaas.config; if GSSAPI is the only mechanism and has no JAAS entry, both SCRAM mechanisms are enabled instead.")
+                                    "The SASL mechanisms that clients may use: SCRAM-SHA-256,"
+                                            + " SCRAM-SHA-512, PLAIN, OAUTHBEARER, GSSAPI, or one that"
+                                            + " a login module provides. GSSAPI requires"
+                                            + " gssapi.sasl.jaas.config; if GSSAPI is the only"
+                                            + " mechanism and has no JAAS entry, both SCRAM mechanisms"
+                                            + " are enabled instead.")
                             .perBroker(),
                     withoutDefault(
                                     "sasl.jaas.config",
                                     ConfigDef.Type.PASSWORD,
-                                    "The JAAS entry of one mechanism; as in Kafka, it is read only as"
-                                            + " listener.name.NAME.MECHANISM.sasl.jaas.config. For PLAIN,"
-                                            + " user_NAME=\"password\" defines a user. The file that the Java"
-                                            + " property java.security.auth.login.config names is the"
-                                            + " default.")
+                                    "The JAAS entry of one mechanism; as in Kafka, it is read only"
+                                            + " as listener.name.NAME.MECHANISM.sasl.jaas.config. For"
+                                            + " PLAIN, user_NAME=\"password\" defines a user. The file"
+                                            + " that the Java property java.security.auth.login.config"
+                                            + " names is the default.")
                             .perBroker(),
                     ofInt(
                             "sasl.server.max.receive.size",
                             524288,
-                            "The maximum size of a request from a client that has not authenticated yet."),
+                            "The maximum size of a request from a client that has not authenticated"
+                                    + " yet."),
                     ofInt(
                                     "connection.failed.authentication.delay.ms",
                                     100,
-                                    "How long the node delays its response to a failed authentication, to slow down password guessing.")
+                                    "How long the node delays its response to a failed"
+                                            + " authentication, to slow down password guessing.")
                             .withValidator(Range.atLeast(0)),
                     ofLong(
                             "connections.max.reauth.ms",
                             0,
-                            "The session lifetime after which a client must re-authenticate. With 0, a session ends only when its token expires."),
+                            "The session lifetime after which a client must re-authenticate. With"
+                                    + " 0, a session ends only when its token expires."),
                     withoutDefault(
                             "sasl.oauthbearer.jwks.endpoint.url",
                             ConfigDef.Type.STRING,
-                            "The https or file URL of the JSON Web Key Set (JWKS) that verifies token signatures. A listener with this setting never accepts unsigned tokens."),
+                            "The https or file URL of the JSON Web Key Set (JWKS) that verifies"
+                                    + " token signatures. A listener with this setting never accepts"
+                                    + " unsigned tokens."),
                     ofType(
                             "sasl.oauthbearer.jwt.validator.class",
                             ConfigDef.Type.CLASS,
@@ -61,9 +71,9 @@ public final class SaslSettings {
                     ofLong(
                                     "authentication.plugin.timeout.ms",
                                     10_000,
-                                    "How long a connection waits for one call of a callback handler,"
-                                            + " token validator, principal builder or SSL engine"
-                                            + " factory before its authentication fails.")
+                                    "How long a connection waits for one call of a callback"
+                                            + " handler, token validator, principal builder or SSL"
+                                            + " engine factory before its authentication fails.")
                             .withValidator(Range.atLeast(1)),
                     ofLong(
                             "sasl.oauthbearer.jwks.endpoint.refresh.ms",
@@ -89,15 +99,18 @@ public final class SaslSettings {
                     ofBoolean(
                             "sasl.oauthbearer.allow.unverified.audience",
                             false,
-                            "Whether tokens with any audience are accepted if sasl.oauthbearer.expected.audience is empty."),
+                            "Whether tokens with any audience are accepted if"
+                                    + " sasl.oauthbearer.expected.audience is empty."),
                     ofBoolean(
                             "sasl.oauthbearer.allow.unverified.issuer",
                             false,
-                            "Whether tokens from any issuer are accepted if sasl.oauthbearer.expected.issuer is not set."),
+                            "Whether tokens from any issuer are accepted if"
+                                    + " sasl.oauthbearer.expected.issuer is not set."),
                     ofInt(
                             "sasl.oauthbearer.clock.skew.seconds",
                             30,
-                            "The tolerated difference between the clocks of the issuer and this node when a token's times are validated."),
+                            "The tolerated difference between the clocks of the issuer and this"
+                                    + " node when a token's times are validated."),
                     ofType(
                             "sasl.oauthbearer.scope.claim.name",
                             ConfigDef.Type.STRING,
@@ -107,29 +120,42 @@ public final class SaslSettings {
                             "sasl.oauthbearer.sub.claim.name",
                             ConfigDef.Type.STRING,
                             "sub",
-                            "The JWT claim that contains the token's subject, which becomes the principal name."),
+                            "The JWT claim that contains the token's subject, which becomes the"
+                                    + " principal name."),
                     withoutDefault(
                                     "sasl.kerberos.service.name",
                                     ConfigDef.Type.STRING,
-                                    "The Kerberos service name that clients use, which is the first component of the node's principal; kafka if not set. The node logs a warning at startup if its principal does not match.")
+                                    "The Kerberos service name that clients use, which is the first"
+                                            + " component of the node's principal; kafka if not set."
+                                            + " The node logs a warning at startup if its principal"
+                                            + " does not match.")
                             .perBroker(),
                     ofType(
                                     "sasl.kerberos.principal.to.local.rules",
                                     ConfigDef.Type.LIST,
                                     "DEFAULT",
-                                    "The rules that map a Kerberos principal to a user name, such as RULE:[1:$1@$0](.*@OTHER)s/@.*//. The first matching rule applies. DEFAULT takes the first component of a principal in the node's default realm.")
+                                    "The rules that map a Kerberos principal to a user name, such"
+                                            + " as RULE:[1:$1@$0](.*@OTHER)s/@.*//. The first matching"
+                                            + " rule applies. DEFAULT takes the first component of a"
+                                            + " principal in the node's default realm.")
                             .perBroker(),
                     ofType(
                                     "sasl.mechanism.inter.broker.protocol",
                                     ConfigDef.Type.STRING,
                                     "GSSAPI",
-                                    "The mechanism whose JAAS password authenticates nodes to each other if a SASL inter-broker listener protects the port between nodes; see cluster.protection. Only PLAIN and SCRAM can be used for that.")
+                                    "The mechanism whose JAAS password authenticates nodes to each"
+                                            + " other if a SASL inter-broker listener protects the port"
+                                            + " between nodes; see cluster.protection. Only PLAIN and"
+                                            + " SCRAM can be used for that.")
                             .perBroker(),
                     ofType(
                             "sasl.mechanism.controller.protocol",
                             ConfigDef.Type.STRING,
                             "GSSAPI",
-                            "The mechanism whose JAAS password authenticates nodes to each other if a SASL controller listener protects the port between nodes; see cluster.protection. Only PLAIN and SCRAM can be used for that."));
+                            "The mechanism whose JAAS password authenticates nodes to each other if"
+                                    + " a SASL controller listener protects the port between nodes; see"
+                                    + " cluster.protection. Only PLAIN and SCRAM can be used for"
+                                    + " that."));
 
     /// Kafka reads these only as `listener.name.NAME.MECHANISM.KEY`.
     ///

@@ -10,9 +10,10 @@ import org.apache.kafka.common.config.ConfigException;
 /// @param defaultValue empty if the setting has no default, which Kafka shows as null
 /// @param validator rejects values that have the right type but are invalid
 /// @param documentation the text for DescribeConfigs and `docs/settings.md`; never copied from
-///     Kafka
-/// @param unsupportedFeature the unsupported feature that the setting belongs to, such as "tiered storage";
-///     its value is then stored and described but has no effect. Empty if the setting is honored.
+///   Kafka
+/// @param unsupportedFeature the unsupported feature that the setting belongs to, such as "tiered
+///   storage"; its value is then stored and described but has no effect. Empty if the setting is
+///   honored.
 public record Setting(
         String name,
         ConfigDef.Type type,
@@ -66,7 +67,13 @@ public record Setting(
 
     public Setting withValidator(Validator newValidator) {
         return new Setting(
-                name, type, defaultValue, Optional.of(newValidator), documentation, updateMode, unsupportedFeature);
+                name,
+                type,
+                defaultValue,
+                Optional.of(newValidator),
+                documentation,
+                updateMode,
+                unsupportedFeature);
     }
 
     Setting clusterWide() {
@@ -84,19 +91,38 @@ public record Setting(
     /// or users.
     Setting perBroker() {
         return new Setting(
-                name, type, defaultValue, validator, documentation, UpdateMode.PER_BROKER, unsupportedFeature);
+                name,
+                type,
+                defaultValue,
+                validator,
+                documentation,
+                UpdateMode.PER_BROKER,
+                unsupportedFeature);
     }
 
     /// Returns a copy with a different name.
     public Setting withName(String newName) {
-        return new Setting(newName, type, defaultValue, validator, documentation, updateMode, unsupportedFeature);
+        return new Setting(
+                newName,
+                type,
+                defaultValue,
+                validator,
+                documentation,
+                updateMode,
+                unsupportedFeature);
     }
 
     /// Marks the setting as part of an unsupported feature: its value is stored and described but
     /// has no effect.
     public Setting unsupported(String feature) {
         return new Setting(
-                name, type, defaultValue, validator, documentation, updateMode, Optional.of(feature));
+                name,
+                type,
+                defaultValue,
+                validator,
+                documentation,
+                updateMode,
+                Optional.of(feature));
     }
 
     public boolean sensitive() {

@@ -45,7 +45,9 @@ public final class SettingValidators {
                     (name, value) -> {
                         if (Boolean.TRUE.equals(value)) {
                             throw new ConfigException(
-                                    name, value, "Value must be false: tiered storage is not supported");
+                                    name,
+                                    value,
+                                    "Value must be false: tiered storage is not supported");
                         }
                     },
                     () -> "false");

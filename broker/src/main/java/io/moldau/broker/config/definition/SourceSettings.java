@@ -14,11 +14,16 @@ public final class SourceSettings {
                             "config.providers",
                             ConfigDef.Type.LIST,
                             "",
-                            "The names of the config providers that resolve ${NAME:[PATH:]KEY} in other settings. config.providers.NAME.class names the class of each, and config.providers.NAME.param.* its parameters. The node does not start if a reference cannot be resolved."),
+                            "The names of the config providers that resolve ${NAME:[PATH:]KEY} in"
+                                    + " other settings. config.providers.NAME.class names the class of"
+                                    + " each, and config.providers.NAME.param.* its parameters. The"
+                                    + " node does not start if a reference cannot be resolved."),
                     withoutDefault(
                             "ignored.settings",
                             ConfigDef.Type.LIST,
-                            "Settings and environment variables that the node treats as not set, so that it can start despite a refused one. The node logs a warning for each."));
+                            "Settings and environment variables that the node treats as not set, so"
+                                    + " that it can start despite a refused one. The node logs a"
+                                    + " warning for each."));
 
     private SourceSettings() {}
 }

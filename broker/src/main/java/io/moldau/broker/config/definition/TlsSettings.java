@@ -16,7 +16,9 @@ public final class TlsSettings {
                     withoutDefault(
                                     "ssl.keystore.location",
                                     ConfigDef.Type.STRING,
-                                    "The key store file with this node's certificate and private key. If the file changes, new connections use it within a second.")
+                                    "The key store file with this node's certificate and private"
+                                            + " key. If the file changes, new connections use it within"
+                                            + " a second.")
                             .perBroker(),
                     ofType(
                                     "ssl.keystore.type",
@@ -37,7 +39,9 @@ public final class TlsSettings {
                     withoutDefault(
                                     "ssl.keystore.key",
                                     ConfigDef.Type.PASSWORD,
-                                    "The private key as PEM text in PKCS#8, PKCS#1 or SEC1 format, instead of a key store file. Requires ssl.keystore.type=PEM.")
+                                    "The private key as PEM text in PKCS#8, PKCS#1 or SEC1 format,"
+                                            + " instead of a key store file. Requires"
+                                            + " ssl.keystore.type=PEM.")
                             .perBroker(),
                     withoutDefault(
                                     "ssl.keystore.certificate.chain",
@@ -47,7 +51,8 @@ public final class TlsSettings {
                     withoutDefault(
                                     "ssl.truststore.location",
                                     ConfigDef.Type.STRING,
-                                    "The trust store file against which client certificates are verified.")
+                                    "The trust store file against which client certificates are"
+                                            + " verified.")
                             .perBroker(),
                     ofType(
                                     "ssl.truststore.type",
@@ -63,20 +68,27 @@ public final class TlsSettings {
                     withoutDefault(
                                     "ssl.truststore.certificates",
                                     ConfigDef.Type.PASSWORD,
-                                    "The trusted certificates as PEM text, instead of a trust store file. Requires ssl.truststore.type=PEM.")
+                                    "The trusted certificates as PEM text, instead of a trust store"
+                                            + " file. Requires ssl.truststore.type=PEM.")
                             .perBroker(),
                     ofType(
                                     "ssl.client.auth",
                                     ConfigDef.Type.STRING,
                                     "none",
-                                    "Whether clients authenticate with a certificate. On an SSL listener, ssl.principal.mapping.rules derives the principal from the certificate. On a SASL_SSL listener, SASL determines the principal, and this setting applies only with the listener's prefix.")
+                                    "Whether clients authenticate with a certificate. On an SSL"
+                                            + " listener, ssl.principal.mapping.rules derives the"
+                                            + " principal from the certificate. On a SASL_SSL listener,"
+                                            + " SASL determines the principal, and this setting applies"
+                                            + " only with the listener's prefix.")
                             .withValidator(ValidString.in("required", "requested", "none"))
                             .perBroker(),
                     ofType(
                             "ssl.principal.mapping.rules",
                             ConfigDef.Type.STRING,
                             "DEFAULT",
-                            "The rules that map the distinguished name of a client certificate to a user name, such as RULE:^CN=(.*?),.*$/$1/L. The first matching rule applies. DEFAULT takes the whole distinguished name."),
+                            "The rules that map the distinguished name of a client certificate to a"
+                                    + " user name, such as RULE:^CN=(.*?),.*$/$1/L. The first matching"
+                                    + " rule applies. DEFAULT takes the whole distinguished name."),
                     ofType(
                                     "ssl.enabled.protocols",
                                     ConfigDef.Type.LIST,
@@ -87,7 +99,8 @@ public final class TlsSettings {
                                     "ssl.cipher.suites",
                                     ConfigDef.Type.LIST,
                                     "",
-                                    "The cipher suites that clients may use; if empty, the JVM's defaults.")
+                                    "The cipher suites that clients may use; if empty, the JVM's"
+                                            + " defaults.")
                             .perBroker(),
                     ofType(
                                     "ssl.protocol",
@@ -98,37 +111,46 @@ public final class TlsSettings {
                     withoutDefault(
                                     "ssl.provider",
                                     ConfigDef.Type.STRING,
-                                    "The Java security provider for TLS; if not set, the JVM's default.")
+                                    "The Java security provider for TLS; if not set, the JVM's"
+                                            + " default.")
                             .perBroker(),
                     ofType(
                                     "ssl.keymanager.algorithm",
                                     ConfigDef.Type.STRING,
                                     "SunX509",
-                                    "The algorithm of the KeyManagerFactory, which selects the node's key.")
+                                    "The algorithm of the KeyManagerFactory, which selects the"
+                                            + " node's key.")
                             .perBroker(),
                     ofType(
                                     "ssl.trustmanager.algorithm",
                                     ConfigDef.Type.STRING,
                                     "PKIX",
-                                    "The algorithm of the TrustManagerFactory, which verifies certificates.")
+                                    "The algorithm of the TrustManagerFactory, which verifies"
+                                            + " certificates.")
                             .perBroker(),
                     withoutDefault(
                                     "ssl.secure.random.implementation",
                                     ConfigDef.Type.STRING,
-                                    "The SecureRandom algorithm for TLS; if not set, the JVM's default.")
+                                    "The SecureRandom algorithm for TLS; if not set, the JVM's"
+                                            + " default.")
                             .perBroker(),
                     ofBoolean(
                             "ssl.allow.dn.changes",
                             false,
-                            "Whether a dynamic change may install a certificate with a different distinguished name. A replaced key store file may do so unless this is explicitly false."),
+                            "Whether a dynamic change may install a certificate with a different"
+                                    + " distinguished name. A replaced key store file may do so unless"
+                                    + " this is explicitly false."),
                     ofBoolean(
                             "ssl.allow.san.changes",
                             false,
-                            "Whether a dynamic change may install a certificate that lacks one of the current subject alternative names. A replaced key store file may do so unless this is explicitly false."),
+                            "Whether a dynamic change may install a certificate that lacks one of"
+                                    + " the current subject alternative names. A replaced key store"
+                                    + " file may do so unless this is explicitly false."),
                     withoutDefault(
                             "ssl.engine.factory.class",
                             ConfigDef.Type.CLASS,
-                            "The SslEngineFactory plug-in that creates the TLS engines of listeners."),
+                            "The SslEngineFactory plug-in that creates the TLS engines of"
+                                    + " listeners."),
                     withoutDefault(
                             "security.providers",
                             ConfigDef.Type.STRING,

@@ -15,16 +15,20 @@ public final class TokenSettings {
                     withoutDefault(
                             "delegation.token.secret.key",
                             ConfigDef.Type.PASSWORD,
-                            "The secret from which the HMACs of delegation tokens are derived; it must be the same on every node. Tokens are disabled if it is not set, and changing it invalidates all existing tokens."),
+                            "The secret from which the HMACs of delegation tokens are derived; it"
+                                    + " must be the same on every node. Tokens are disabled if it is"
+                                    + " not set, and changing it invalidates all existing tokens."),
                     ofLong(
                                     "delegation.token.max.lifetime.ms",
                                     604_800_000,
-                                    "The maximum lifetime of a delegation token, including all renewals.")
+                                    "The maximum lifetime of a delegation token, including all"
+                                            + " renewals.")
                             .withValidator(Range.atLeast(1)),
                     ofLong(
                                     "delegation.token.expiry.time.ms",
                                     86_400_000,
-                                    "How long a delegation token is valid after it is created or renewed.")
+                                    "How long a delegation token is valid after it is created or"
+                                            + " renewed.")
                             .withValidator(Range.atLeast(1)),
                     ofLong(
                                     "delegation.token.expiry.check.interval.ms",

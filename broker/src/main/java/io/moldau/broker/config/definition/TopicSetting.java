@@ -13,7 +13,7 @@ public record TopicSetting(Setting setting, List<Synonym> synonyms) {
     /// A broker setting that supplies the value of a topic setting.
     ///
     /// @param unitMs the length of the broker setting's unit in milliseconds; 1 if no conversion is
-    ///     needed
+    ///   needed
     public record Synonym(String name, long unitMs) {
         /// Converts the broker's `value` to the unit of the topic setting. A negative time means no
         /// limit.

@@ -19,7 +19,8 @@ public final class TransactionSettings {
                     ofInt(
                                     "transaction.abort.timed.out.transaction.cleanup.interval.ms",
                                     10_000,
-                                    "The maximum interval between checks for timed-out transactions. The check runs at least once a second.")
+                                    "The maximum interval between checks for timed-out"
+                                            + " transactions. The check runs at least once a second.")
                             .withValidator(Range.atLeast(1)),
                     ofInt(
                                     "transactional.id.expiration.ms",
@@ -34,13 +35,16 @@ public final class TransactionSettings {
                     ofInt(
                                     "transaction.state.log.num.partitions",
                                     50,
-                                    "The number of partitions of __transaction_state, whose leaders coordinate the transactions. The transaction state itself is stored in the metadata quorum.")
+                                    "The number of partitions of __transaction_state, whose leaders"
+                                            + " coordinate the transactions. The transaction state"
+                                            + " itself is stored in the metadata quorum.")
                             .withValidator(Range.atLeast(1)),
                     ofType(
                                     "transaction.state.log.replication.factor",
                                     ConfigDef.Type.SHORT,
                                     3,
-                                    "The replication factor of __transaction_state, capped by the number of brokers.")
+                                    "The replication factor of __transaction_state, capped by the"
+                                            + " number of brokers.")
                             .withValidator(Range.atLeast(1)),
                     ofInt(
                                     "transaction.state.log.segment.bytes",

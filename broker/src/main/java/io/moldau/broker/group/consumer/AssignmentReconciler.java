@@ -13,7 +13,8 @@ final class AssignmentReconciler {
     private final TargetAssignment target;
     private final MemberTimeouts timeouts;
 
-    AssignmentReconciler(ConsumerMembers members, TargetAssignment target, MemberTimeouts timeouts) {
+    AssignmentReconciler(
+            ConsumerMembers members, TargetAssignment target, MemberTimeouts timeouts) {
         this.members = members;
         this.target = target;
         this.timeouts = timeouts;
@@ -25,7 +26,10 @@ final class AssignmentReconciler {
     /// @param acknowledgedEpoch the last member epoch that the member is known to have received
     /// @return whether the member's assignment changed
     boolean reconcile(
-            ConsumerMember member, Optional<Set<PartitionId>> owned, int acknowledgedEpoch, long nowMs) {
+            ConsumerMember member,
+            Optional<Set<PartitionId>> owned,
+            int acknowledgedEpoch,
+            long nowMs) {
         if (member.epoch == target.epoch()
                 && !member.hasUnreleasedPartitions
                 && member.pendingRevocation.isEmpty()
@@ -104,6 +108,8 @@ final class AssignmentReconciler {
     boolean isReconciled(ConsumerMember member) {
         return member.isClassic()
                 ? member.pendingRevocation.isEmpty() && member.partitions.equals(target.of(member))
-                : member.epoch == target.epoch() && !member.hasUnreleasedPartitions && member.pendingRevocation.isEmpty();
+                : member.epoch == target.epoch()
+                        && !member.hasUnreleasedPartitions
+                        && member.pendingRevocation.isEmpty();
     }
 }

@@ -15,7 +15,7 @@ interface Assignor {
 
     /// @param memberId arbitrary; used only as a key and for ordering
     /// @param topics the subscribed topics that exist
-    /// @param currentTarget the current target assignment, which may include topics that the member no
-    ///     longer subscribes to
+    /// @param currentTarget the current target assignment, which may include topics that the member
+    ///   no longer subscribes to
     record Subscriber(String memberId, Set<Uuid> topics, Set<PartitionId> currentTarget) {}
 }

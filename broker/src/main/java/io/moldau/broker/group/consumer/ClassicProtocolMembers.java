@@ -14,7 +14,8 @@ public final class ClassicProtocolMembers {
     private final MemberTimeouts timeouts;
     private final AssignmentReconciler reconciler;
 
-    ClassicProtocolMembers(ConsumerMembers members, MemberTimeouts timeouts, AssignmentReconciler reconciler) {
+    ClassicProtocolMembers(
+            ConsumerMembers members, MemberTimeouts timeouts, AssignmentReconciler reconciler) {
         this.members = members;
         this.timeouts = timeouts;
         this.reconciler = reconciler;
@@ -64,7 +65,8 @@ public final class ClassicProtocolMembers {
     /// Validates a JoinGroup request that has a member id. A static member must use the current
     /// member id of its instance. A member that was removed and still reports owned partitions is
     /// rejected, so that it stops consuming them first.
-    public Errors validateJoin(String memberId, Optional<String> instanceId, Set<PartitionId> owned) {
+    public Errors validateJoin(
+            String memberId, Optional<String> instanceId, Set<PartitionId> owned) {
         var staticMember = members.byInstanceId(instanceId);
         if (staticMember != null && !staticMember.id.equals(memberId)) {
             return Errors.FENCED_INSTANCE_ID;
@@ -80,7 +82,8 @@ public final class ClassicProtocolMembers {
     /// Whether all current members support one of the protocols, as a classic group requires.
     public boolean supportsProtocols(Collection<String> protocols) {
         return protocols.stream()
-                .anyMatch(name -> members.all().stream().allMatch(member -> member.supportsProtocol(name)));
+                .anyMatch(name ->
+                        members.all().stream().allMatch(member -> member.supportsProtocol(name)));
     }
 
     /// Returns the session timeout and protocols from the member's JoinGroup request.

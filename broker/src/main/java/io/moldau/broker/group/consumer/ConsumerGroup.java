@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 /// A consumer group (KIP-848). Members send heartbeats and receive their assignments in the
 /// responses.
 ///
-/// A change of members, subscriptions or topics increments the group epoch, and a new [TargetAssignment] is
-/// computed. Each member reconciles independently through its heartbeats: it revokes the partitions
-/// that it loses, acknowledges that, and receives its new partitions once their previous owners
-/// have revoked them. There is no group-wide synchronization barrier.
+/// A change of members, subscriptions or topics increments the group epoch, and a new
+/// [TargetAssignment] is computed. Each member reconciles independently through its heartbeats: it
+/// revokes the partitions that it loses, acknowledges that, and receives its new partitions once
+/// their previous owners have revoked them. There is no group-wide synchronization barrier.
 ///
 /// This is a pure state machine that takes a heartbeat and the time and returns the response. The
 /// caller obtains the changes from [#beginSave(int)], and must hold the response until
@@ -116,7 +116,8 @@ public final class ConsumerGroup {
         settings = current;
         try {
             return switch (heartbeat.memberEpoch()) {
-                case ConsumerHeartbeat.LEAVING, ConsumerHeartbeat.LEAVING_TEMPORARILY -> onLeave(heartbeat, topics, nowMs);
+                case ConsumerHeartbeat.LEAVING, ConsumerHeartbeat.LEAVING_TEMPORARILY ->
+                        onLeave(heartbeat, topics, nowMs);
                 case ConsumerHeartbeat.JOINING -> onJoin(heartbeat, resolved, topics, nowMs);
                 default -> onRegularHeartbeat(heartbeat, resolved, topics, nowMs);
             };
@@ -144,7 +145,10 @@ public final class ConsumerGroup {
     }
 
     private ConsumerHeartbeatResult onJoin(
-            ConsumerHeartbeat heartbeat, @Nullable ResolvedRegex resolved, TopicsSnapshot topics, long nowMs) {
+            ConsumerHeartbeat heartbeat,
+            @Nullable ResolvedRegex resolved,
+            TopicsSnapshot topics,
+            long nowMs) {
         var rejection = validateAssignorAndRegex(heartbeat);
         if (rejection.isPresent()) {
             return rejection.get();
@@ -155,7 +159,8 @@ public final class ConsumerGroup {
             if (members.size() >= settings.maxSize()) {
                 return ConsumerHeartbeatResult.rejected(
                         Errors.GROUP_MAX_SIZE_REACHED,
-                        "The group has reached its maximum size of %s members.".formatted(members.size()));
+                        "The group has reached its maximum size of %s members."
+                                .formatted(members.size()));
             }
             refreshTopics(topics);
             if (members.size() == 0) {
@@ -171,7 +176,9 @@ public final class ConsumerGroup {
         if (!member.id.equals(heartbeat.memberId())) {
             // The classic protocol has no temporary leave, so a static member is replaced without
             // one if either member uses that protocol.
-            if (!member.hasLeftTemporarily() && !member.isClassic() && heartbeat.classic().isEmpty()) {
+            if (!member.hasLeftTemporarily()
+                    && !member.isClassic()
+                    && heartbeat.classic().isEmpty()) {
                 return ConsumerHeartbeatResult.rejected(
                         Errors.UNRELEASED_INSTANCE_ID,
                         "The static member %s is in use by %s."
@@ -193,27 +200,38 @@ public final class ConsumerGroup {
     }
 
     private ConsumerHeartbeatResult onRegularHeartbeat(
-            ConsumerHeartbeat heartbeat, @Nullable ResolvedRegex resolved, TopicsSnapshot topics, long nowMs) {
+            ConsumerHeartbeat heartbeat,
+            @Nullable ResolvedRegex resolved,
+            TopicsSnapshot topics,
+            long nowMs) {
         var error = members.validateMember(heartbeat.memberId(), heartbeat.instanceId());
         if (error != Errors.NONE) {
-            return ConsumerHeartbeatResult.rejected(error, "The member is not in the group and must rejoin.");
+            return ConsumerHeartbeatResult.rejected(
+                    error, "The member is not in the group and must rejoin.");
         }
         var member = members.get(heartbeat.memberId());
         if (member.isClassic()) {
-            return ConsumerHeartbeatResult.rejected(Errors.UNKNOWN_MEMBER_ID, "The member joined with the classic protocol and must rejoin with the consumer protocol.");
+            return ConsumerHeartbeatResult.rejected(
+                    Errors.UNKNOWN_MEMBER_ID,
+                    "The member joined with the classic protocol and must rejoin with the consumer"
+                            + " protocol.");
         }
         // The previous epoch is accepted because the member may have missed the last response.
-        if (heartbeat.memberEpoch() != member.epoch && heartbeat.memberEpoch() != member.previousEpoch) {
+        if (heartbeat.memberEpoch() != member.epoch
+                && heartbeat.memberEpoch() != member.previousEpoch) {
             return ConsumerHeartbeatResult.rejected(
                     Errors.FENCED_MEMBER_EPOCH,
                     "The member epoch is %s, but the request has epoch %s; the member must rejoin."
                             .formatted(member.epoch, heartbeat.memberEpoch()));
         }
-        return validateAssignorAndRegex(heartbeat).orElseGet(() -> updateAndReconcile(member, heartbeat, resolved, topics, nowMs));
+        return validateAssignorAndRegex(heartbeat)
+                .orElseGet(() -> updateAndReconcile(member, heartbeat, resolved, topics, nowMs));
     }
 
-    private Optional<ConsumerHeartbeatResult> validateAssignorAndRegex(ConsumerHeartbeat heartbeat) {
-        if (heartbeat.assignor().isPresent() && !settings.assignors().contains(heartbeat.assignor().get())) {
+    private Optional<ConsumerHeartbeatResult> validateAssignorAndRegex(
+            ConsumerHeartbeat heartbeat) {
+        if (heartbeat.assignor().isPresent()
+                && !settings.assignors().contains(heartbeat.assignor().get())) {
             return Optional.of(
                     ConsumerHeartbeatResult.rejected(
                             Errors.UNSUPPORTED_ASSIGNOR,
@@ -230,7 +248,9 @@ public final class ConsumerGroup {
                     ConsumerHeartbeatResult.rejected(
                             Errors.INVALID_REGULAR_EXPRESSION,
                             "The regular expression '%s' is not valid RE2 syntax: %s."
-                                    .formatted(heartbeat.topicRegex().get(), invalid.getDescription())));
+                                    .formatted(
+                                            heartbeat.topicRegex().get(),
+                                            invalid.getDescription())));
         }
     }
 
@@ -250,10 +270,12 @@ public final class ConsumerGroup {
                             || !assignorBefore.equals(member.assignor);
             bumpGroupEpoch(
                     isRequested
-                            ? member.rebalanceReason(Kind.SUBSCRIPTION, "changed its subscription or assignor")
+                            ? member.rebalanceReason(
+                                    Kind.SUBSCRIPTION, "changed its subscription or assignor")
                             : RebalanceReason.of(
                                     Kind.TOPICS,
-                                    "a regular expression resolves to different topics after a change of topics or ACLs"));
+                                    "a regular expression resolves to different topics after a"
+                                            + " change of topics or ACLs"));
         }
         return reconcile(member, heartbeat, nowMs);
     }
@@ -270,7 +292,8 @@ public final class ConsumerGroup {
         boolean mayChangeAssignor =
                 heartbeat.classic().isPresent()
                         ? member.assignor.isPresent()
-                        : heartbeat.assignor().isPresent() && !heartbeat.assignor().equals(member.assignor);
+                        : heartbeat.assignor().isPresent()
+                                && !heartbeat.assignor().equals(member.assignor);
         var assignorBefore = mayChangeAssignor ? assignorName() : null;
         if (member.update(heartbeat)) {
             members.markChanged(member);
@@ -283,13 +306,15 @@ public final class ConsumerGroup {
                 || (mayChangeAssignor && !assignorName().equals(assignorBefore));
     }
 
-    private ConsumerHeartbeatResult reconcile(ConsumerMember member, ConsumerHeartbeat heartbeat, long nowMs) {
+    private ConsumerHeartbeatResult reconcile(
+            ConsumerMember member, ConsumerHeartbeat heartbeat, long nowMs) {
         boolean isBehind = heartbeat.memberEpoch() != member.epoch || member.needsFullAssignment;
         member.needsFullAssignment = false;
         timeouts.renewSession(member, settings, nowMs);
         assign(nowMs);
         int acknowledgedEpoch = member.isClassic() ? member.epoch : heartbeat.memberEpoch();
-        boolean isAssignmentChanged = reconciler.reconcile(member, heartbeat.owned(), acknowledgedEpoch, nowMs);
+        boolean isAssignmentChanged =
+                reconciler.reconcile(member, heartbeat.owned(), acknowledgedEpoch, nowMs);
         if (member.isClassic()) {
             timeouts.startRebalanceTimeout(member, nowMs); // Runs until it sends SyncGroup.
         }
@@ -312,16 +337,20 @@ public final class ConsumerGroup {
         }
         var assignor = Assignors.get(assignorName());
         target.assign(assignor, settings.assignmentIntervalMs(), nowMs)
-                .ifPresent(movedPartitions -> pendingReasons.completeRebalance(nowMs, target.epoch(), members.size(), movedPartitions));
+                .ifPresent(movedPartitions ->
+                        pendingReasons.completeRebalance(
+                                nowMs, target.epoch(), members.size(), movedPartitions));
     }
 
-    private ConsumerHeartbeatResult onLeave(ConsumerHeartbeat leave, TopicsSnapshot topics, long nowMs) {
+    private ConsumerHeartbeatResult onLeave(
+            ConsumerHeartbeat leave, TopicsSnapshot topics, long nowMs) {
         var error = members.validateMember(leave.memberId(), leave.instanceId());
         if (error != Errors.NONE) {
             return ConsumerHeartbeatResult.rejected(error, "The member is not in the group.");
         }
         var member = members.get(leave.memberId());
-        if (leave.memberEpoch() == ConsumerHeartbeat.LEAVING_TEMPORARILY && member.instanceId.isPresent()) {
+        if (leave.memberEpoch() == ConsumerHeartbeat.LEAVING_TEMPORARILY
+                && member.instanceId.isPresent()) {
             // The member keeps its partitions until its session times out.
             member.epoch = ConsumerHeartbeat.LEAVING_TEMPORARILY;
             member.previousEpoch = 0;
@@ -365,7 +394,8 @@ public final class ConsumerGroup {
         return member.sessionDeadlineMs <= nowMs
                 ? member.rebalanceReason(
                         Kind.SILENT,
-                        "timed out: no heartbeat for %s ms".formatted(member.sessionTimeoutMs(settings)))
+                        "timed out: no heartbeat for %s ms"
+                                .formatted(member.sessionTimeoutMs(settings)))
                 : member.rebalanceReason(
                         Kind.STOPPED_POLLING,
                         "did not acknowledge an assignment change within %s ms"
@@ -378,7 +408,10 @@ public final class ConsumerGroup {
     ///
     /// @return [Errors#REBALANCE_IN_PROGRESS] if the member must rejoin
     public Errors classicHeartbeat(
-            ClassicMemberIdentity identity, TopicsSnapshot topics, ConsumerGroupSettings current, long nowMs) {
+            ClassicMemberIdentity identity,
+            TopicsSnapshot topics,
+            ConsumerGroupSettings current,
+            long nowMs) {
         settings = current;
         var error = classicMembers.validate(identity);
         if (error != Errors.NONE) {
@@ -471,8 +504,8 @@ public final class ConsumerGroup {
         return members.mayBeginSave();
     }
 
-    /// Returns the changes since the last save. No other save may begin until [#onSaveCompleted(boolean)]
-    /// is called.
+    /// Returns the changes since the last save. No other save may begin until
+    /// [#onSaveCompleted(boolean)] is called.
     public ChangeConsumerGroup beginSave(int coordinatorEpoch) {
         var ids = members.beginSave();
         return new ChangeConsumerGroup(
@@ -489,7 +522,7 @@ public final class ConsumerGroup {
     }
 
     /// @param saved false if the save was rejected or its outcome is unknown; its changes are then
-    ///     included in the next save
+    ///   included in the next save
     public void onSaveCompleted(boolean saved) {
         members.onSaveCompleted(saved);
     }

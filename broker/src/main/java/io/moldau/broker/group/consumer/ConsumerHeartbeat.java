@@ -8,7 +8,8 @@ import java.util.Set;
 
 /// A ConsumerGroupHeartbeat request. An absent field is unchanged since the member last sent it.
 ///
-/// @param memberEpoch the last epoch that the member received, or [#JOINING], [#LEAVING] or [#LEAVING_TEMPORARILY]
+/// @param memberEpoch the last epoch that the member received, or [#JOINING], [#LEAVING] or
+///   [#LEAVING_TEMPORARILY]
 /// @param rebalanceTimeoutMs the maximum time to revoke partitions, or -1 if unchanged
 /// @param owned the partitions that the member owns, including those that it is revoking
 /// @param classic present if the heartbeat represents a JoinGroup request of the classic protocol

@@ -144,7 +144,10 @@ final class ConsumerMember {
     ///
     /// @return whether any field changed
     boolean update(ConsumerHeartbeat heartbeat) {
-        var newClassic = heartbeat.memberEpoch() == ConsumerHeartbeat.JOINING ? heartbeat.classic() : classic;
+        var newClassic =
+                heartbeat.memberEpoch() == ConsumerHeartbeat.JOINING
+                        ? heartbeat.classic()
+                        : classic;
         boolean isChanged =
                 changesSubscriptionOrAssignor(heartbeat)
                         || !newClassic.equals(classic)
@@ -158,7 +161,9 @@ final class ConsumerMember {
         assignor = isClassic() ? Optional.empty() : heartbeat.assignor().or(() -> assignor);
         rackId = heartbeat.rackId().or(() -> rackId);
         rebalanceTimeoutMs =
-                heartbeat.rebalanceTimeoutMs() >= 0 ? heartbeat.rebalanceTimeoutMs() : rebalanceTimeoutMs;
+                heartbeat.rebalanceTimeoutMs() >= 0
+                        ? heartbeat.rebalanceTimeoutMs()
+                        : rebalanceTimeoutMs;
         clientId = heartbeat.clientId();
         clientHost = heartbeat.clientHost();
         return isChanged;

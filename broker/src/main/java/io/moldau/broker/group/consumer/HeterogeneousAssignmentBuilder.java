@@ -19,7 +19,8 @@ import org.apache.kafka.common.Uuid;
 /// remains.
 final class HeterogeneousAssignmentBuilder {
     private static final Comparator<MemberAssignment> BY_SIZE =
-            Comparator.comparingInt(MemberAssignment::size).thenComparing(assignment -> assignment.memberId);
+            Comparator.comparingInt(MemberAssignment::size)
+                    .thenComparing(assignment -> assignment.memberId);
 
     private final Map<Uuid, Integer> partitionCounts;
     private final Map<String, MemberAssignment> assignments = new LinkedHashMap<>();
@@ -54,16 +55,20 @@ final class HeterogeneousAssignmentBuilder {
         }
     }
 
-    HeterogeneousAssignmentBuilder(List<Subscriber> subscribers, Map<Uuid, Integer> partitionCounts) {
+    HeterogeneousAssignmentBuilder(
+            List<Subscriber> subscribers, Map<Uuid, Integer> partitionCounts) {
         this.partitionCounts = partitionCounts;
         for (var member : subscribers) {
             var assignment = new MemberAssignment(member.memberId());
             assignments.put(member.memberId(), assignment);
             member.topics()
                     .forEach(topic ->
-                            subscribersByTopic.computeIfAbsent(topic, _ -> new ArrayList<>()).add(assignment));
+                            subscribersByTopic
+                                    .computeIfAbsent(topic, _ -> new ArrayList<>())
+                                    .add(assignment));
             member.currentTarget().stream()
-                    .filter(partition -> isAssignable(partition, member) && assignedPartitions.add(partition))
+                    .filter(partition ->
+                            isAssignable(partition, member) && assignedPartitions.add(partition))
                     .forEach(assignment::add);
         }
     }
@@ -122,7 +127,9 @@ final class HeterogeneousAssignmentBuilder {
                 return moved;
             }
             var partition =
-                    mostLoaded.get().of(topic).stream().max(UniformAssignor.PARTITION_ORDER).orElseThrow();
+                    mostLoaded.get().of(topic).stream()
+                            .max(UniformAssignor.PARTITION_ORDER)
+                            .orElseThrow();
             mostLoaded.get().remove(partition);
             leastLoaded.add(partition);
             moved = true;

@@ -9,7 +9,8 @@ import java.util.Set;
 /// @param regex an RE2 expression that must match the whole topic name
 /// @param regexTopics the topics that `regex` resolves to for this member; not saved
 record MemberSubscription(Set<String> topics, Optional<String> regex, Set<String> regexTopics) {
-    static final MemberSubscription NONE = new MemberSubscription(Set.of(), Optional.empty(), Set.of());
+    static final MemberSubscription NONE =
+            new MemberSubscription(Set.of(), Optional.empty(), Set.of());
 
     MemberSubscription withRegexTopics(Set<String> resolved) {
         return new MemberSubscription(topics, regex, resolved);

@@ -28,7 +28,8 @@ final class PendingRebalanceReasons {
     /// no synchronization barrier.
     void completeRebalance(long nowMs, int epoch, int memberCount, MovedPartitions moved) {
         events.add(
-                new RebalanceEvent(nowMs, epoch, memberCount, 0, moved, List.copyOf(reasons), omittedReasons));
+                new RebalanceEvent(
+                        nowMs, epoch, memberCount, 0, moved, List.copyOf(reasons), omittedReasons));
         reasons.clear();
         omittedReasons = 0;
     }

@@ -9,7 +9,8 @@ import java.util.function.Function;
 ///
 /// @param memberRacks the racks by member id; members without a rack are absent
 /// @param partitionRacks returns the racks that have a replica of a partition
-record RackTopology(Map<String, String> memberRacks, Function<PartitionId, Set<String>> partitionRacks) {
+record RackTopology(
+        Map<String, String> memberRacks, Function<PartitionId, Set<String>> partitionRacks) {
     /// If no member has a rack, all members and partitions are treated as being in this one.
     private static final String NO_RACK = "";
 

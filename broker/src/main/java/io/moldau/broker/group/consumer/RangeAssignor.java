@@ -31,7 +31,8 @@ final class RangeAssignor implements Assignor {
             for (var partition : member.currentTarget()) {
                 int index = partition.partition();
                 firstPartitions.merge(member.memberId(), index, Math::min);
-                ownersByTopic.computeIfAbsent(partition.topicId(), _ -> new TreeMap<>())
+                ownersByTopic
+                        .computeIfAbsent(partition.topicId(), _ -> new TreeMap<>())
                         .put(index, member.memberId());
             }
         }
@@ -44,7 +45,8 @@ final class RangeAssignor implements Assignor {
                 .forEach((topic, memberIds) -> {
                     var currentOwners = ownersByTopic.getOrDefault(topic, new TreeMap<>()).values();
                     int count = partitionCounts.get(topic);
-                    assignRanges(topic, count, ranked(memberIds, currentOwners, count), assignments);
+                    assignRanges(
+                            topic, count, ranked(memberIds, currentOwners, count), assignments);
                 });
         return assignments;
     }
@@ -71,7 +73,8 @@ final class RangeAssignor implements Assignor {
 
     /// Selects at most one member per partition. Members that already have partitions of the topic
     /// come first, in partition order.
-    private static List<String> ranked(Set<String> memberIds, Iterable<String> currentOwners, int count) {
+    private static List<String> ranked(
+            Set<String> memberIds, Iterable<String> currentOwners, int count) {
         var ranked = new LinkedHashSet<String>();
         for (var memberId : currentOwners) {
             if (memberIds.contains(memberId)) {
@@ -88,7 +91,10 @@ final class RangeAssignor implements Assignor {
     }
 
     private static void assignRanges(
-            Uuid topic, int count, List<String> memberIds, Map<String, Set<PartitionId>> assignments) {
+            Uuid topic,
+            int count,
+            List<String> memberIds,
+            Map<String, Set<PartitionId>> assignments) {
         if (count == 0) {
             return;
         }

@@ -32,7 +32,9 @@ final class RoundRobinDistributor {
     void addMember(String memberId, Set<PartitionId> assignment, int quota) {
         if (assignment.size() < quota) {
             var recipient = new Recipient(racks.of(memberId), assignment, quota);
-            recipientsByRack.computeIfAbsent(recipient.rack(), _ -> new ArrayDeque<>()).add(recipient);
+            recipientsByRack
+                    .computeIfAbsent(recipient.rack(), _ -> new ArrayDeque<>())
+                    .add(recipient);
             capacityByRack.merge(recipient.rack(), quota - assignment.size(), Integer::sum);
         }
     }
@@ -45,11 +47,14 @@ final class RoundRobinDistributor {
                     racks.of(partition).stream()
                             .filter(capacityByRack::containsKey)
                             .max(
-                                    Comparator.comparingInt((String replicaRack) -> capacityByRack.get(replicaRack))
+                                    Comparator.comparingInt((String replicaRack) ->
+                                                    capacityByRack.get(replicaRack))
                                             .thenComparing(Comparator.naturalOrder()));
-            rack.ifPresentOrElse(replicaRack -> assign(partition, replicaRack), () -> remaining.add(partition));
+            rack.ifPresentOrElse(
+                    replicaRack -> assign(partition, replicaRack), () -> remaining.add(partition));
         }
-        var racksWithCapacity = new ArrayDeque<>(capacityByRack.keySet().stream().sorted().toList());
+        var racksWithCapacity =
+                new ArrayDeque<>(capacityByRack.keySet().stream().sorted().toList());
         for (var partition : remaining) {
             var rack = racksWithCapacity.remove();
             assign(partition, rack);
@@ -66,6 +71,7 @@ final class RoundRobinDistributor {
         if (recipient.assignment().size() < recipient.quota()) {
             inRack.add(recipient);
         }
-        capacityByRack.merge(rack, -1, (capacity, delta) -> capacity + delta == 0 ? null : capacity + delta);
+        capacityByRack.merge(
+                rack, -1, (capacity, delta) -> capacity + delta == 0 ? null : capacity + delta);
     }
 }

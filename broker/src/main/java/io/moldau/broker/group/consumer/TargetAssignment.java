@@ -22,7 +22,8 @@ final class TargetAssignment {
     private static final long NEVER_ASSIGNED = Long.MIN_VALUE / 2;
 
     private final ConsumerMembers members;
-    private final Map<MemberSubscription, Map<Uuid, Integer>> partitionCountsBySubscription = new HashMap<>();
+    private final Map<MemberSubscription, Map<Uuid, Integer>> partitionCountsBySubscription =
+            new HashMap<>();
     private Map<String, Set<PartitionId>> assignments = new HashMap<>();
     private @Nullable TopicsSnapshot topics;
     private @Nullable Set<String> subscribedTopics;
@@ -124,11 +125,16 @@ final class TargetAssignment {
                     : Optional.of(
                             RebalanceReason.of(
                                     Kind.COORDINATOR,
-                                    "the coordinator changed while partitions were being reassigned"));
+                                    "the coordinator changed while partitions were being"
+                                            + " reassigned"));
         }
         return before.equals(partitionCounts())
                 ? Optional.empty()
-                : Optional.of(RebalanceReason.of(Kind.TOPICS, "subscribed topics were created or deleted, or partitions were added"));
+                : Optional.of(
+                        RebalanceReason.of(
+                                Kind.TOPICS,
+                                "subscribed topics were created or deleted, or partitions were"
+                                        + " added"));
     }
 
     /// Whether the restored assignment is a valid target: every member has reached the group epoch,
@@ -156,7 +162,9 @@ final class TargetAssignment {
 
     private Map<Uuid, Integer> partitionCountsOf(ConsumerMember member) {
         var snapshot = topics;
-        return snapshot == null ? Map.of() : partitionCountsBySubscription.computeIfAbsent(member.subscription, snapshot::of);
+        return snapshot == null
+                ? Map.of()
+                : partitionCountsBySubscription.computeIfAbsent(member.subscription, snapshot::of);
     }
 
     private Map<Uuid, Integer> partitionCounts() {
@@ -193,7 +201,9 @@ final class TargetAssignment {
         var before = assignments;
         var subscribers =
                 members.all().stream()
-                        .map(member -> new Subscriber(member.id, partitionCountsOf(member).keySet(), of(member)))
+                        .map(member ->
+                                new Subscriber(
+                                        member.id, partitionCountsOf(member).keySet(), of(member)))
                         .toList();
         assignments = new HashMap<>(assignor.assign(subscribers, partitionCounts(), racks()));
         epoch = groupEpoch;
@@ -204,7 +214,8 @@ final class TargetAssignment {
     private RackTopology racks() {
         var memberRacks = new HashMap<String, String>();
         members.all()
-                .forEach(member -> member.rackId.ifPresent(rack -> memberRacks.put(member.id, rack)));
+                .forEach(member ->
+                        member.rackId.ifPresent(rack -> memberRacks.put(member.id, rack)));
         var snapshot = topics;
         return memberRacks.isEmpty() || snapshot == null
                 ? RackTopology.NONE

@@ -83,7 +83,10 @@ final class UniformAssignor implements Assignor {
         for (var member : subscribers) {
             var assignment = assignments.get(member.memberId());
             if (assignment.size() <= minQuota) {
-                distributor.addMember(member.memberId(), assignment, remainingExtra > 0 ? minQuota + 1 : minQuota);
+                distributor.addMember(
+                        member.memberId(),
+                        assignment,
+                        remainingExtra > 0 ? minQuota + 1 : minQuota);
                 remainingExtra--;
             }
         }

@@ -12,6 +12,7 @@ public record MovedPartitions(int count, List<String> names) {
     public static final MovedPartitions NONE = new MovedPartitions(0, List.of());
 
     public static MovedPartitions of(Collection<String> partitions) {
-        return new MovedPartitions(partitions.size(), partitions.stream().sorted().limit(NAMES_MAX).toList());
+        return new MovedPartitions(
+                partitions.size(), partitions.stream().sorted().limit(NAMES_MAX).toList());
     }
 }

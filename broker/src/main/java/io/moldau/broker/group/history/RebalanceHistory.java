@@ -48,7 +48,8 @@ public final class RebalanceHistory {
         }
         var reasons = new ArrayList<RebalanceReason>();
         for (var reported : event.reasons()) {
-            var reason = reported.kind() == Kind.JOINED ? classify(reported, unmatchedLeaves) : reported;
+            var reason =
+                    reported.kind() == Kind.JOINED ? classify(reported, unmatchedLeaves) : reported;
             reasons.add(reason);
             trackLeaves(unmatchedLeaves, reason);
         }
@@ -66,9 +67,12 @@ public final class RebalanceHistory {
     private static void trackLeaves(List<RebalanceReason> unmatchedLeaves, RebalanceReason reason) {
         switch (reason.kind()) {
             case LEFT -> unmatchedLeaves.add(reason);
-            case RESTARTED -> removeFirstMatch(unmatchedLeaves, leave -> leave.clientId().equals(reason.clientId()));
+            case RESTARTED ->
+                    removeFirstMatch(
+                            unmatchedLeaves, leave -> leave.clientId().equals(reason.clientId()));
             case STOPPED_POLLING ->
-                    removeFirstMatch(unmatchedLeaves, leave -> leave.memberId().equals(reason.memberId()));
+                    removeFirstMatch(
+                            unmatchedLeaves, leave -> leave.memberId().equals(reason.memberId()));
             case JOINED, CAME_BACK, SILENT, SUBSCRIPTION, TOPICS, COORDINATOR, PROTOCOL -> {}
             case CALLED_BACK, OTHER -> {}
         }
@@ -77,19 +81,24 @@ public final class RebalanceHistory {
     /// With the consumer protocol a process keeps its member id for its lifetime. A member that
     /// leaves and rejoins with the same id has probably exceeded `max.poll.interval.ms`, which the
     /// protocol does not report in any other way.
-    private static RebalanceReason classify(RebalanceReason joined, List<RebalanceReason> unmatchedLeaves) {
-        if (unmatchedLeaves.stream().anyMatch(leave -> leave.memberId().equals(joined.memberId()))) {
+    private static RebalanceReason classify(
+            RebalanceReason joined, List<RebalanceReason> unmatchedLeaves) {
+        if (unmatchedLeaves.stream()
+                .anyMatch(leave -> leave.memberId().equals(joined.memberId()))) {
             return joined.reclassified(
                     Kind.STOPPED_POLLING,
                     " again after leaving: it had stopped polling or had unsubscribed");
         }
-        return unmatchedLeaves.stream().anyMatch(leave -> leave.clientId().equals(joined.clientId()))
+        return unmatchedLeaves.stream()
+                        .anyMatch(leave -> leave.clientId().equals(joined.clientId()))
                 ? joined.reclassified(
-                        Kind.RESTARTED, " after a member with the same client id left: probably a restart")
+                        Kind.RESTARTED,
+                        " after a member with the same client id left: probably a restart")
                 : joined;
     }
 
-    private static void removeFirstMatch(List<RebalanceReason> unmatchedLeaves, Predicate<RebalanceReason> matches) {
+    private static void removeFirstMatch(
+            List<RebalanceReason> unmatchedLeaves, Predicate<RebalanceReason> matches) {
         unmatchedLeaves.stream().filter(matches).findFirst().ifPresent(unmatchedLeaves::remove);
     }
 }

@@ -13,12 +13,16 @@ public record RebalanceReason(Kind kind, String memberId, String clientId, Strin
         JOINED(""),
         CAME_BACK(""),
         RESTARTED(
-                "Set a unique group.instance.id for each consumer, so that a consumer that restarts within its session timeout keeps its partitions."),
+                "Set a unique group.instance.id for each consumer, so that a consumer that restarts"
+                        + " within its session timeout keeps its partitions."),
         LEFT(""),
         STOPPED_POLLING(
-                "Processing the records took longer than max.poll.interval.ms: reduce max.poll.records or increase max.poll.interval.ms."),
+                "Processing the records took longer than max.poll.interval.ms: reduce"
+                        + " max.poll.records or increase max.poll.interval.ms."),
         SILENT(
-                "The consumer's process, host or network failed. The time to detect this is session.timeout.ms, or the group's consumer.session.timeout.ms with the consumer protocol."),
+                "The consumer's process, host or network failed. The time to detect this is"
+                        + " session.timeout.ms, or the group's consumer.session.timeout.ms with the"
+                        + " consumer protocol."),
         SUBSCRIPTION(""),
         TOPICS(""),
         COORDINATOR(""),

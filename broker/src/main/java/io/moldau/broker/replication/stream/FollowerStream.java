@@ -49,7 +49,8 @@ final class FollowerStream implements StreamObserver<FollowerFrame> {
     private volatile Hello hello;
     private volatile @Nullable Status errorStatus;
 
-    FollowerStream(ReplicationSender replicationSender, ServerCallStreamObserver<RecordsFrame> call) {
+    FollowerStream(
+            ReplicationSender replicationSender, ServerCallStreamObserver<RecordsFrame> call) {
         this.replicationSender = replicationSender;
         this.call = call;
         call.setOnReadyThreshold(READY_BYTES);
@@ -105,7 +106,8 @@ final class FollowerStream implements StreamObserver<FollowerFrame> {
             fail("the first frame must identify the follower");
             return;
         }
-        frame.getDoubtsList().forEach(this::onInvalidRecordsReport); // Before the handles are closed.
+        frame.getDoubtsList()
+                .forEach(this::onInvalidRecordsReport); // Before the handles are closed.
         frame.getClosedList().forEach(this::close);
         frame.getOpensList().forEach(this::open);
         acknowledge(frame.getAcksList());
@@ -132,7 +134,9 @@ final class FollowerStream implements StreamObserver<FollowerFrame> {
         }
         var shard = partition.shard();
         var sender = senders.computeIfAbsent(shard, key -> new ShardSender(key, this));
-        var cursor = new FollowerCursor(this, sender, partition, open.getHandle(), replicationSender.nextSession());
+        var cursor =
+                new FollowerCursor(
+                        this, sender, partition, open.getHandle(), replicationSender.nextSession());
         cursors.put(open.getHandle(), cursor);
         shard.offer(() -> {
             // Once the follower has a newer stream, a late request on this one must not replace its

@@ -142,7 +142,8 @@ final class LeaderLink {
         for (var partition : partitions) {
             byShard.computeIfAbsent(partition.shard(), _ -> new ArrayList<>()).add(partition);
         }
-        byShard.forEach((shard, shardPartitions) -> shard.offer(() -> shardPartitions.forEach(action)));
+        byShard.forEach(
+                (shard, shardPartitions) -> shard.offer(() -> shardPartitions.forEach(action)));
     }
 
     synchronized void close() {

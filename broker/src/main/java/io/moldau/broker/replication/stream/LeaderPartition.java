@@ -25,7 +25,7 @@ public interface LeaderPartition {
     void onDisconnected(FollowerCursor follower);
 
     /// Adds the follower's pending update and records to `frame`, and advances the cursor. If the
-    /// frame is too full for all records, the partition calls [FollowerCursor#scheduleSend()] again to send the
-    /// rest in a later frame.
+    /// frame is too full for all records, the partition calls [FollowerCursor#scheduleSend()] again
+    /// to send the rest in a later frame.
     void fill(FollowerCursor follower, FrameBuilder frame);
 }

@@ -28,9 +28,13 @@ public final class ReplicationReceiver implements AutoCloseable {
     private volatile boolean closed;
 
     /// @param nodeEpoch supplies this node's epoch, or -1 before it has registered; no stream is
-    ///     opened until then
+    ///   opened until then
     public ReplicationReceiver(
-            int nodeId, String clusterId, LongSupplier nodeEpoch, ChannelProvider channelProvider, Shards shards) {
+            int nodeId,
+            String clusterId,
+            LongSupplier nodeEpoch,
+            ChannelProvider channelProvider,
+            Shards shards) {
         this.nodeId = nodeId;
         this.clusterId = clusterId;
         this.nodeEpoch = nodeEpoch;

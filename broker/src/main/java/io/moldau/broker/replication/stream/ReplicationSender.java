@@ -30,7 +30,8 @@ public final class ReplicationSender implements AutoCloseable {
     private final AtomicLong sessions = new AtomicLong();
     private final Map<Integer, FollowerStream> streams = new ConcurrentHashMap<>();
 
-    public ReplicationSender(int nodeId, String clusterId, PartitionFinder partitions, int windowBytes) {
+    public ReplicationSender(
+            int nodeId, String clusterId, PartitionFinder partitions, int windowBytes) {
         this.nodeId = nodeId;
         this.clusterId = clusterId;
         this.partitions = partitions;
@@ -68,7 +69,8 @@ public final class ReplicationSender implements AutoCloseable {
         }
         return hello.getLeaderId() == nodeId
                 ? null
-                : "this is node %s, but the follower expected node %s".formatted(nodeId, hello.getLeaderId());
+                : "this is node %s, but the follower expected node %s"
+                        .formatted(nodeId, hello.getLeaderId());
     }
 
     /// Registers a stream and closes the follower's previous one. A node that reconnects has lost

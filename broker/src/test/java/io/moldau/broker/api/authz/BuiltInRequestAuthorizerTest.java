@@ -85,7 +85,8 @@ class BuiltInRequestAuthorizerTest {
         var authorizingHandler =
                 (RequestHandler<DeleteTopicsRequestData, DeleteTopicsResponseData>)
                         requestAuthorizer.wrap(List.of(handler)).getFirst();
-        return authorizingHandler.handle(
+        return authorizingHandler
+                .handle(
                         new TestConnection().context(ApiKeys.DELETE_TOPICS, 6),
                         new DeleteTopicsRequestData().setTopics(List.of(topics)))
                 .join();

@@ -72,7 +72,8 @@ class PrincipalSubclassTest {
                         .plus(acl("Group:a:b, c", AclPermissionType.DENY));
         var permissions =
                 new BuiltInPermissions(
-                        new BuiltInAuthorizer(() -> acls, _ -> false, false), new RecentDenials(Clock.system()));
+                        new BuiltInAuthorizer(() -> acls, _ -> false, false),
+                        new RecentDenials(Clock.system()));
 
         assertThat(
                         permissions.authorize(

@@ -132,7 +132,8 @@ final class ApiVersionsHandlerTest {
 
         // then
         assertThat(ranges(before)).isEqualTo("[18:0-5]");
-        assertThat(ranges(withTelemetry.handle(context, request()).join())).isEqualTo("[18:0-5, 71:0-0]");
+        assertThat(ranges(withTelemetry.handle(context, request()).join()))
+                .isEqualTo("[18:0-5, 71:0-0]");
     }
 
     @ParameterizedTest

@@ -174,7 +174,9 @@ class ClusterHandlersTest {
     private DescribeQuorumHandler quorumHandler(QuorumStatus.Replica voter) {
         var status = new QuorumStatus(1, 3, 42, List.of(voter), List.of());
         return new DescribeQuorumHandler(
-                fixture.metadata, () -> CompletableFuture.completedFuture(status), fixture.addresses);
+                fixture.metadata,
+                () -> CompletableFuture.completedFuture(status),
+                fixture.addresses);
     }
 
     private static DescribeQuorumRequestData quorumRequest(String topic, int partition) {
@@ -194,7 +196,8 @@ class ClusterHandlersTest {
     @Test
     void describesDirectoriesAtEveryVersion() {
         for (int version = 1; version <= 5; version++) {
-            var response = call(logDirs(), version, new DescribeLogDirsRequestData().setTopics(null));
+            var response =
+                    call(logDirs(), version, new DescribeLogDirsRequestData().setTopics(null));
             var directory = response.results().getFirst();
             assertThat(directory.logDir()).isEqualTo("/data");
             assertThat(directory.totalBytes()).isEqualTo(version >= 4 ? 1_000 : -1);
@@ -276,7 +279,8 @@ class ClusterHandlersTest {
         var request = new ElectLeadersRequestData().setTopicPartitions(null);
 
         // when
-        ElectLeadersResponseData response = call(new ElectLeadersHandler(fixture.metadata), 2, request);
+        ElectLeadersResponseData response =
+                call(new ElectLeadersHandler(fixture.metadata), 2, request);
 
         // then
         assertThat(error(response.errorCode())).isEqualTo(Errors.NONE);
@@ -309,7 +313,10 @@ class ClusterHandlersTest {
 
         // when
         var response =
-                call(new ElectLeadersHandler(fixture.metadata), 2, election("__consumer_offsets", 0));
+                call(
+                        new ElectLeadersHandler(fixture.metadata),
+                        2,
+                        election("__consumer_offsets", 0));
 
         // then
         assertThat(results(response)).containsExactly("0 PREFERRED_LEADER_NOT_AVAILABLE");
@@ -428,7 +435,8 @@ class ClusterHandlersTest {
 
     private static AlterPartitionReassignmentsRequestData reassignment(
             String topic, int partition, List<Integer> replicas) {
-        var reassignable = new ReassignablePartition().setPartitionIndex(partition).setReplicas(replicas);
+        var reassignable =
+                new ReassignablePartition().setPartitionIndex(partition).setReplicas(replicas);
         return new AlterPartitionReassignmentsRequestData()
                 .setTopics(
                         List.of(

@@ -27,7 +27,8 @@ class UpdateFeaturesHandlerTest {
     @Test
     void finalizesTheLatestLevelAtEveryVersion() {
         for (int version = 0; version <= 2; version++) {
-            var response = call(handler, version, update(MOLDAU_VERSION, ClusterImage.FEATURE_LEVEL));
+            var response =
+                    call(handler, version, update(MOLDAU_VERSION, ClusterImage.FEATURE_LEVEL));
             assertThat(error(response.errorCode())).isEqualTo(Errors.NONE);
         }
         assertThat(ClusterFeatures.of(fixture.image()).finalized())
@@ -89,6 +90,7 @@ class UpdateFeaturesHandlerTest {
     void rejectsAnUnknownFeature() {
         var response = call(handler, 2, update("teleport.version", 1));
 
-        assertThat(response.errorMessage()).isEqualTo("The feature teleport.version is not supported.");
+        assertThat(response.errorMessage())
+                .isEqualTo("The feature teleport.version is not supported.");
     }
 }

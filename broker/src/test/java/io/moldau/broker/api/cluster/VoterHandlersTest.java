@@ -36,7 +36,8 @@ class VoterHandlersTest {
 
         @Override
         public CompletableFuture<Result> addVoter(int nodeId, Optional<Uuid> directoryId) {
-            return recordCall("add %s %s".formatted(nodeId, directoryId.map(Uuid::toString).orElse("")));
+            return recordCall(
+                    "add %s %s".formatted(nodeId, directoryId.map(Uuid::toString).orElse("")));
         }
 
         @Override

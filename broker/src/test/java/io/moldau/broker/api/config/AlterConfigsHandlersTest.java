@@ -197,7 +197,9 @@ class AlterConfigsHandlersTest extends ConfigHandlersTestBase {
         assertThat(fixture.image().configs(NODE)).isEqualTo(Map.of(name, value));
         assertThat(described.value()).isNull();
         assertThat(described.isSensitive() && described.readOnly()).isTrue();
-        assertThat(described.synonyms()).singleElement().matches(synonym -> synonym.value() == null);
+        assertThat(described.synonyms())
+                .singleElement()
+                .matches(synonym -> synonym.value() == null);
         assertThat(error(appended.errorCode())).isEqualTo(Errors.INVALID_CONFIG);
     }
 
@@ -274,7 +276,8 @@ class AlterConfigsHandlersTest extends ConfigHandlersTestBase {
         assertThat(error(tooLong.errorCode())).isEqualTo(Errors.INVALID_CONFIG);
         assertThat(tooLong.errorMessage())
                 .isEqualTo(
-                        "consumer.heartbeat.interval.ms is more than group.consumer.max.heartbeat.interval.ms, which is 15000.");
+                        "consumer.heartbeat.interval.ms is more than"
+                                + " group.consumer.max.heartbeat.interval.ms, which is 15000.");
         assertThat(error(set(group, "consumer.heartbeat.interval.ms", "15000").errorCode()))
                 .isEqualTo(Errors.NONE);
     }
@@ -330,8 +333,7 @@ class AlterConfigsHandlersTest extends ConfigHandlersTestBase {
 
         // when
         var responses =
-                call(new IncrementalAlterConfigsHandler(configManager()), 0, request)
-                        .responses();
+                call(new IncrementalAlterConfigsHandler(configManager()), 0, request).responses();
 
         // then
         assertThat(responses)
@@ -398,7 +400,8 @@ class AlterConfigsHandlersTest extends ConfigHandlersTestBase {
                         .setResourceType(resource.type().id())
                         .setResourceName(resource.name());
         settings.forEach((name, value) ->
-                requested.configs()
+                requested
+                        .configs()
                         .add(
                                 new AlterConfigsRequestData.AlterableConfig()
                                         .setName(name)

@@ -51,6 +51,7 @@ class SuperUsersConfigEntryTest {
 
         assertThat(SuperUsersConfigEntry.withAdmins(entry("User:ops"), fixture.image()).value())
                 .contains("User:ops;User:root");
-        assertThat(SuperUsersConfigEntry.withAdmins(entry(""), fixture.image()).value()).contains("User:root");
+        assertThat(SuperUsersConfigEntry.withAdmins(entry(""), fixture.image()).value())
+                .contains("User:root");
     }
 }

@@ -130,8 +130,10 @@ class GroupHandlersTest {
         // given
         var fixture = new HandlerFixture();
         fixture.store.loseMajority();
-        var topics = CoordinatorTopic.ofGroups(fixture.metadata, fixture::config, AdminPolicies.NONE);
-        var handler = new FindCoordinatorHandler(fixture.metadata, topics, topics, fixture.addresses);
+        var topics =
+                CoordinatorTopic.ofGroups(fixture.metadata, fixture::config, AdminPolicies.NONE);
+        var handler =
+                new FindCoordinatorHandler(fixture.metadata, topics, topics, fixture.addresses);
 
         // when
         var found = call(handler, 3, new FindCoordinatorRequestData().setKey("orders"));
@@ -274,7 +276,8 @@ class GroupHandlersTest {
         var handler =
                 new FindCoordinatorHandler(
                         metadata(fresh),
-                        CoordinatorTopic.ofGroups(metadata(fresh), fixture::config, AdminPolicies.NONE),
+                        CoordinatorTopic.ofGroups(
+                                metadata(fresh), fixture::config, AdminPolicies.NONE),
                         CoordinatorTopic.ofTransactions(
                                 metadata(fresh), fixture::config, AdminPolicies.NONE),
                         NodeAddresses.advertised(1));
@@ -728,7 +731,8 @@ class GroupHandlersTest {
     private OffsetFetchRequestData newFetch(String group, Integer... partitions) {
         var topic = new OffsetFetchRequestTopics().setName("t").setTopicId(topicId);
         topic.setPartitionIndexes(List.of(partitions));
-        var requestGroup = new OffsetFetchRequestGroup().setGroupId(group).setTopics(List.of(topic));
+        var requestGroup =
+                new OffsetFetchRequestGroup().setGroupId(group).setTopics(List.of(topic));
         return new OffsetFetchRequestData().setGroups(List.of(requestGroup));
     }
 

@@ -132,7 +132,8 @@ class FetchHandlerTest {
         var fetched = only(fetch(request(0, "", 0)));
 
         // then
-        assertThat(Errors.forCode(fetched.errorCode())).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        assertThat(Errors.forCode(fetched.errorCode()))
+                .isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
     }
 
     /// Kafka 4.3.1 does this for Fetch only.
@@ -262,7 +263,8 @@ class FetchHandlerTest {
         // then
         assertThat(Errors.forCode(only(response).errorCode()))
                 .isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
-        assertThat(only(response).currentLeader().leaderId()).isEqualTo(ReplicaManagerFixture.OTHER_NODE);
+        assertThat(only(response).currentLeader().leaderId())
+                .isEqualTo(ReplicaManagerFixture.OTHER_NODE);
         assertThat(response.nodeEndpoints())
                 .singleElement()
                 .satisfies(node -> assertThat(node.port()).isEqualTo(9093));
@@ -322,7 +324,8 @@ class FetchHandlerTest {
         boolean doneImmediately = early.isDone();
 
         // when
-        fixture.register(ReplicaManagerFixture.NODE, 9092); // A new incarnation leads in a new epoch.
+        fixture.register(
+                ReplicaManagerFixture.NODE, 9092); // A new incarnation leads in a new epoch.
         var fetched = only(join(early));
 
         // then
@@ -402,7 +405,8 @@ class FetchHandlerTest {
             int waitMs, long offset, String topic, int... partitions) {
         var fetchTopic = new FetchTopic().setTopic(topic);
         for (int partition : partitions) {
-            fetchTopic.partitions()
+            fetchTopic
+                    .partitions()
                     .add(
                             new FetchPartition()
                                     .setPartition(partition)

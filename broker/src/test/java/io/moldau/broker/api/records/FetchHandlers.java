@@ -29,10 +29,12 @@ final class FetchHandlers {
     }
 
     /// @param barrier supplies the result of [MetadataAccess#barrier]
-    static FetchHandler over(ReplicaManagerFixture fixture, Supplier<CompletableFuture<?>> barrier) {
+    static FetchHandler over(
+            ReplicaManagerFixture fixture, Supplier<CompletableFuture<?>> barrier) {
         return new FetchHandler(
                 fixture.replicaManager(),
-                new MetadataAccess(new StubMetadataStore(fixture, barrier), MetadataPropagation.singleNode()),
+                new MetadataAccess(
+                        new StubMetadataStore(fixture, barrier), MetadataPropagation.singleNode()),
                 new FetchSessionCache(SESSIONS_MAX, Clock.system()),
                 NodeAddresses.advertised(ReplicaManagerFixture.NODE),
                 RESPONSE_BYTES_MAX,
@@ -40,7 +42,8 @@ final class FetchHandlers {
                 ReadableTopics.ALL);
     }
 
-    private record StubMetadataStore(ReplicaManagerFixture fixture, Supplier<CompletableFuture<?>> barrierSupplier)
+    private record StubMetadataStore(
+            ReplicaManagerFixture fixture, Supplier<CompletableFuture<?>> barrierSupplier)
             implements MetadataStore {
         @Override
         public CommittedOffsets offsets() {

@@ -96,12 +96,15 @@ class FetchLimitsPropertyTest {
         var topic = "t" + topics++;
         fixture.createTopic(topic, partitions);
         var cursors =
-                new ArrayList<>(IntStream.range(0, partitions).mapToObj(PartitionCursor::new).toList());
+                new ArrayList<>(
+                        IntStream.range(0, partitions).mapToObj(PartitionCursor::new).toList());
         cursors.forEach(cursor -> fill(topic, cursor, random));
 
         // when
         int sessionId = 0;
-        for (int epoch = 0; cursors.stream().anyMatch(candidate -> !candidate.remainingBatches().isEmpty()); epoch++) {
+        for (int epoch = 0;
+                cursors.stream().anyMatch(candidate -> !candidate.remainingBatches().isEmpty());
+                epoch++) {
             var request = request(topic, cursors, limits);
             request.setSessionId(sessionId).setSessionEpoch(inSession ? epoch : -1);
             var response = fetch(request);
@@ -110,13 +113,17 @@ class FetchLimitsPropertyTest {
             // then
             verifyAndConsume(response, cursors, limits);
         }
-        fetch(new FetchRequestData().setSessionId(sessionId).setSessionEpoch(-1)); // Closes the session.
+        fetch(
+                new FetchRequestData()
+                        .setSessionId(sessionId)
+                        .setSessionEpoch(-1)); // Closes the session.
     }
 
     /// Checks the response partition by partition, in request order, and advances the positions.
     /// Partitions that returned records move to the end of the order, as in clients and fetch
     /// sessions.
-    private static void verifyAndConsume(FetchResponseData response, List<PartitionCursor> cursors, Limits limits) {
+    private static void verifyAndConsume(
+            FetchResponseData response, List<PartitionCursor> cursors, Limits limits) {
         int bytesLeft = limits.responseBytes();
         boolean isFirst = true;
         for (var cursor : List.copyOf(cursors)) {
@@ -142,7 +149,9 @@ class FetchLimitsPropertyTest {
         for (var batch : records.batches()) {
             cursor.offset = batch.nextOffset();
         }
-        assertThat(cursor.offset).as("offset after at least one complete batch").isGreaterThan(before);
+        assertThat(cursor.offset)
+                .as("offset after at least one complete batch")
+                .isGreaterThan(before);
         cursor.emptyResponses = 0;
     }
 
@@ -184,10 +193,12 @@ class FetchLimitsPropertyTest {
         done.orTimeout(10, TimeUnit.SECONDS).join();
     }
 
-    private static FetchRequestData request(String topic, List<PartitionCursor> cursors, Limits limits) {
+    private static FetchRequestData request(
+            String topic, List<PartitionCursor> cursors, Limits limits) {
         var fetchTopic = new FetchTopic().setTopic(topic);
         for (var cursor : cursors) {
-            fetchTopic.partitions()
+            fetchTopic
+                    .partitions()
                     .add(
                             new FetchPartition()
                                     .setPartition(cursor.index)

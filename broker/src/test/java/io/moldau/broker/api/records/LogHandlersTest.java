@@ -140,7 +140,8 @@ class LogHandlersTest {
         var data =
                 new PartitionProduceData()
                         .setRecords(
-                                MemoryRecords.readableRecords(ReplicaManagerFixture.batch("a", "b")));
+                                MemoryRecords.readableRecords(
+                                        ReplicaManagerFixture.batch("a", "b")));
         var request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(1000);
         request.topicData()
                 .add(new TopicProduceData().setName(topic).setPartitionData(List.of(data)));
@@ -189,7 +190,8 @@ class LogHandlersTest {
     void anEarlierEpochWithoutRecordsEndsAtTheStartOfTheCurrentEpoch() {
         // given
         fixture.createTopic("t", 1);
-        fixture.register(ReplicaManagerFixture.NODE, 9092); // A new incarnation leads in a new epoch.
+        fixture.register(
+                ReplicaManagerFixture.NODE, 9092); // A new incarnation leads in a new epoch.
 
         // when
         var end = epochEndOf("t", 0);
@@ -205,7 +207,8 @@ class LogHandlersTest {
         // given
         fixture.createTopic("t", 1);
         append("t", ReplicaManagerFixture.batch("a", "b"));
-        fixture.register(ReplicaManagerFixture.NODE, 9092); // A new incarnation leads in a new epoch.
+        fixture.register(
+                ReplicaManagerFixture.NODE, 9092); // A new incarnation leads in a new epoch.
         append("t", ReplicaManagerFixture.batch("c", "d", "e"));
 
         // when
@@ -226,7 +229,8 @@ class LogHandlersTest {
     }
 
     private EpochEndOffset epochEndOf(String topic, int epoch) {
-        var requested = new OffsetForLeaderPartition().setCurrentLeaderEpoch(-1).setLeaderEpoch(epoch);
+        var requested =
+                new OffsetForLeaderPartition().setCurrentLeaderEpoch(-1).setLeaderEpoch(epoch);
         var request = new OffsetForLeaderEpochRequestData();
         request.topics()
                 .add(new OffsetForLeaderTopic().setTopic(topic).setPartitions(List.of(requested)));

@@ -45,7 +45,10 @@ class OffsetOutOfRangeVerifierTest {
                         Uuid.randomUuid(),
                         1,
                         (short) 2,
-                        List.of(List.of(ReplicaManagerFixture.NODE, ReplicaManagerFixture.OTHER_NODE)),
+                        List.of(
+                                List.of(
+                                        ReplicaManagerFixture.NODE,
+                                        ReplicaManagerFixture.OTHER_NODE)),
                         Map.of(),
                         7));
     }
@@ -73,7 +76,9 @@ class OffsetOutOfRangeVerifierTest {
     @Test
     void aLeaderThatCannotReachTheQuorumReturnsNotLeader() {
         var fetched =
-                fetch(() -> CompletableFuture.failedFuture(new IllegalStateException("quorum unreachable")));
+                fetch(() ->
+                        CompletableFuture.failedFuture(
+                                new IllegalStateException("quorum unreachable")));
 
         assertThat(Errors.forCode(fetched.errorCode())).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
     }

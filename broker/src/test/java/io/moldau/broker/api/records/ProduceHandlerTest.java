@@ -172,7 +172,11 @@ class ProduceHandlerTest {
         var response =
                 send(
                         BY_NAME,
-                        request("gone", Uuid.ZERO_UUID, (short) 0, ReplicaManagerFixture.batch("a")));
+                        request(
+                                "gone",
+                                Uuid.ZERO_UUID,
+                                (short) 0,
+                                ReplicaManagerFixture.batch("a")));
 
         // then
         assertThat(response).isNull();
@@ -202,7 +206,11 @@ class ProduceHandlerTest {
         var byId =
                 send(
                         BY_ID,
-                        request("", Uuid.randomUuid(), (short) -1, ReplicaManagerFixture.batch("a")));
+                        request(
+                                "",
+                                Uuid.randomUuid(),
+                                (short) -1,
+                                ReplicaManagerFixture.batch("a")));
         var byName =
                 send(
                         BY_NAME,
@@ -229,7 +237,8 @@ class ProduceHandlerTest {
         // then
         assertThat(Errors.forCode(only(response).errorCode()))
                 .isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
-        assertThat(only(response).currentLeader().leaderId()).isEqualTo(ReplicaManagerFixture.OTHER_NODE);
+        assertThat(only(response).currentLeader().leaderId())
+                .isEqualTo(ReplicaManagerFixture.OTHER_NODE);
         assertThat(response.nodeEndpoints())
                 .singleElement()
                 .satisfies(node ->

@@ -34,7 +34,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class AclHandlersTest {
     private final HandlerFixture fixture = new HandlerFixture();
-    private final MetadataAclStore aclStore = new MetadataAclStore(fixture.metadata, HandlerFixture.NODE, true);
+    private final MetadataAclStore aclStore =
+            new MetadataAclStore(fixture.metadata, HandlerFixture.NODE, true);
 
     private void enableSecurityFeatureLevel() {
         var _ =
@@ -49,11 +50,20 @@ class AclHandlersTest {
         var withoutAuthorizer = new MetadataAclStore(fixture.metadata, HandlerFixture.NODE, false);
         for (int version = 1; version <= 3; version++) {
             var described =
-                    call(new DescribeAclsHandler(withoutAuthorizer), version, new DescribeAclsRequestData());
+                    call(
+                            new DescribeAclsHandler(withoutAuthorizer),
+                            version,
+                            new DescribeAclsRequestData());
             var created =
-                    call(new CreateAclsHandler(withoutAuthorizer), version, creations(acl("a"), acl("b")));
+                    call(
+                            new CreateAclsHandler(withoutAuthorizer),
+                            version,
+                            creations(acl("a"), acl("b")));
             var deleted =
-                    call(new DeleteAclsHandler(withoutAuthorizer), version, filters(new DeleteAclsFilter()));
+                    call(
+                            new DeleteAclsHandler(withoutAuthorizer),
+                            version,
+                            filters(new DeleteAclsFilter()));
 
             assertThat(error(described.errorCode())).isEqualTo(Errors.SECURITY_DISABLED);
             assertThat(described.errorMessage()).startsWith("No Authorizer is configured");
@@ -108,8 +118,7 @@ class AclHandlersTest {
 
         var result =
                 create(
-                        acl("a")
-                                .setPrincipal(principal)
+                        acl("a").setPrincipal(principal)
                                 .setHost(host)
                                 .setResourcePatternType(type.code())
                                 .setResourceName(topic));

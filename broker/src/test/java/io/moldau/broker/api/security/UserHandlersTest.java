@@ -125,7 +125,8 @@ class UserHandlersTest {
 
     @Test
     void theStoredCredentialMatchesPbkdf2AndHasARandomSalt() {
-        var stored = SaltedPasswords.credential(ScramMechanism.SCRAM_SHA_512, 4096, bytes("secret"));
+        var stored =
+                SaltedPasswords.credential(ScramMechanism.SCRAM_SHA_512, 4096, bytes("secret"));
         var same =
                 SaltedPasswords.credential(
                         ScramMechanism.SCRAM_SHA_512,

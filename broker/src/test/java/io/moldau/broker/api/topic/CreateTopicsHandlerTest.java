@@ -148,7 +148,8 @@ class CreateTopicsHandlerTest {
         "t, 10001, 1, POLICY_VIOLATION",
         "t, 2147483647, 1, POLICY_VIOLATION",
     })
-    void rejectsInvalidTopicsWithAMessage(String name, int partitions, int replicas, Errors expected) {
+    void rejectsInvalidTopicsWithAMessage(
+            String name, int partitions, int replicas, Errors expected) {
         // given
         var fixture = new HandlerFixture();
         fixture.store.withTopic("taken", 1);
@@ -215,7 +216,9 @@ class CreateTopicsHandlerTest {
         assertThat(response.topics()).hasSize(2);
         assertThat(error(response.topics().find("twice").errorCode()))
                 .isEqualTo(Errors.INVALID_REQUEST);
-        assertThat(fixture.image().topics()).extracting(topic -> topic.name()).containsExactly("once");
+        assertThat(fixture.image().topics())
+                .extracting(topic -> topic.name())
+                .containsExactly("once");
     }
 
     @Test

@@ -23,7 +23,8 @@ class DeleteTopicsHandlerTest {
     private static final int LATEST = 6;
 
     private final HandlerFixture fixture = new HandlerFixture();
-    private final DeleteTopicsHandler handler = new DeleteTopicsHandler(fixture.metadata, fixture::config);
+    private final DeleteTopicsHandler handler =
+            new DeleteTopicsHandler(fixture.metadata, fixture::config);
 
     @Test
     void deletesByNameAtEveryVersion() {
@@ -76,7 +77,10 @@ class DeleteTopicsHandlerTest {
         var former = fixture.store.withTopic("t", 1);
         fixture.store.hold();
         var _ = fixture.store.submit(new DeleteTopic(former));
-        var _ = fixture.store.submit(CreateTopic.withAutomaticPlacement("t", Uuid.randomUuid(), 1, 1, Map.of(), 1));
+        var _ =
+                fixture.store.submit(
+                        CreateTopic.withAutomaticPlacement(
+                                "t", Uuid.randomUuid(), 1, 1, Map.of(), 1));
 
         // when
         var response = start(handler, LATEST, byStates(named("t")));

@@ -167,7 +167,8 @@ class DescribeTopicPartitionsHandlerTest {
                 .containsOnly(Errors.INVALID_REQUEST);
     }
 
-    private DescribeTopicPartitionsResponseData describe(int limit, Cursor cursor, String... topics) {
+    private DescribeTopicPartitionsResponseData describe(
+            int limit, Cursor cursor, String... topics) {
         var request =
                 new DescribeTopicPartitionsRequestData()
                         .setTopics(

@@ -278,7 +278,8 @@ class MetadataHandlerTest {
         var fixture = new HandlerFixture();
         fixture.store.withTopic("a", 1);
         var withOperations =
-                request("a").setIncludeTopicAuthorizedOperations(true)
+                request("a")
+                        .setIncludeTopicAuthorizedOperations(true)
                         .setIncludeClusterAuthorizedOperations(true);
 
         // when
@@ -299,7 +300,8 @@ class MetadataHandlerTest {
         // given
         var advertised = new HandlerFixture();
         var notAdvertised = new HandlerFixture();
-        registerWith(notAdvertised, new NodeEndpoint("PLAINTEXT", "", 0, SecurityProtocol.PLAINTEXT));
+        registerWith(
+                notAdvertised, new NodeEndpoint("PLAINTEXT", "", 0, SecurityProtocol.PLAINTEXT));
 
         // when
         var first = call(handler(advertised), LATEST, request());
@@ -317,7 +319,8 @@ class MetadataHandlerTest {
         // given
         var fixture = new HandlerFixture();
         fixture.store.withTopic("a", 1);
-        registerWith(fixture, new NodeEndpoint("INTERNAL", "inside", 9093, SecurityProtocol.PLAINTEXT));
+        registerWith(
+                fixture, new NodeEndpoint("INTERNAL", "inside", 9093, SecurityProtocol.PLAINTEXT));
 
         // when
         var response = call(handler(fixture), LATEST, request("a"));
@@ -331,8 +334,10 @@ class MetadataHandlerTest {
 
     private static MetadataHandler handler(HandlerFixture fixture) {
         var topicCreator = new TopicCreator(fixture.metadata, fixture::config, AdminPolicies.NONE);
-        var offsetsTopic = CoordinatorTopic.ofGroups(fixture.metadata, fixture::config, AdminPolicies.NONE);
-        return new MetadataHandler(fixture.metadata, fixture.addresses, topicCreator, List.of(offsetsTopic));
+        var offsetsTopic =
+                CoordinatorTopic.ofGroups(fixture.metadata, fixture::config, AdminPolicies.NONE);
+        return new MetadataHandler(
+                fixture.metadata, fixture.addresses, topicCreator, List.of(offsetsTopic));
     }
 
     private static void registerWith(HandlerFixture fixture, NodeEndpoint endpoint) {

@@ -43,7 +43,9 @@ class InitProducerIdHandlerTest {
     }
 
     private InitProducerIdHandler newHandler() {
-        var ids = new ProducerIdManager(TransactionFixture.NODE, HandlerFixture.metadata(fixture.store));
+        var ids =
+                new ProducerIdManager(
+                        TransactionFixture.NODE, HandlerFixture.metadata(fixture.store));
         return new InitProducerIdHandler(ids, fixture.transactions);
     }
 
@@ -136,7 +138,10 @@ class InitProducerIdHandlerTest {
                 };
 
         // when
-        var response = new ProducerIdManager(TransactionFixture.NODE, HandlerFixture.metadata(rejectingStore)).next();
+        var response =
+                new ProducerIdManager(
+                                TransactionFixture.NODE, HandlerFixture.metadata(rejectingStore))
+                        .next();
 
         // then
         assertThatThrownBy(response::join)
@@ -147,7 +152,8 @@ class InitProducerIdHandlerTest {
     @Test
     void anIdempotentProducerWithAnIdGetsANewId() {
         // when
-        var response = call(handler, LATEST, request().setProducerId(77).setProducerEpoch((short) 3));
+        var response =
+                call(handler, LATEST, request().setProducerId(77).setProducerEpoch((short) 3));
 
         // then
         assertThat(response.producerId()).isNotEqualTo(77);

@@ -95,7 +95,8 @@ class TransactionHandlersTest {
                         TransactionFixture.NODE,
                         shards,
                         fixture.store,
-                        GroupCoordinatorSettings.read(_ -> 1_000, "bidirectional", List.of("uniform")),
+                        GroupCoordinatorSettings.read(
+                                _ -> 1_000, "bidirectional", List.of("uniform")),
                         Clock.system());
         groups.start();
         endTxn = new EndTxnHandler(fixture.transactions);
@@ -174,7 +175,8 @@ class TransactionHandlersTest {
                         .setV3AndBelowProducerEpoch(producer.epoch());
         request.v3AndBelowTopics()
                 .add(new AddPartitionsToTxnTopic().setName("t").setPartitions(List.of(0)));
-        var response = call(new AddPartitionsToTxnHandler(fixture.transactions, metadata), 3, request);
+        var response =
+                call(new AddPartitionsToTxnHandler(fixture.transactions, metadata), 3, request);
         return error(
                 response.resultsByTopicV3AndBelow()
                         .iterator()
@@ -237,7 +239,9 @@ class TransactionHandlersTest {
     }
 
     private Partition partition() {
-        return ((PartitionLookup.Found) fixture.partitions.findLeader(new TopicPartition("t", 0), -1)).partition();
+        return ((PartitionLookup.Found)
+                        fixture.partitions.findLeader(new TopicPartition("t", 0), -1))
+                .partition();
     }
 
     private <T> T onLog(Function<PartitionLog, T> query) {
@@ -441,7 +445,8 @@ class TransactionHandlersTest {
         var producer = begin();
         var handler =
                 new InitProducerIdHandler(
-                        new ProducerIdManager(TransactionFixture.NODE, metadata), fixture.transactions);
+                        new ProducerIdManager(TransactionFixture.NODE, metadata),
+                        fixture.transactions);
         var request =
                 new InitProducerIdRequestData()
                         .setTransactionalId(ID)
@@ -528,7 +533,8 @@ class TransactionHandlersTest {
     void aTransactionIsAbortedAfterItsTimeout() {
         // given
         fixture.store.apply(
-                CreateTopic.withAutomaticPlacement("__transaction_state", Uuid.randomUuid(), 1, 1, Map.of(), 1));
+                CreateTopic.withAutomaticPlacement(
+                        "__transaction_state", Uuid.randomUuid(), 1, 1, Map.of(), 1));
         var producer = begin();
         send(IMPLICIT_ADD, producer, 0);
         long nowMs = Clock.system().wallMs();
@@ -550,7 +556,9 @@ class TransactionHandlersTest {
     void initProducerIdIsRetriableOnANewClusterButNotDuringAnUpgrade() {
         try (var fresh = new TransactionFixture(directory.resolve("fresh"), 1)) {
             // given
-            var ids = new ProducerIdManager(TransactionFixture.NODE, HandlerFixture.metadata(fresh.store));
+            var ids =
+                    new ProducerIdManager(
+                            TransactionFixture.NODE, HandlerFixture.metadata(fresh.store));
             var handler = new InitProducerIdHandler(ids, fresh.transactions);
             var request =
                     new InitProducerIdRequestData()

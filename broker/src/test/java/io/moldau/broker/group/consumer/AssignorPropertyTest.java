@@ -76,13 +76,16 @@ class AssignorPropertyTest {
                     members.stream()
                             .map(m ->
                                     new Subscriber(
-                                            m.memberId(), m.topics(), assignments.get(m.memberId())))
+                                            m.memberId(),
+                                            m.topics(),
+                                            assignments.get(m.memberId())))
                             .toList());
         }
 
         Set<PartitionId> subscribedPartitions() {
             var subscribed = all(counts);
-            subscribed.removeIf(p -> members.stream().noneMatch(m -> m.topics().contains(p.topicId())));
+            subscribed.removeIf(
+                    p -> members.stream().noneMatch(m -> m.topics().contains(p.topicId())));
             return subscribed;
         }
     }
@@ -122,7 +125,8 @@ class AssignorPropertyTest {
         sorted.sort(Comparator.reverseOrder());
         int minMoves = 0;
         for (int i = 0; i < members; i++) {
-            minMoves += Math.max(0, sorted.get(i) - total / members - (i < total % members ? 1 : 0));
+            minMoves +=
+                    Math.max(0, sorted.get(i) - total / members - (i < total % members ? 1 : 0));
         }
         int moved = 0;
         for (var member : given.members()) {
@@ -148,7 +152,9 @@ class AssignorPropertyTest {
             members.add(new Subscriber("m" + i, Set.of(topic), Set.of()));
             memberRacks.put("m" + i, "rack-" + i % 3);
         }
-        var racks = new RackTopology(memberRacks, partition -> Set.of("rack-" + partition.partition() % 3));
+        var racks =
+                new RackTopology(
+                        memberRacks, partition -> Set.of("rack-" + partition.partition() % 3));
         Collections.shuffle(members, new Random(seed));
 
         // when
@@ -159,9 +165,11 @@ class AssignorPropertyTest {
         assertEachAssignedOnceToASubscriber(given, assignments);
         if (partitionsInRack % membersInRack == 0) {
             assignments.forEach((memberId, assignment) ->
-                    assertThat(assignment).allMatch(partition -> racks.isRackLocal(memberId, partition)));
+                    assertThat(assignment)
+                            .allMatch(partition -> racks.isRackLocal(memberId, partition)));
         }
-        assertThat(uniform.assign(given.after(assignments).members(), counts, racks)).isEqualTo(assignments);
+        assertThat(uniform.assign(given.after(assignments).members(), counts, racks))
+                .isEqualTo(assignments);
     }
 
     @Property(tries = 200)
@@ -180,13 +188,19 @@ class AssignorPropertyTest {
                     assertThat(
                                     other.topics().contains(partition.topicId())
                                             && assignments.get(owner.memberId()).size()
-                                                            - assignments.get(other.memberId()).size()
+                                                            - assignments
+                                                                    .get(other.memberId())
+                                                                    .size()
                                                     > 1)
                             .isFalse();
                 }
             }
         }
-        assertThat(uniform.assign(given.after(assignments).members(), given.counts(), RackTopology.NONE))
+        assertThat(
+                        uniform.assign(
+                                given.after(assignments).members(),
+                                given.counts(),
+                                RackTopology.NONE))
                 .isEqualTo(assignments);
     }
 
@@ -210,13 +224,20 @@ class AssignorPropertyTest {
                             .filter(partition -> partition.topicId().equals(topic))
                             .forEach(partition -> partitions.add(partition.partition()));
                     sizes.add(partitions.size());
-                    assertThat(partitions.isEmpty() ? 0 : partitions.last() - partitions.first() + 1)
+                    assertThat(
+                                    partitions.isEmpty()
+                                            ? 0
+                                            : partitions.last() - partitions.first() + 1)
                             .isEqualTo(partitions.size());
                 }
             }
             assertThat(sizes.isEmpty() ? 0 : sizes.last() - sizes.first()).isLessThanOrEqualTo(1);
         }
-        assertThat(range.assign(given.after(assignments).members(), given.counts(), RackTopology.NONE))
+        assertThat(
+                        range.assign(
+                                given.after(assignments).members(),
+                                given.counts(),
+                                RackTopology.NONE))
                 .isEqualTo(assignments);
     }
 
@@ -230,7 +251,8 @@ class AssignorPropertyTest {
 
         var assignments = range.assign(members, counts, RackTopology.NONE);
 
-        assignments.values()
+        assignments
+                .values()
                 .forEach(assignment -> {
                     var byTopic = new TreeMap<Uuid, Set<Integer>>();
                     assignment.forEach(p ->

@@ -108,7 +108,9 @@ class ConsumerGroupTest {
         fixture.failOver();
         fixture.reconcileAll();
 
-        assertThat(fixture.clients).extracting(client -> client.ownedPartitions()).isEqualTo(before);
+        assertThat(fixture.clients)
+                .extracting(client -> client.ownedPartitions())
+                .isEqualTo(before);
         assertThat(fixture.clients).allMatch(client -> client.epoch == epoch);
     }
 
@@ -215,9 +217,9 @@ class ConsumerGroupTest {
         var fixture = ConsumerGroupFixture.stable(4, "anne");
         fixture.clients.removeFirst().send(ConsumerHeartbeat.LEAVING);
         var late = new ClassicMemberIdentity("gone", Optional.empty(), 1);
-        fixture.group.classicHeartbeat(late, TopicsSnapshot.of(fixture.store.image()), fixture.settings, fixture.nowMs);
-        fixture.settings =
-                ConsumerGroupSettings.defaults(); // The assignment interval is 1 s.
+        fixture.group.classicHeartbeat(
+                late, TopicsSnapshot.of(fixture.store.image()), fixture.settings, fixture.nowMs);
+        fixture.settings = ConsumerGroupSettings.defaults(); // The assignment interval is 1 s.
         fixture.staticClient("bert", "static").heartbeats().leavesTemporarily();
 
         // when
@@ -317,7 +319,8 @@ class ConsumerGroupTest {
     @Test
     void aFullGroupRejectsNewMembers() {
         var fixture = ConsumerGroupFixture.stable(4, "anne");
-        fixture.settings = new ConsumerGroupSettings(45_000, 5_000, 0, 1, BIDIRECTIONAL, Assignors.ALL);
+        fixture.settings =
+                new ConsumerGroupSettings(45_000, 5_000, 0, 1, BIDIRECTIONAL, Assignors.ALL);
 
         assertThat(fixture.client("bert").send(0).error()).isEqualTo(Errors.GROUP_MAX_SIZE_REACHED);
     }
@@ -348,7 +351,8 @@ class ConsumerGroupTest {
                                 "org.apache.kafka.coordinator.group.assignor.RangeAssignor",
                                 "uniform"));
         var fixture = new ConsumerGroupFixture();
-        fixture.settings = new ConsumerGroupSettings(45_000, 5_000, 0, 100, BIDIRECTIONAL, rangeFirst);
+        fixture.settings =
+                new ConsumerGroupSettings(45_000, 5_000, 0, 100, BIDIRECTIONAL, rangeFirst);
 
         fixture.client("anne").heartbeats();
 

@@ -10,7 +10,8 @@ class RebalanceHistoryTest {
     private final RebalanceHistory history = new RebalanceHistory();
 
     private void add(long atMs, RebalanceReason... reasons) {
-        history.add("g", new RebalanceEvent(atMs, 1, 1, 0, MovedPartitions.NONE, List.of(reasons), 0));
+        history.add(
+                "g", new RebalanceEvent(atMs, 1, 1, 0, MovedPartitions.NONE, List.of(reasons), 0));
     }
 
     private static RebalanceReason reason(Kind kind, String memberId, String clientId) {
@@ -64,7 +65,8 @@ class RebalanceHistoryTest {
     void evictsTheLeastRecentlyRebalancedGroup() {
         add(1);
         for (int i = 0; i < 1_000; i++) {
-            history.add("g" + i, new RebalanceEvent(2, 1, 1, 0, MovedPartitions.NONE, List.of(), 0));
+            history.add(
+                    "g" + i, new RebalanceEvent(2, 1, 1, 0, MovedPartitions.NONE, List.of(), 0));
         }
 
         assertThat(history.of("g")).isEmpty();

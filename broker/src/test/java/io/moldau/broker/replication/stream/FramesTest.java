@@ -118,7 +118,8 @@ class FramesTest {
         for (int length = 1; length < whole.length; length++) {
             var truncated = new ByteArrayInputStream(Arrays.copyOf(whole, length));
             if (length != bytesOf(HEADER, "").length) {
-                assertThatThrownBy(() -> IncomingFrame.read(truncated)).isInstanceOf(IOException.class);
+                assertThatThrownBy(() -> IncomingFrame.read(truncated))
+                        .isInstanceOf(IOException.class);
             }
         }
     }
@@ -134,7 +135,8 @@ class FramesTest {
 
     /// Simulates gRPC's input stream: a sequence of buffers that can be detached.
     @SuppressWarnings("InputStreamSlowMultibyteRead") // Speed is irrelevant in a test.
-    private static final class ChunkedStream extends InputStream implements HasByteBuffer, Detachable {
+    private static final class ChunkedStream extends InputStream
+            implements HasByteBuffer, Detachable {
         private final ByteBuffer all;
         private final int chunkBytes;
         private int mark;

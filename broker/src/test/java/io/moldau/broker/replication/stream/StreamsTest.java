@@ -175,7 +175,8 @@ class StreamsTest {
                 .all()
                 .getFirst()
                 .execute(() -> {
-                    followerPartition.last.reportInvalidRecords(followerPartition.shard(), handle, 7);
+                    followerPartition.last.reportInvalidRecords(
+                            followerPartition.shard(), handle, 7);
                     followerPartition.last.close(followerPartition.shard(), handle);
                 });
 

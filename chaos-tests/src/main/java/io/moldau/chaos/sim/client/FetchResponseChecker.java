@@ -40,7 +40,8 @@ final class FetchResponseChecker {
         PartitionData emptyButReadable = null;
         for (var topic : response.responses()) {
             for (var partitionData : topic.partitions()) {
-                int bytes = partitionData.records() == null ? 0 : partitionData.records().sizeInBytes();
+                int bytes =
+                        partitionData.records() == null ? 0 : partitionData.records().sizeInBytes();
                 if (bytes > 0) {
                     checkSize(partitionData, total == 0, limits, limits.bytesMax() - total);
                     total += bytes;
@@ -52,20 +53,26 @@ final class FetchResponseChecker {
         if (total == 0 && emptyButReadable != null) {
             throw new InvariantViolation(
                     "the fetch response has no records, but partition %s is readable up to offset %s"
-                            .formatted(emptyButReadable.partitionIndex(), emptyButReadable.highWatermark()));
+                            .formatted(
+                                    emptyButReadable.partitionIndex(),
+                                    emptyButReadable.highWatermark()));
         }
     }
 
     private static boolean isReadable(
-            PartitionData partitionData, Map<TopicPartition, FetchRequest.PartitionData> sessionPartitions) {
-        var requested = sessionPartitions.get(new TopicPartition(Scenario.TOPIC, partitionData.partitionIndex()));
+            PartitionData partitionData,
+            Map<TopicPartition, FetchRequest.PartitionData> sessionPartitions) {
+        var requested =
+                sessionPartitions.get(
+                        new TopicPartition(Scenario.TOPIC, partitionData.partitionIndex()));
         return requested != null
                 && partitionData.errorCode() == Errors.NONE.code()
                 && partitionData.preferredReadReplica() < 0
                 && requested.fetchOffset < partitionData.highWatermark();
     }
 
-    private void checkSize(PartitionData partitionData, boolean isFirst, Limits limits, int remainingBytes) {
+    private void checkSize(
+            PartitionData partitionData, boolean isFirst, Limits limits, int remainingBytes) {
         var records = bytesOf(partitionData);
         int bytes = records.limit();
         long firstBatchBytes =
@@ -93,7 +100,8 @@ final class FetchResponseChecker {
     /// unclean election can: records are read from the segment file when the response is sent, and
     /// the log may have been truncated and rewritten by then.
     private boolean mayBeCorrupt() {
-        return cluster.scenario().has(SimFault.BIT_ROT) || cluster.scenario().allowsUncleanElections();
+        return cluster.scenario().has(SimFault.BIT_ROT)
+                || cluster.scenario().allowsUncleanElections();
     }
 
     private static ByteBuffer bytesOf(PartitionData partitionData) {

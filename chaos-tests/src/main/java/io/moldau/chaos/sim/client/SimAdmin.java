@@ -34,7 +34,9 @@ public final class SimAdmin {
     /// value. A per-node value does, and must have no effect, because leader elections use the
     /// value that all nodes share.
     public void changeMinIsr(SimRandom random) {
-        var value = Long.toString(random.between(cluster.scenario().minIsr(), cluster.scenario().replicas()));
+        var value =
+                Long.toString(
+                        random.between(cluster.scenario().minIsr(), cluster.scenario().replicas()));
         switch (random.below(4)) {
             case 0 -> change(topicResource(), ConfigChange.delete(MIN_ISR));
             case 1 -> change(clusterResource(), ConfigChange.set(MIN_ISR, value));
@@ -51,11 +53,16 @@ public final class SimAdmin {
         long value = bySize ? random.between(0, 20_000) : random.between(1, 2 * RECORD_AGE_MS);
         boolean deletes = random.chance(0.4);
         int scope = random.below(3);
-        var resource = scope == 0 ? topicResource() : scope == 1 ? clusterResource() : nodeResource(random);
+        var resource =
+                scope == 0
+                        ? topicResource()
+                        : scope == 1 ? clusterResource() : nodeResource(random);
         var configName = scope == 0 ? name : "log." + name;
         change(
                 resource,
-                deletes ? ConfigChange.delete(configName) : ConfigChange.set(configName, Long.toString(value)));
+                deletes
+                        ? ConfigChange.delete(configName)
+                        : ConfigChange.set(configName, Long.toString(value)));
     }
 
     private void change(ConfigResource resource, ConfigChange change) {
@@ -108,14 +115,18 @@ public final class SimAdmin {
 
     private String minIsr() {
         var topicValue = valueOf(topicResource(), MIN_ISR);
-        return topicValue != null ? topicValue : String.valueOf(valueOf(clusterResource(), MIN_ISR));
+        return topicValue != null
+                ? topicValue
+                : String.valueOf(valueOf(clusterResource(), MIN_ISR));
     }
 
     private String retention(int node, String name, String fallback) {
         var topicValue = valueOf(topicResource(), name);
         var nodeValue = valueOf(nodeResource(node), "log." + name);
         var clusterValue = valueOf(clusterResource(), "log." + name);
-        return topicValue != null ? topicValue : nodeValue != null ? nodeValue : clusterValue != null ? clusterValue : fallback;
+        return topicValue != null
+                ? topicValue
+                : nodeValue != null ? nodeValue : clusterValue != null ? clusterValue : fallback;
     }
 
     private @Nullable String valueOf(ConfigResource resource, String name) {

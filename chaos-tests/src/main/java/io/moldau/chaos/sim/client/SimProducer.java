@@ -56,11 +56,13 @@ public final class SimProducer {
     private void sendNextBatch() {
         if (!stopped) {
             sequence += lastBatchRecords;
-            lastBatchRecords = SimBatches.recordCountFor(SimRecords.of(id + 1, epoch, sequence, acksAll));
+            lastBatchRecords =
+                    SimBatches.recordCountFor(SimRecords.of(id + 1, epoch, sequence, acksAll));
             inFlight = acksAll;
             send();
             if (!acksAll) {
-                cluster.scheduler().schedule(random.between(1, intervalMs * 2), this::sendNextBatch);
+                cluster.scheduler()
+                        .schedule(random.between(1, intervalMs * 2), this::sendNextBatch);
             }
         }
     }
@@ -70,15 +72,23 @@ public final class SimProducer {
         long record = SimRecords.of(id + 1, epoch, sequence, acksAll);
         int leader = cluster.partition(partition).leader();
         boolean picksRandomNode = leader < 0 || random.chance(0.1);
-        var node = cluster.node(picksRandomNode ? 1 + random.below(cluster.scenario().nodes()) : leader);
+        var node =
+                cluster.node(
+                        picksRandomNode ? 1 + random.below(cluster.scenario().nodes()) : leader);
         if (!cluster.network().shouldInject(SimFault.DROP, 0.03)) {
-            cluster.scheduler().schedule(cluster.network().delayMs(), () -> deliverRequest(node, record, attemptId));
+            cluster.scheduler()
+                    .schedule(
+                            cluster.network().delayMs(),
+                            () -> deliverRequest(node, record, attemptId));
         }
         if (acksAll && cluster.network().shouldInject(SimFault.DUPLICATE, 0.05)) {
-            cluster.scheduler().schedule(random.between(1, 600), () -> deliverRequest(node, record, attemptId));
+            cluster.scheduler()
+                    .schedule(
+                            random.between(1, 600), () -> deliverRequest(node, record, attemptId));
         }
         if (acksAll) {
-            cluster.scheduler().schedule(random.between(TIMEOUT_MS / 2, TIMEOUT_MS), () -> retry(attemptId));
+            cluster.scheduler()
+                    .schedule(random.between(TIMEOUT_MS / 2, TIMEOUT_MS), () -> retry(attemptId));
         }
     }
 
@@ -89,14 +99,17 @@ public final class SimProducer {
                     var broker = node.broker();
                     var topic = node.replica(partition).topicId();
                     if (broker != null && topic != null) {
-                        boolean waitsForCommit = acksAll && !cluster.hooks().acknowledgesBeforeCommit();
+                        boolean waitsForCommit =
+                                acksAll && !cluster.hooks().acknowledgesBeforeCommit();
                         boolean idempotent = acksAll && cluster.hooks().deduplicatesRetries();
                         broker.append(
                                 partition,
                                 SimBatches.of(record, idempotent),
                                 waitsForCommit,
                                 (int) TIMEOUT_MS,
-                                item -> sendResponse(node, topic, record, attemptId, offsetOf(item)));
+                                item ->
+                                        sendResponse(
+                                                node, topic, record, attemptId, offsetOf(item)));
                     }
                 });
     }
@@ -125,7 +138,8 @@ public final class SimProducer {
                             } else if (offset == OUT_OF_ORDER && attemptId == attempt) {
                                 onOutOfOrder(node);
                             } else if (acksAll && attemptId == attempt) {
-                                cluster.scheduler().schedule(random.between(5, 40), () -> retry(attemptId));
+                                cluster.scheduler()
+                                        .schedule(random.between(5, 40), () -> retry(attemptId));
                             }
                         });
     }
@@ -134,7 +148,8 @@ public final class SimProducer {
     /// current leader has lost either the batch or the producer's state, so the producer bumps its
     /// epoch, as Kafka's clients do.
     private void onOutOfOrder(SimNode node) {
-        int activeLeaderEpoch = node.isAlive() ? node.replica(partition).activeLeaderEpoch() : REJECTED;
+        int activeLeaderEpoch =
+                node.isAlive() ? node.replica(partition).activeLeaderEpoch() : REJECTED;
         if (activeLeaderEpoch == cluster.partition(partition).leaderEpoch()) {
             if (!cluster.scenario().mayLoseProducerState()) {
                 throw new InvariantViolation(
@@ -143,7 +158,8 @@ public final class SimProducer {
             }
             epoch++;
             sequence = 1;
-            lastBatchRecords = SimBatches.recordCountFor(SimRecords.of(id + 1, epoch, sequence, acksAll));
+            lastBatchRecords =
+                    SimBatches.recordCountFor(SimRecords.of(id + 1, epoch, sequence, acksAll));
         }
         int attemptId = attempt;
         cluster.scheduler().schedule(random.between(5, 40), () -> retry(attemptId));

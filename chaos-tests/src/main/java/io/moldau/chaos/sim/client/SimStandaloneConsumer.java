@@ -65,7 +65,10 @@ public final class SimStandaloneConsumer {
         this.id = id;
         this.cluster = cluster;
         random = new SimRandom(cluster.scenario().seed(), 700 + id);
-        rack = random.chance(0.5) ? SimNode.rackOf(1 + random.below(cluster.scenario().nodes())) : "";
+        rack =
+                random.chance(0.5)
+                        ? SimNode.rackOf(1 + random.below(cluster.scenario().nodes()))
+                        : "";
         checker = new FetchResponseChecker(cluster);
         positions = new long[cluster.scenario().partitions()];
         preferredReplicas = new int[positions.length];
@@ -118,7 +121,10 @@ public final class SimStandaloneConsumer {
         }
         firstPartition = (firstPartition + 1) % positions.length;
         boolean picksRandomNode = random.chance(0.05);
-        int nodeId = picksRandomNode ? 1 + random.below(cluster.scenario().nodes()) : sourceOf(firstPartition);
+        int nodeId =
+                picksRandomNode
+                        ? 1 + random.below(cluster.scenario().nodes())
+                        : sourceOf(firstPartition);
         if (nodeId < 0) {
             schedulePoll();
             return;
@@ -143,7 +149,9 @@ public final class SimStandaloneConsumer {
 
     private int randomLimit() {
         return (int)
-                (random.chance(0.3) ? random.between(1, SMALL_BYTES) : random.between(1, LARGE_BYTES));
+                (random.chance(0.3)
+                        ? random.between(1, SMALL_BYTES)
+                        : random.between(1, LARGE_BYTES));
     }
 
     private int sourceOf(int partition) {
@@ -187,7 +195,11 @@ public final class SimStandaloneConsumer {
                 };
         send(
                 node,
-                () -> serve(node, request, response -> deliver(attemptId, () -> reply.accept(response))));
+                () ->
+                        serve(
+                                node,
+                                request,
+                                response -> deliver(attemptId, () -> reply.accept(response))));
         cluster.scheduler()
                 .schedule(
                         waitMs + random.between(400, 900),
@@ -254,11 +266,13 @@ public final class SimStandaloneConsumer {
         if (session.handleResponse(FetchResponse.of(response), FETCH_VERSION)) {
             for (var topicResponse : response.responses()) {
                 for (var partitionResponse : topicResponse.partitions()) {
-                    var name = new TopicPartition(Scenario.TOPIC, partitionResponse.partitionIndex());
+                    var name =
+                            new TopicPartition(Scenario.TOPIC, partitionResponse.partitionIndex());
                     var requested = fetchData.sessionPartitions().get(name);
                     if (requested != null
                             && topicResponse.topicId().equals(topicId)
-                            && requested.fetchOffset == positions[partitionResponse.partitionIndex()]) {
+                            && requested.fetchOffset
+                                    == positions[partitionResponse.partitionIndex()]) {
                         onPartition(partitionResponse);
                     }
                 }
@@ -299,7 +313,8 @@ public final class SimStandaloneConsumer {
             }
             case UNKNOWN_SERVER_ERROR ->
                     throw new InvariantViolation(
-                            "a fetch from partition %s failed with UNKNOWN_SERVER_ERROR".formatted(partition));
+                            "a fetch from partition %s failed with UNKNOWN_SERVER_ERROR"
+                                    .formatted(partition));
             default -> preferredReplicas[partition] = LEADER;
         }
     }
@@ -337,7 +352,8 @@ public final class SimStandaloneConsumer {
                                                         .schedule(
                                                                 cluster.network().delayMs(),
                                                                 () -> {
-                                                                    if (requestedTopicId.equals(topicId)
+                                                                    if (requestedTopicId.equals(
+                                                                                    topicId)
                                                                             && positions[partition]
                                                                                     == position) {
                                                                         onEarliestOffset(response);

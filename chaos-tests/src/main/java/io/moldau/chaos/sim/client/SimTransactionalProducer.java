@@ -83,7 +83,9 @@ public final class SimTransactionalProducer {
         offsetRandom = new SimRandom(cluster.scenario().seed(), 950 + id);
         offsetChecker = new TransactionalOffsetChecker("moved-by-" + id, atomicityChecker);
         transactionTimeoutMs =
-                random.chance(0.5) ? DEFAULT_TRANSACTION_TIMEOUT_MS : (int) random.between(100, 1_000);
+                random.chance(0.5)
+                        ? DEFAULT_TRANSACTION_TIMEOUT_MS
+                        : (int) random.between(100, 1_000);
         shortLivedProbability = random.below(3) / 2.0;
         sequences = new int[cluster.scenario().partitions()];
         initProducerId();
@@ -182,12 +184,18 @@ public final class SimTransactionalProducer {
     private void send() {
         if (commitsOffsets && offsetRandom.chance(0.5)) {
             commitsOffsets = false;
-            sendOffsets(offsetChecker.group(), offsetChecker.nextOffset(transaction), this::onOffsetsSent);
+            sendOffsets(
+                    offsetChecker.group(),
+                    offsetChecker.nextOffset(transaction),
+                    this::onOffsetsSent);
             return;
         }
         if (commitsSharedOffsets && offsetRandom.chance(0.5)) {
             commitsSharedOffsets = false;
-            sendOffsets(OffsetOrderChecker.GROUP, competingCommitter.nextOffset(), () -> scheduleStep(this::send));
+            sendOffsets(
+                    OffsetOrderChecker.GROUP,
+                    competingCommitter.nextOffset(),
+                    () -> scheduleStep(this::send));
             return;
         }
         if (transactionTimeoutMs < DEFAULT_TRANSACTION_TIMEOUT_MS
@@ -217,7 +225,8 @@ public final class SimTransactionalProducer {
     }
 
     private PartitionId idOf(int partition) {
-        return new PartitionId(cluster.metadata().latestImage().topic(Scenario.TOPIC).id(), partition);
+        return new PartitionId(
+                cluster.metadata().latestImage().topic(Scenario.TOPIC).id(), partition);
     }
 
     /// Returns the first record of a new batch.
@@ -277,7 +286,9 @@ public final class SimTransactionalProducer {
         int leader = topic.partitions().get(partition.partition()).leader();
         int node = leader < 0 || random.chance(0.1) ? anyNode() : leader;
         Consumer<Errors> reply =
-                error -> sendResponse(() -> onAppended(attemptId, partition, first, sequence, error));
+                error ->
+                        sendResponse(
+                                () -> onAppended(attemptId, partition, first, sequence, error));
         sendTo(
                 node,
                 transactions ->
@@ -334,7 +345,8 @@ public final class SimTransactionalProducer {
                         case Outcome.Rejected(var error, _) when FATAL.contains(error) -> {
                             require(
                                     error != Errors.INVALID_TXN_STATE || !hasAcknowledgedBatch,
-                                    "%s cannot end its transaction, although a batch was acknowledged",
+                                    "%s cannot end its transaction, although a batch was"
+                                            + " acknowledged",
                                     transactionalId);
                             initProducerId();
                         }
@@ -363,7 +375,9 @@ public final class SimTransactionalProducer {
                         callback.accept(outcome);
                     }
                 };
-        sendTo(anyNode(), node -> request.accept(node, outcome -> sendResponse(() -> once.accept(outcome))));
+        sendTo(
+                anyNode(),
+                node -> request.accept(node, outcome -> sendResponse(() -> once.accept(outcome))));
         cluster.scheduler().schedule(random.between(1_200, 2_500), () -> once.accept(null));
     }
 

@@ -106,12 +106,16 @@ public final class TransactionAtomicityChecker {
                         "transaction %s was committed, but some of its records are missing"
                                 .formatted(transaction));
             }
-            if ((state == State.ABORTED || state == State.OPEN) && withVisibleRecords.contains(transaction)) {
+            if ((state == State.ABORTED || state == State.OPEN)
+                    && withVisibleRecords.contains(transaction)) {
                 throw new InvariantViolation(
-                        "transaction %s was never committed, but its records are visible".formatted(transaction));
+                        "transaction %s was never committed, but its records are visible"
+                                .formatted(transaction));
             }
-            if (withVisibleRecords.contains(transaction) && withMissingRecords.contains(transaction)) {
-                throw new InvariantViolation("transaction %s is only partially visible".formatted(transaction));
+            if (withVisibleRecords.contains(transaction)
+                    && withMissingRecords.contains(transaction)) {
+                throw new InvariantViolation(
+                        "transaction %s is only partially visible".formatted(transaction));
             }
         }
     }
@@ -157,7 +161,8 @@ public final class TransactionAtomicityChecker {
                 if (!TxnEndMarker.read(bytes, at).orElseThrow().isCommit()) {
                     abortedProducerIds.remove(producerId);
                 }
-            } else if (!BatchLayout.isTransactional(bytes, at) || !abortedProducerIds.contains(producerId)) {
+            } else if (!BatchLayout.isTransactional(bytes, at)
+                    || !abortedProducerIds.contains(producerId)) {
                 for (int i = 0; i < SimBatches.count(bytes, at); i++) {
                     visible.add(SimBatches.record(bytes, at, i));
                 }

@@ -58,7 +58,8 @@ public final class TransactionTimeoutChecker {
                         || (transaction.open() != null
                                 && (transaction.open().partitions().contains(partition)
                                         || image.topic(partition.topicId()) == null)),
-                "a batch of %s in %s is acknowledged, but the metadata has no such open transaction",
+                "a batch of %s in %s is acknowledged, but the metadata has no such open"
+                        + " transaction",
                 producer,
                 partition);
     }

@@ -52,7 +52,12 @@ final class TransactionalOffsetChecker {
                 "group %s: offsets were committed atomically, but the fetch returned %s",
                 group,
                 fetched.offsets());
-        require(offset >= minOffset, "group %s: the fetch returned offset %s, but %s was already committed", group, offset, minOffset);
+        require(
+                offset >= minOffset,
+                "group %s: the fetch returned offset %s, but %s was already committed",
+                group,
+                offset,
+                minOffset);
         require(
                 offset == NONE || atomicityChecker.mayBeCommitted(transactionByOffset.get(offset)),
                 "group %s: the fetch returned offset %s of a transaction that was never committed",
@@ -65,7 +70,8 @@ final class TransactionalOffsetChecker {
     void onOffsetsFetchedWhileOpen(FetchedOffsets fetched) {
         require(
                 fetched.unstable(),
-                "group %s: offsets are reported as stable, but an open transaction has pending offsets",
+                "group %s: offsets are reported as stable, but an open transaction has pending"
+                        + " offsets",
                 group);
     }
 }

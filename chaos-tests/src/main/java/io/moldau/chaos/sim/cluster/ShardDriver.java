@@ -18,7 +18,8 @@ public final class ShardDriver {
     private long wakeAtMs = Long.MAX_VALUE;
 
     /// @param afterRun called after each pass over the shards
-    public ShardDriver(SimProcess node, EventScheduler scheduler, Shards shards, Runnable afterRun) {
+    public ShardDriver(
+            SimProcess node, EventScheduler scheduler, Shards shards, Runnable afterRun) {
         this.node = node;
         this.scheduler = scheduler;
         this.incarnation = node.incarnation();

@@ -94,11 +94,18 @@ public final class SimBroker implements ClusterAccess {
                                 List.of(dataDir), node.assignedReplicas(), _ -> this::runOnDisk),
                         clock,
                         topic -> node.disk().logConfig(settings.logConfig(topic)),
-                        (topic, metadataImage) -> context.hooks().minIsr(topic, metadataImage, settings));
+                        (topic, metadataImage) ->
+                                context.hooks().minIsr(topic, metadataImage, settings));
         settings.onTopicConfigChanged(partitions::reconfigure);
         settings.onBrokerConfigChanged(_ -> partitions.reconfigureAll());
         partitions.start(image);
-        endpoint = new SimConsumerEndpoint(partitions, clock, this::schedule, new NodeMetadataStore(), context.hooks());
+        endpoint =
+                new SimConsumerEndpoint(
+                        partitions,
+                        clock,
+                        this::schedule,
+                        new NodeMetadataStore(),
+                        context.hooks());
         transactions =
                 new SimTransactionApis(
                         partitions,
@@ -151,7 +158,8 @@ public final class SimBroker implements ClusterAccess {
                         drive();
                     }
                 };
-        context.scheduler().schedule(node.toSimulationMs(delayMs), () -> node.deliver(incarnation, due));
+        context.scheduler()
+                .schedule(node.toSimulationMs(delayMs), () -> node.deliver(incarnation, due));
         return () -> pending.set(null);
     }
 
@@ -161,7 +169,9 @@ public final class SimBroker implements ClusterAccess {
         var reached = new CompletableFuture<Outcome>();
         node.catchUp(outcome -> {
             if (outcome == null) {
-                reached.completeExceptionally(new IllegalStateException("metadata request timed out; the outcome is unknown"));
+                reached.completeExceptionally(
+                        new IllegalStateException(
+                                "metadata request timed out; the outcome is unknown"));
             } else {
                 reached.complete(outcome);
             }
@@ -177,7 +187,8 @@ public final class SimBroker implements ClusterAccess {
     private void findPartitions() {
         for (int logIndex = 0; logIndex < hostedPartitions.length; logIndex++) {
             hostedPartitions[logIndex] =
-                    partitions.findReplica(topicPartitions.get(logIndex), -1) instanceof PartitionLookup.Found found
+                    partitions.findReplica(topicPartitions.get(logIndex), -1)
+                                    instanceof PartitionLookup.Found found
                             ? found.partition()
                             : null;
         }
@@ -219,7 +230,11 @@ public final class SimBroker implements ClusterAccess {
     void startReplication() {
         if (replication == null) {
             replication =
-                    ReplicationService.start(partitions, new NodeMetadataStore(), this, context.scenario().settings());
+                    ReplicationService.start(
+                            partitions,
+                            new NodeMetadataStore(),
+                            this,
+                            context.scenario().settings());
             drive();
         }
     }
@@ -251,14 +266,17 @@ public final class SimBroker implements ClusterAccess {
 
     private CompletableFuture<Outcome> submit(MetadataCommand command) {
         var future = new CompletableFuture<Outcome>();
-        environment.metadata()
+        environment
+                .metadata()
                 .submit(
                         node,
                         command,
                         outcome -> {
                             if (outcome == null) {
                                 future.completeExceptionally(
-                                        new IllegalStateException("metadata request timed out; the outcome is unknown"));
+                                        new IllegalStateException(
+                                                "metadata request timed out; the outcome is"
+                                                        + " unknown"));
                             } else {
                                 future.complete(outcome);
                             }
@@ -286,7 +304,8 @@ public final class SimBroker implements ClusterAccess {
             boolean acksAll,
             int timeoutMs,
             Consumer<AppendJob.Item> reply) {
-        var item = new AppendJob.Item(partitions.findLeader(topicPartitions.get(logIndex), -1), batch);
+        var item =
+                new AppendJob.Item(partitions.findLeader(topicPartitions.get(logIndex), -1), batch);
         var _ =
                 new AppendJob(List.of(item), acksAll, timeoutMs)
                         .start()
@@ -304,7 +323,9 @@ public final class SimBroker implements ClusterAccess {
                 long offset = random.between(start, end);
                 environment.replicationChecker().onDeletion(node.replica(logIndex), offset);
                 var topic = partition.topicId();
-                partition.recordDeleter().delete(offset, 1_000, result -> onDeleted(logIndex, topic, result));
+                partition
+                        .recordDeleter()
+                        .delete(offset, 1_000, result -> onDeleted(logIndex, topic, result));
                 if (context.hooks().acknowledgesDeletionsEarly()) {
                     onDeleted(logIndex, topic, new RecordDeletionResult(offset, Errors.NONE));
                 }
@@ -315,7 +336,9 @@ public final class SimBroker implements ClusterAccess {
 
     private void onDeleted(int logIndex, Uuid topic, RecordDeletionResult result) {
         if (result.error() == Errors.NONE) {
-            environment.replicationChecker().onDeletionAcknowledged(node.replica(logIndex), topic, result.logStartOffset());
+            environment
+                    .replicationChecker()
+                    .onDeletionAcknowledged(node.replica(logIndex), topic, result.logStartOffset());
         }
     }
 
@@ -336,7 +359,9 @@ public final class SimBroker implements ClusterAccess {
                             0,
                             () -> "node %s failed to write a checkpoint".formatted(node.id()));
         }
-        if (context.scenario().has(SimFault.BIT_ROT) && context.scenario().scrubs() && random.chance(0.05)) {
+        if (context.scenario().has(SimFault.BIT_ROT)
+                && context.scenario().scrubs()
+                && random.chance(0.05)) {
             scrub(random.below(topicPartitions.size()));
         }
         drive();
@@ -416,7 +441,8 @@ public final class SimBroker implements ClusterAccess {
                     more = current.read(SCRUB_BYTES);
                 } while (more);
                 var corruption = log.completeScrub(current);
-                if (corruption != null && (first == null || corruption.fromOffset() < first.fromOffset())) {
+                if (corruption != null
+                        && (first == null || corruption.fromOffset() < first.fromOffset())) {
                     first = corruption;
                 }
                 ticket = beginScrub(log, current.endOffset());

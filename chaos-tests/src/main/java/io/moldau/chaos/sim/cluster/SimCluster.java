@@ -154,7 +154,9 @@ public final class SimCluster {
             deleteShortLivedTopic();
             metadata.commit(
                     singleReplicaTopicCommand(
-                            Scenario.SHORT_LIVED_TOPIC, new Uuid(10, metadata.latestIndex()), nodeId));
+                            Scenario.SHORT_LIVED_TOPIC,
+                            new Uuid(10, metadata.latestIndex()),
+                            nodeId));
         }
     }
 
@@ -179,10 +181,12 @@ public final class SimCluster {
                 Scenario.OFFSETS_TOPIC, OFFSETS_TOPIC_ID, -1, (short) -1, assignment, configs, 1);
     }
 
-    private static CreateTopic dataTopicCommand(Scenario scenario, Uuid id, List<List<Integer>> assignment) {
+    private static CreateTopic dataTopicCommand(
+            Scenario scenario, Uuid id, List<List<Integer>> assignment) {
         var configs = new TreeMap<String, String>();
         configs.put(
-                "unclean.leader.election.enable", Boolean.toString(scenario.enablesUncleanElectionOnTopic()));
+                "unclean.leader.election.enable",
+                Boolean.toString(scenario.enablesUncleanElectionOnTopic()));
         if (scenario.setsMinIsrOnTopic()) {
             configs.put(MIN_ISR, Integer.toString(scenario.minIsr()));
         }
@@ -197,7 +201,8 @@ public final class SimCluster {
             assignment.add(randomReplicas(scenario, random));
         }
         var id = new Uuid(7, oldTopicId.getLeastSignificantBits() + 1);
-        metadata.commitAllOrNone(List.of(new DeleteTopic(oldTopicId), dataTopicCommand(scenario, id, assignment)));
+        metadata.commitAllOrNone(
+                List.of(new DeleteTopic(oldTopicId), dataTopicCommand(scenario, id, assignment)));
     }
 
     private static ClusterImage applyOrThrow(MetadataCommand command, ClusterImage image) {

@@ -65,7 +65,7 @@ public final class SimConsumerEndpoint {
     }
 
     /// @param reply receives a response whose records are copied to memory, as they would be after
-    ///     a network transfer
+    ///   a network transfer
     public void fetch(FetchRequestData request, short version, Consumer<FetchResponseData> reply) {
         // Serialization drops the fields that the version lacks, such as topic names from version
         // 13.

@@ -296,7 +296,9 @@ public final class SimNode implements BrokerHost, ControlledNode {
         }
         register(expectedIncarnation);
         tick(expectedIncarnation);
-        session = new SimControllerSession(this, scheduler, environment.network(), environment.controller(), random);
+        session =
+                new SimControllerSession(
+                        this, scheduler, environment.network(), environment.controller(), random);
         session.start();
     }
 
@@ -331,7 +333,9 @@ public final class SimNode implements BrokerHost, ControlledNode {
                         ClusterImage.FEATURE_LEVEL,
                         nodeImage == null ? -1 : nodeImage.nodeEpoch(),
                         clean || !hooks.reportsUncleanShutdown());
-        environment.metadata().submit(this, command, outcome -> onRegistered(expectedIncarnation, outcome));
+        environment
+                .metadata()
+                .submit(this, command, outcome -> onRegistered(expectedIncarnation, outcome));
     }
 
     private void onRegistered(long expectedIncarnation, Outcome outcome) {
@@ -341,7 +345,8 @@ public final class SimNode implements BrokerHost, ControlledNode {
             broker.startReplication();
             component.onRegistered();
         } else {
-            scheduler.schedule(50, () -> deliver(expectedIncarnation, () -> register(expectedIncarnation)));
+            scheduler.schedule(
+                    50, () -> deliver(expectedIncarnation, () -> register(expectedIncarnation)));
         }
     }
 
@@ -460,7 +465,9 @@ public final class SimNode implements BrokerHost, ControlledNode {
     @Override
     public CommittedOffsets offsets() {
         if (offsets == null) {
-            offsets = new NodeCommittedOffsets(environment.metadata(), environment.bootstrapCommands());
+            offsets =
+                    new NodeCommittedOffsets(
+                            environment.metadata(), environment.bootstrapCommands());
         }
         return offsets.at(applied);
     }

@@ -66,7 +66,8 @@ public final class SimTransactionApis {
         coordinator.onImageChanged(before, after);
     }
 
-    public void initProducerId(String transactionalId, int timeoutMs, Consumer<@Nullable Outcome> reply) {
+    public void initProducerId(
+            String transactionalId, int timeoutMs, Consumer<@Nullable Outcome> reply) {
         respond(coordinator.initProducer(transactionalId, timeoutMs, null), reply);
     }
 
@@ -75,7 +76,8 @@ public final class SimTransactionApis {
     public boolean listsAsOpen(String transactionalId) {
         return coordinator.ownedTransactions().stream()
                 .anyMatch(transaction ->
-                        transaction.transactionalId().equals(transactionalId) && transaction.open() != null);
+                        transaction.transactionalId().equals(transactionalId)
+                                && transaction.open() != null);
     }
 
     public void endTransaction(
@@ -138,11 +140,17 @@ public final class SimTransactionApis {
                             int count = image.topic(Scenario.TOPIC).partitions().size();
                             var offsets =
                                     IntStream.range(0, count)
-                                            .mapToObj(index -> committedOffsets.get(group, Scenario.TOPIC, index))
-                                            .map(committed -> committed == null ? -1L : committed.offset())
+                                            .mapToObj(index ->
+                                                    committedOffsets.get(
+                                                            group, Scenario.TOPIC, index))
+                                            .map(committed ->
+                                                    committed == null ? -1L : committed.offset())
                                             .toList();
-                            boolean unstable = !image.transactions().unstablePartitions(group).isEmpty();
-                            reply.accept(new FetchedOffsets(offsets, unstable, appliedIndex.getAsLong()));
+                            boolean unstable =
+                                    !image.transactions().unstablePartitions(group).isEmpty();
+                            reply.accept(
+                                    new FetchedOffsets(
+                                            offsets, unstable, appliedIndex.getAsLong()));
                         });
         drive.run();
     }

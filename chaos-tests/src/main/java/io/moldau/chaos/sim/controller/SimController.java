@@ -130,7 +130,11 @@ public final class SimController {
         sessions.clear();
         core = new ControllerCore(node.id(), settings);
         scheduler.recordEvent(
-                12, node.id(), currentTerm, 0, () -> "node %s is the controller".formatted(node.id()));
+                12,
+                node.id(),
+                currentTerm,
+                0,
+                () -> "node %s is the controller".formatted(node.id()));
         node.apply(metadata.latestIndex()); // A new leader applies all earlier terms.
         step(new ControllerEvent.Elected(node.image(), Membership.NONE));
     }
@@ -168,7 +172,8 @@ public final class SimController {
     private void perform(ControllerCore sourceCore, ControllerEffect effect) {
         switch (effect) {
             case ControllerEffect.Submit(var id, var command) ->
-                    metadata.submit(host, command, outcome -> onCommandCompleted(sourceCore, id, outcome));
+                    metadata.submit(
+                            host, command, outcome -> onCommandCompleted(sourceCore, id, outcome));
             case ControllerEffect.Probe(var id, var nodeId, _, var afterMs) ->
                     scheduler.schedule(afterMs, () -> probe(sourceCore, id, nodeId));
             case ControllerEffect.CloseSession(var session, var reason) -> {
@@ -205,8 +210,15 @@ public final class SimController {
                         || network.isCut(node, host)
                         || node.isIsolated()
                         || (node.isAlive() ? node.pausedForMs() > 0 : node.isMachineDown());
-        var reachability = silent ? Reachability.TIMED_OUT : node.isAlive() ? Reachability.CONNECTED : Reachability.REFUSED;
+        var reachability =
+                silent
+                        ? Reachability.TIMED_OUT
+                        : node.isAlive() ? Reachability.CONNECTED : Reachability.REFUSED;
         long ms = silent ? PROBE_TIMEOUT_MS : network.delayMs();
-        scheduler.schedule(ms, () -> stepIfActive(sourceCore, new ControllerEvent.ProbeCompleted(id, reachability)));
+        scheduler.schedule(
+                ms,
+                () ->
+                        stepIfActive(
+                                sourceCore, new ControllerEvent.ProbeCompleted(id, reachability)));
     }
 }

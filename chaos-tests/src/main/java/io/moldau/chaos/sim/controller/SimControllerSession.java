@@ -94,7 +94,8 @@ public final class SimControllerSession implements ControllerSession {
     @Override
     public void onControllerChanged() {
         long sessionId = session;
-        scheduler.schedule(random.below(200), () -> node.deliver(incarnation, () -> end(sessionId)));
+        scheduler.schedule(
+                random.below(200), () -> node.deliver(incarnation, () -> end(sessionId)));
     }
 
     private void end(long sessionId) {

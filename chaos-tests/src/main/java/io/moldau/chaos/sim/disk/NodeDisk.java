@@ -51,7 +51,8 @@ public final class NodeDisk {
 
     /// Returns the configuration for the logs on this disk.
     ///
-    /// @param effective the effective topic configuration, to which this disk's overrides are applied
+    /// @param effective the effective topic configuration, to which this disk's overrides are
+    ///   applied
     public LogConfig logConfig(LogConfig effective) {
         return configOverrides.apply(effective);
     }
@@ -93,13 +94,17 @@ public final class NodeDisk {
         directory.checkpoint();
         long durable = log.recoveryPoint();
         var partitionDirectory = ROOT.resolve(log.partition().toString());
-        var segments = disk.list(partitionDirectory).stream().filter(name -> name.endsWith(".log")).sorted();
+        var segments =
+                disk.list(partitionDirectory).stream()
+                        .filter(name -> name.endsWith(".log"))
+                        .sorted();
         var files = segments.map(partitionDirectory::resolve).toList();
         if (files.isEmpty()) {
             return;
         }
         var file = files.get(random.below(files.size()));
-        long bytes = Math.min(disk.size(file), (durable - baseOffset(file)) * SimBatches.RECORD_BYTES);
+        long bytes =
+                Math.min(disk.size(file), (durable - baseOffset(file)) * SimBatches.RECORD_BYTES);
         if (bytes > 0) {
             disk.flip(file, random.below((int) bytes), 1 << random.below(8));
             flips++;

@@ -50,7 +50,7 @@ public final class SimBatches {
     /// Builds a transactional batch.
     ///
     /// @param sequence the zero-based sequence of the first record in this partition and producer
-    ///     epoch
+    ///   epoch
     public static ByteBuffer inTransaction(long first, long producerId, short epoch, int sequence) {
         return of(first, producerId, epoch, sequence, true);
     }
@@ -100,6 +100,7 @@ public final class SimBatches {
             long producerId = BatchLayout.producerId(buffer, at);
             return SimRecords.marker(producerId, BatchLayout.producerEpoch(buffer, at), isCommit);
         }
-        return buffer.getLong(at + BatchLayout.HEADER_BYTES + index * RECORD_BYTES + VALUE_POSITION);
+        return buffer.getLong(
+                at + BatchLayout.HEADER_BYTES + index * RECORD_BYTES + VALUE_POSITION);
     }
 }

@@ -27,7 +27,11 @@ public final class SimRecords {
 
     /// Returns the value that represents a transaction marker. A log may contain duplicate markers.
     static long marker(long producerId, short epoch, boolean isCommit) {
-        return of(MARKER_PRODUCER, 0, producerId << 17 | (long) epoch << 1 | (isCommit ? 1 : 0), false);
+        return of(
+                MARKER_PRODUCER,
+                0,
+                producerId << 17 | (long) epoch << 1 | (isCommit ? 1 : 0),
+                false);
     }
 
     public static boolean isIdempotent(long record) {

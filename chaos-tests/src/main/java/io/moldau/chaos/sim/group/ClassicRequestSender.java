@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Sends the `JoinGroup`, `SyncGroup`, `ConsumerHeartbeat` and `LeaveGroup` requests of a classic protocol
-/// member.
+/// Sends the `JoinGroup`, `SyncGroup`, `ConsumerHeartbeat` and `LeaveGroup` requests of a classic
+/// protocol member.
 final class ClassicRequestSender {
     static final String PROTOCOL = "range";
     private static final String PROTOCOL_TYPE = "consumer";
@@ -45,7 +45,10 @@ final class ClassicRequestSender {
         var memberId = member.memberId();
         send(
                 new ClassicRequestInfo<>(
-                        JoinGroupResult.class, memberId, -1, group.timeouts().rebalanceTimeoutMs() + TIMEOUT_MS),
+                        JoinGroupResult.class,
+                        memberId,
+                        -1,
+                        group.timeouts().rebalanceTimeoutMs() + TIMEOUT_MS),
                 caller ->
                         group.cluster()
                                 .hooks()
@@ -91,7 +94,9 @@ final class ClassicRequestSender {
                                 Optional.of(PROTOCOL_TYPE),
                                 Optional.of(PROTOCOL),
                                 assignments),
-                error -> new SyncGroupResult(error, Optional.empty(), Optional.empty(), ByteString.EMPTY),
+                error ->
+                        new SyncGroupResult(
+                                error, Optional.empty(), Optional.empty(), ByteString.EMPTY),
                 callback);
     }
 
@@ -100,7 +105,8 @@ final class ClassicRequestSender {
         var memberId = member.memberId();
         send(
                 new ClassicRequestInfo<>(HeartbeatResult.class, memberId, generation, TIMEOUT_MS),
-                caller -> new GroupEvent.Heartbeat(caller, memberId, member.instanceId(), generation),
+                caller ->
+                        new GroupEvent.Heartbeat(caller, memberId, member.instanceId(), generation),
                 HeartbeatResult::new,
                 result -> callback.accept(result.error()));
     }
@@ -129,13 +135,17 @@ final class ClassicRequestSender {
             var coordinator = group.coordinator(connection.node());
             BiConsumer<A, EpochState> respond =
                     (response, epochState) -> {
-                        group.onClassicResponse(coordinator, epochState, member, requestInfo, response);
-                        member.connector.deliverResponse(connection, pending, () -> callback.accept(response));
+                        group.onClassicResponse(
+                                coordinator, epochState, member, requestInfo, response);
+                        member.connector.deliverResponse(
+                                connection, pending, () -> callback.accept(response));
                     };
             group.onClassicRequest(coordinator, requestInfo.type());
             coordinator.<A>call(
                     group.name(),
-                    groupCoordinator -> groupCoordinator.handleClassicRequest(group.name(), requestInfo.type(), event),
+                    groupCoordinator ->
+                            groupCoordinator.handleClassicRequest(
+                                    group.name(), requestInfo.type(), event),
                     respond,
                     failure -> respond.accept(errorResponse.apply(error(failure)), null));
         });

@@ -43,7 +43,9 @@ final class ConsumerHeartbeatSender {
                         member.instanceId(),
                         Optional.empty(),
                         sendsAllFields ? group.timeouts().rebalanceTimeoutMs() : -1,
-                        sendsAllFields ? Optional.of(SimCooperativeAssignor.TOPICS) : Optional.empty(),
+                        sendsAllFields
+                                ? Optional.of(SimCooperativeAssignor.TOPICS)
+                                : Optional.empty(),
                         Optional.empty(),
                         Optional.empty(),
                         sendsOwned ? Optional.of(ownedNow) : Optional.empty(),
@@ -88,14 +90,17 @@ final class ConsumerHeartbeatSender {
                                     request.memberEpoch(),
                                     response.error());
                         }
-                        member.connector.deliverResponse(connection, pending, () -> callback.accept(response));
+                        member.connector.deliverResponse(
+                                connection, pending, () -> callback.accept(response));
                     };
             var received = group.cluster().hooks().heartbeat(request);
             coordinator.<ConsumerHeartbeatResult>call(
                     group.name(),
                     groupCoordinator -> groupCoordinator.heartbeat(group.name(), received),
                     respond,
-                    failure -> respond.accept(errorResponse(ClassicRequestSender.error(failure)), null));
+                    failure ->
+                            respond.accept(
+                                    errorResponse(ClassicRequestSender.error(failure)), null));
         });
     }
 

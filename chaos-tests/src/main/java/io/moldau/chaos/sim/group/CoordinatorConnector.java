@@ -39,8 +39,10 @@ final class CoordinatorConnector {
         if (!bootstrapNode.isAlive()) {
             return false;
         }
-        var coordinatorPartition = CoordinatorPartition.of(group, bootstrapNode.image()).orElseThrow();
-        if (coordinatorPartition.node() < 1 || !cluster.node(coordinatorPartition.node()).isAlive()) {
+        var coordinatorPartition =
+                CoordinatorPartition.of(group, bootstrapNode.image()).orElseThrow();
+        if (coordinatorPartition.node() < 1
+                || !cluster.node(coordinatorPartition.node()).isAlive()) {
             return false;
         }
         connection = new SimClientConnection(cluster, cluster.node(coordinatorPartition.node()));
@@ -57,7 +59,8 @@ final class CoordinatorConnector {
 
     /// Delivers a response to the member. If the member is paused and the connection closes before
     /// it resumes, the response is lost.
-    void deliverResponse(SimClientConnection requestConnection, PendingRequest pending, Runnable action) {
+    void deliverResponse(
+            SimClientConnection requestConnection, PendingRequest pending, Runnable action) {
         requestConnection.sendResponse(() ->
                 member.runWhenResumed(() -> {
                     if (requestConnection.isOpen()) {
@@ -68,7 +71,10 @@ final class CoordinatorConnector {
 
     PendingRequest trackRequest(SimClientConnection requestConnection, long timeoutMs) {
         var pending = new PendingRequest();
-        cluster.scheduler().schedule(timeoutMs, () -> member.runWhenResumed(() -> onTimeout(requestConnection, pending)));
+        cluster.scheduler()
+                .schedule(
+                        timeoutMs,
+                        () -> member.runWhenResumed(() -> onTimeout(requestConnection, pending)));
         return pending;
     }
 

@@ -42,7 +42,8 @@ final class GroupInvariantChecker implements CommandListener {
 
     GroupInvariantChecker(SimCluster cluster, List<String> groups) {
         this.cluster = cluster;
-        groups.forEach(group -> histories.put(group, new CommitHistory(cluster.scenario().partitions())));
+        groups.forEach(
+                group -> histories.put(group, new CommitHistory(cluster.scenario().partitions())));
     }
 
     SimCluster cluster() {
@@ -141,7 +142,8 @@ final class GroupInvariantChecker implements CommandListener {
     // ---- responses to clients ----
 
     /// Called when a coordinator acknowledges an offset commit.
-    void onCommitAcknowledged(String group, int partition, CommitOrigin commit, boolean isTopicDeleted) {
+    void onCommitAcknowledged(
+            String group, int partition, CommitOrigin commit, boolean isTopicDeleted) {
         acknowledged++;
         var history = histories.get(group);
         check(
@@ -161,7 +163,8 @@ final class GroupInvariantChecker implements CommandListener {
 
     /// Called when a coordinator returns a group's committed offsets.
     ///
-    /// @param minOrders the result of [#acknowledgedOrders(String)] at the time the request was sent
+    /// @param minOrders the result of [#acknowledgedOrders(String)] at the time the request was
+    ///   sent
     void onOffsetsFetched(String group, long[] minOrders, CommittedOffsets offsets) {
         var history = histories.get(group);
         for (int partition = 0; partition < minOrders.length; partition++) {
@@ -170,10 +173,12 @@ final class GroupInvariantChecker implements CommandListener {
                 continue; // There is no acknowledged commit, or it has been deleted.
             }
             var fetched = offsets.get(group, Scenario.TOPIC, partition);
-            long order = fetched == null ? -1 : history.orderOf(CommitOrigin.of(fetched.metadata()));
+            long order =
+                    fetched == null ? -1 : history.orderOf(CommitOrigin.of(fetched.metadata()));
             check(
                     order >= minOrder,
-                    "group %s: the offset fetch returned %s for partition %s, but a later commit was acknowledged",
+                    "group %s: the offset fetch returned %s for partition %s, but a later commit"
+                            + " was acknowledged",
                     group,
                     fetched,
                     partition);
@@ -183,10 +188,11 @@ final class GroupInvariantChecker implements CommandListener {
     /// Called when a coordinator sends a member its assignment.
     ///
     /// @param owner the instance ID of a static member, which is stable across member IDs, or else
-    ///     the member ID
+    ///   the member ID
     void onAssigned(
             SimNode node, int epoch, String group, int generation, String owner, byte[] assigned) {
-        var coordinatorPartition = CoordinatorPartition.of(group, cluster.metadata().latestImage()).orElseThrow();
+        var coordinatorPartition =
+                CoordinatorPartition.of(group, cluster.metadata().latestImage()).orElseThrow();
         if (coordinatorPartition.node() != node.id() || coordinatorPartition.epoch() != epoch) {
             return; // The coordinator has been replaced, so the assignment is stale.
         }
@@ -236,10 +242,14 @@ final class GroupInvariantChecker implements CommandListener {
                 saved != null
                         && saved.generation() == generation
                         && saved.members().stream().anyMatch(m -> m.memberId().equals(member));
-        boolean tooSoon = epochState != null && epochState.membershipUnchanged && nowMs - epochState.sinceMs < shortestSessionMs;
+        boolean tooSoon =
+                epochState != null
+                        && epochState.membershipUnchanged
+                        && nowMs - epochState.sinceMs < shortestSessionMs;
         check(
                 !(isSavedMember && tooSoon),
-                "group %s: the coordinator of epoch %s rejected member %s of generation %s before its session could expire",
+                "group %s: the coordinator of epoch %s rejected member %s of generation %s before"
+                        + " its session could expire",
                 group,
                 epochState == null ? -1 : epochState.epoch,
                 member,

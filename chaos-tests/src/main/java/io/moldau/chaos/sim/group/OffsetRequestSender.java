@@ -29,7 +29,7 @@ final class OffsetRequestSender {
     }
 
     /// @param callback receives the offsets by partition, or null if the member must rediscover the
-    ///     coordinator
+    ///   coordinator
     void fetch(@Nullable Consumer<Map<Integer, Long>> callback) {
         var connection = member.connector.connection();
         if (connection == null) {
@@ -43,8 +43,12 @@ final class OffsetRequestSender {
                         .fetchOffsets(
                                 group.name(),
                                 offsets -> {
-                                    var fetched = offsets == null ? null : group.checkFetchedOffsets(offsets, minOrders);
-                                    member.connector.deliverResponse(connection, pending, () -> callback.accept(fetched));
+                                    var fetched =
+                                            offsets == null
+                                                    ? null
+                                                    : group.checkFetchedOffsets(offsets, minOrders);
+                                    member.connector.deliverResponse(
+                                            connection, pending, () -> callback.accept(fetched));
                                 }));
     }
 
@@ -63,8 +67,10 @@ final class OffsetRequestSender {
             var coordinator = group.coordinator(connection.node());
             BiConsumer<Errors, EpochState> respond =
                     (error, epochState) -> {
-                        group.onMemberResponse(coordinator, epochState, memberId, generation, error);
-                        member.connector.deliverResponse(connection, pending, () -> callback.accept(error));
+                        group.onMemberResponse(
+                                coordinator, epochState, memberId, generation, error);
+                        member.connector.deliverResponse(
+                                connection, pending, () -> callback.accept(error));
                     };
             var command =
                     new CommitOffsets(
@@ -83,7 +89,8 @@ final class OffsetRequestSender {
                                     member.instanceId(),
                                     committer.generation(),
                                     member instanceof SimConsumerProtocolMember),
-                    (outcome, epochState) -> respond.accept(group.onCommitCompleted(command, outcome), epochState),
+                    (outcome, epochState) ->
+                            respond.accept(group.onCommitCompleted(command, outcome), epochState),
                     failure -> respond.accept(ClassicRequestSender.error(failure), null));
         });
     }
@@ -91,7 +98,8 @@ final class OffsetRequestSender {
     private TopicCommits commits(Uuid topicId, Map<Integer, Long> positions) {
         var partitions = new ArrayList<PartitionCommit>();
         positions.forEach((partition, offset) -> {
-            var origin = new CommitOrigin(member.generation(), group.nextSerial(), member.memberId());
+            var origin =
+                    new CommitOrigin(member.generation(), group.nextSerial(), member.memberId());
             partitions.add(new PartitionCommit(partition, offset, -1, origin.metadata()));
         });
         return new TopicCommits(topicId, Scenario.TOPIC, partitions);

@@ -44,7 +44,8 @@ final class PartitionOwnershipChecker {
     }
 
     /// Called when a member starts to consume a partition that another member still consumes.
-    void onSecondOwner(SimConsumerGroupMember newOwner, SimConsumerGroupMember other, PartitionId partition) {
+    void onSecondOwner(
+            SimConsumerGroupMember newOwner, SimConsumerGroupMember other, PartitionId partition) {
         if (isActiveMember(newOwner) && isActiveMember(other)) {
             throw violation(
                     "member %s acquired %s, which member %s still consumes"
@@ -70,7 +71,9 @@ final class PartitionOwnershipChecker {
         var saved = saved();
         int previousEpoch = SavedGroup.of(before, group).epoch();
         if (saved.epoch() < previousEpoch) {
-            throw violation("the group epoch decreased to %s from %s".formatted(saved.epoch(), previousEpoch));
+            throw violation(
+                    "the group epoch decreased to %s from %s"
+                            .formatted(saved.epoch(), previousEpoch));
         }
         var owners = new HashMap<PartitionId, String>();
         saved.owned()
@@ -79,7 +82,8 @@ final class PartitionOwnershipChecker {
                         var other = owners.put(partition, memberId);
                         if (other != null) {
                             throw violation(
-                                    "%s is assigned to both %s and %s".formatted(partition, other, memberId));
+                                    "%s is assigned to both %s and %s"
+                                            .formatted(partition, other, memberId));
                         }
                     }
                 });
@@ -109,10 +113,10 @@ final class PartitionOwnershipChecker {
     /// Checks the error code of a heartbeat or commit response.
     ///
     /// @param epochState the state of the responding coordinator, or null if the node is not the
-    ///     coordinator
-    void onMemberResponse(@Nullable EpochState epochState, long nowMs, String memberId, int epoch, Errors error) {
-        boolean isFenced =
-                error == Errors.UNKNOWN_MEMBER_ID || error == Errors.FENCED_MEMBER_EPOCH;
+    ///   coordinator
+    void onMemberResponse(
+            @Nullable EpochState epochState, long nowMs, String memberId, int epoch, Errors error) {
+        boolean isFenced = error == Errors.UNKNOWN_MEMBER_ID || error == Errors.FENCED_MEMBER_EPOCH;
         int minTimeoutMs = Math.min(timeouts.sessionTimeoutMs(), timeouts.rebalanceTimeoutMs());
         boolean isTooSoon = epochState != null && nowMs - epochState.sinceMs < minTimeoutMs;
         boolean isGroupMissing = error == Errors.GROUP_ID_NOT_FOUND;
@@ -122,11 +126,16 @@ final class PartitionOwnershipChecker {
         // A member that rejoined with the same ID may receive a late response to an earlier
         // heartbeat.
         boolean isStale =
-                epoch <= removedAtEpoch.getOrDefault(memberId, -1) || hasJoinedSince(memberId, epoch);
+                epoch <= removedAtEpoch.getOrDefault(memberId, -1)
+                        || hasJoinedSince(memberId, epoch);
         if (((isFenced && isTooSoon) || isGroupMissing) && isMember(memberId) && !isStale) {
             throw violation(
                     "the coordinator of epoch %s wrongly rejected member %s of epoch %s with %s"
-                            .formatted(epochState == null ? -1 : epochState.epoch, memberId, epoch, error));
+                            .formatted(
+                                    epochState == null ? -1 : epochState.epoch,
+                                    memberId,
+                                    epoch,
+                                    error));
         }
     }
 

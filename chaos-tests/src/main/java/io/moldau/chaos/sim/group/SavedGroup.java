@@ -12,7 +12,7 @@ import java.util.Set;
 /// @param owned the partitions that each member may consume, by member ID
 /// @param epochs the epoch of each member, by member ID
 /// @param isClassic whether this is a classic group, which does not persist the partitions that a
-///     member has yet to revoke
+///   member has yet to revoke
 record SavedGroup(
         int epoch,
         Map<String, Set<PartitionId>> owned,
@@ -38,7 +38,9 @@ record SavedGroup(
         }
         for (var member : classic.members()) {
             epochs.put(member.memberId(), classic.generation());
-            owned.put(member.memberId(), SimCooperativeAssignor.decodeAssignment(member.assignment(), image));
+            owned.put(
+                    member.memberId(),
+                    SimCooperativeAssignor.decodeAssignment(member.assignment(), image));
         }
         return new SavedGroup(classic.generation(), owned, epochs, true);
     }

@@ -27,7 +27,8 @@ final class SimClassicGroup extends SimGroup<SimClassicGroupMember> {
     }
 
     @Override
-    SimClassicGroupMember newMember(Optional<String> instanceId, String processName, SimRandom memberRandom) {
+    SimClassicGroupMember newMember(
+            Optional<String> instanceId, String processName, SimRandom memberRandom) {
         return new SimClassicGroupMember(this, instanceId, processName, memberRandom);
     }
 
@@ -42,7 +43,8 @@ final class SimClassicGroup extends SimGroup<SimClassicGroupMember> {
     @Override
     void onClassicRequest(SimGroupCoordinator coordinator, Class<? extends GroupResponse> type) {
         var epochState = coordinator.epochState(name());
-        if (epochState != null && (type == JoinGroupResult.class || type == LeaveGroupResult.class)) {
+        if (epochState != null
+                && (type == JoinGroupResult.class || type == LeaveGroupResult.class)) {
             epochState.membershipUnchanged = false;
         }
     }
@@ -54,8 +56,11 @@ final class SimClassicGroup extends SimGroup<SimClassicGroupMember> {
             SimGroupMember member,
             ClassicRequestInfo<?> requestInfo,
             GroupResponse response) {
-        if (response instanceof SyncGroupResult synced && synced.error() == Errors.NONE && epochState != null) {
-            checker().onAssigned(
+        if (response instanceof SyncGroupResult synced
+                && synced.error() == Errors.NONE
+                && epochState != null) {
+            checker()
+                    .onAssigned(
                             coordinator.node(),
                             epochState.epoch,
                             name(),
@@ -64,7 +69,12 @@ final class SimClassicGroup extends SimGroup<SimClassicGroupMember> {
                             synced.assignment().toByteArray());
         }
         if (response instanceof HeartbeatResult(var error)) {
-            onMemberResponse(coordinator, epochState, requestInfo.memberId(), requestInfo.generation(), error);
+            onMemberResponse(
+                    coordinator,
+                    epochState,
+                    requestInfo.memberId(),
+                    requestInfo.generation(),
+                    error);
         }
     }
 
@@ -76,7 +86,8 @@ final class SimClassicGroup extends SimGroup<SimClassicGroupMember> {
             int generation,
             Errors error) {
         if (error == Errors.UNKNOWN_MEMBER_ID || error == Errors.ILLEGAL_GENERATION) {
-            checker().onMemberRejected(
+            checker()
+                    .onMemberRejected(
                             epochState,
                             coordinator.node().nowMs(),
                             timeouts().sessionTimeoutMs(),
@@ -109,7 +120,8 @@ final class SimClassicGroup extends SimGroup<SimClassicGroupMember> {
         var savedIds =
                 new TreeSet<>(saved.members().stream().map(GroupImage.Member::memberId).toList());
         if (!savedIds.equals(runningIds)) {
-            return "group %s has members %s in the metadata, but the running members are %s".formatted(name(), savedIds, runningIds);
+            return "group %s has members %s in the metadata, but the running members are %s"
+                    .formatted(name(), savedIds, runningIds);
         }
         for (int partition = 0; partition < ownerCounts.length; partition++) {
             if (ownerCounts[partition] != 1) {

@@ -52,7 +52,8 @@ final class SimClassicGroupMember extends SimGroupMember {
     private boolean fetchInFlight;
     private long lastCommitSentMs = -1;
 
-    SimClassicGroupMember(SimGroup<?> group, Optional<String> instanceId, String processName, SimRandom random) {
+    SimClassicGroupMember(
+            SimGroup<?> group, Optional<String> instanceId, String processName, SimRandom random) {
         super(group.memberContext(), instanceId, processName, random);
         requests = new ClassicRequestSender(group, this);
         offsets = new OffsetRequestSender(group, this);
@@ -81,7 +82,9 @@ final class SimClassicGroupMember extends SimGroupMember {
 
     /// Returns whether the member owns its assignment and has committed after the given time.
     boolean isStableSince(long ms) {
-        return !isStopped() && stage == Stage.STABLE && (owned.length == 0 || lastCommitSentMs > ms);
+        return !isStopped()
+                && stage == Stage.STABLE
+                && (owned.length == 0 || lastCommitSentMs > ms);
     }
 
     // ---- poll loop ----

@@ -39,7 +39,10 @@ final class SimClientConnection {
         }
         long nowMs = cluster.scheduler().nowMs();
         lastRequestArrivalMs = Math.max(lastRequestArrivalMs, nowMs + cluster.network().delayMs());
-        cluster.scheduler().schedule(lastRequestArrivalMs - nowMs, () -> node.deliver(incarnation, () -> ifOpen(arrival)));
+        cluster.scheduler()
+                .schedule(
+                        lastRequestArrivalMs - nowMs,
+                        () -> node.deliver(incarnation, () -> ifOpen(arrival)));
     }
 
     void sendResponse(Runnable arrival) {
@@ -48,7 +51,8 @@ final class SimClientConnection {
             return;
         }
         long nowMs = cluster.scheduler().nowMs();
-        lastResponseArrivalMs = Math.max(lastResponseArrivalMs, nowMs + cluster.network().delayMs());
+        lastResponseArrivalMs =
+                Math.max(lastResponseArrivalMs, nowMs + cluster.network().delayMs());
         cluster.scheduler().schedule(lastResponseArrivalMs - nowMs, () -> ifOpen(arrival));
     }
 

@@ -35,7 +35,8 @@ final class SimConsumerGroup extends SimGroup<SimConsumerGroupMember> {
             GroupInvariantChecker checker,
             List<SimGroupCoordinator> coordinators) {
         super(name, number, timeouts, random, checker, coordinators);
-        ownershipChecker = new PartitionOwnershipChecker(name, checker.cluster().metadata(), timeouts);
+        ownershipChecker =
+                new PartitionOwnershipChecker(name, checker.cluster().metadata(), timeouts);
         this.migrates = migrates;
         isEager = new SimRandom(checker.cluster().scenario().seed(), 70_000 + number).chance(0.5);
     }
@@ -45,11 +46,19 @@ final class SimConsumerGroup extends SimGroup<SimConsumerGroupMember> {
     }
 
     @Override
-    SimConsumerGroupMember newMember(Optional<String> instanceId, String processName, SimRandom memberRandom) {
+    SimConsumerGroupMember newMember(
+            Optional<String> instanceId, String processName, SimRandom memberRandom) {
         boolean prefersClassic = cluster().scheduler().nowMs() / PROTOCOL_PERIOD_MS % 2 == 0;
         return migrates && memberRandom.chance(prefersClassic ? 0.9 : 0.1)
-                ? new SimClassicProtocolMember(this, this::onPartitionAcquired, isEager, instanceId, processName, memberRandom)
-                : new SimConsumerProtocolMember(this, this::onPartitionAcquired, instanceId, processName, memberRandom);
+                ? new SimClassicProtocolMember(
+                        this,
+                        this::onPartitionAcquired,
+                        isEager,
+                        instanceId,
+                        processName,
+                        memberRandom)
+                : new SimConsumerProtocolMember(
+                        this, this::onPartitionAcquired, instanceId, processName, memberRandom);
     }
 
     @Override
@@ -65,7 +74,8 @@ final class SimConsumerGroup extends SimGroup<SimConsumerGroupMember> {
             String memberId,
             int generation,
             Errors error) {
-        ownershipChecker.onMemberResponse(epochState, coordinator.node().nowMs(), memberId, generation, error);
+        ownershipChecker.onMemberResponse(
+                epochState, coordinator.node().nowMs(), memberId, generation, error);
     }
 
     @Override
@@ -76,7 +86,12 @@ final class SimConsumerGroup extends SimGroup<SimConsumerGroupMember> {
             ClassicRequestInfo<?> requestInfo,
             GroupResponse response) {
         if (response instanceof HeartbeatResult(var error)) {
-            onMemberResponse(coordinator, epochState, requestInfo.memberId(), requestInfo.generation(), error);
+            onMemberResponse(
+                    coordinator,
+                    epochState,
+                    requestInfo.memberId(),
+                    requestInfo.generation(),
+                    error);
         }
     }
 
@@ -88,7 +103,9 @@ final class SimConsumerGroup extends SimGroup<SimConsumerGroupMember> {
     /// Checks for other owners when a member starts to consume a newly assigned partition.
     private void onPartitionAcquired(SimConsumerGroupMember newOwner, PartitionId partition) {
         for (var other : members) {
-            if (!other.equals(newOwner) && !other.isStopped() && other.owned().contains(partition)) {
+            if (!other.equals(newOwner)
+                    && !other.isStopped()
+                    && other.owned().contains(partition)) {
                 ownershipChecker.onSecondOwner(newOwner, other, partition);
             }
         }
@@ -111,7 +128,8 @@ final class SimConsumerGroup extends SimGroup<SimConsumerGroupMember> {
         var runningIds = new TreeSet<String>();
         Map<PartitionId, Integer> counts = new HashMap<>();
         for (var member : members) {
-            if (member.generation() != expectedEpoch(member, saved) || !member.isStableSince(sinceMs)) {
+            if (member.generation() != expectedEpoch(member, saved)
+                    || !member.isStableSince(sinceMs)) {
                 return "member %s of group %s is not stable: %s; %s"
                         .formatted(member.processName(), name(), saved, describeOnCoordinators());
             }
@@ -131,6 +149,7 @@ final class SimConsumerGroup extends SimGroup<SimConsumerGroupMember> {
         }
         return counts.equals(expected)
                 ? null
-                : "the owner counts of group %s are %s, expected %s".formatted(name(), counts, expected);
+                : "the owner counts of group %s are %s, expected %s"
+                        .formatted(name(), counts, expected);
     }
 }

@@ -71,7 +71,8 @@ final class SimConsumerProtocolMember extends SimConsumerGroupMember {
     @Override
     void sendLeave() {
         boolean isTemporary = instanceId().isPresent() && random.chance(0.7);
-        heartbeats.leave(isTemporary ? ConsumerHeartbeat.LEAVING_TEMPORARILY : ConsumerHeartbeat.LEAVING);
+        heartbeats.leave(
+                isTemporary ? ConsumerHeartbeat.LEAVING_TEMPORARILY : ConsumerHeartbeat.LEAVING);
     }
 
     // ---- heartbeats and assignment ----

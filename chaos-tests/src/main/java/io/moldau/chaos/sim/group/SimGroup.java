@@ -59,7 +59,9 @@ abstract class SimGroup<M extends SimGroupMember> {
             members.add(newProcess(slot));
         }
         replaceStoppedMembers();
-        new SimOffsetMonitor(this, new SimRandom(cluster.scenario().seed(), 60_000 + name.hashCode())).scheduleFetch();
+        new SimOffsetMonitor(
+                        this, new SimRandom(cluster.scenario().seed(), 60_000 + name.hashCode()))
+                .scheduleFetch();
     }
 
     private M newProcess(int slot) {
@@ -93,7 +95,7 @@ abstract class SimGroup<M extends SimGroupMember> {
     /// Called when a coordinator responds to a classic protocol request.
     ///
     /// @param epochState the state of the responding coordinator, or null if the node is not the
-    ///     coordinator
+    ///   coordinator
     abstract void onClassicResponse(
             SimGroupCoordinator coordinator,
             @Nullable EpochState epochState,
@@ -104,7 +106,7 @@ abstract class SimGroup<M extends SimGroupMember> {
     /// Called with the error code of a heartbeat or commit response.
     ///
     /// @param epochState the state of the responding coordinator, or null if the node is not the
-    ///     coordinator
+    ///   coordinator
     abstract void onMemberResponse(
             SimGroupCoordinator coordinator,
             @Nullable EpochState epochState,
@@ -163,7 +165,9 @@ abstract class SimGroup<M extends SimGroupMember> {
     }
 
     InvariantViolation unexpected(String processName, Errors error) {
-        return new InvariantViolation("member %s of group %s received the unexpected error %s".formatted(processName, name, error));
+        return new InvariantViolation(
+                "member %s of group %s received the unexpected error %s"
+                        .formatted(processName, name, error));
     }
 
     // ---- checker callbacks ----
@@ -173,7 +177,8 @@ abstract class SimGroup<M extends SimGroupMember> {
         if (outcome instanceof Outcome.Rejected(var error, _)) {
             return error;
         }
-        var deletedTopics = outcome instanceof Outcome.OffsetsCommitted(var topics) ? topics : List.of();
+        var deletedTopics =
+                outcome instanceof Outcome.OffsetsCommitted(var topics) ? topics : List.of();
         for (var topic : command.topics()) {
             for (var partition : topic.partitions()) {
                 checker.onCommitAcknowledged(

@@ -40,7 +40,11 @@ final class SimGroupCoordinator implements NodeComponent {
     private MetadataStore store;
     private boolean started;
 
-    SimGroupCoordinator(SimNode node, SimCluster cluster, GroupCoordinatorSettings settings, GroupInvariantChecker checker) {
+    SimGroupCoordinator(
+            SimNode node,
+            SimCluster cluster,
+            GroupCoordinatorSettings settings,
+            GroupInvariantChecker checker) {
         this.node = node;
         this.cluster = cluster;
         this.settings = settings;
@@ -140,7 +144,7 @@ final class SimGroupCoordinator implements NodeComponent {
     /// cannot swallow a violation. The coordinator epoch may have changed by then.
     ///
     /// @param reply receives the response and the epoch state in which it was produced, which is
-    ///     null if this node was not the coordinator
+    ///   null if this node was not the coordinator
     <T> void call(
             String group,
             Request<T> request,
@@ -193,8 +197,12 @@ final class SimGroupCoordinator implements NodeComponent {
                                                     if (node.isRunning(incarnation)) {
                                                         boolean isCoordinator =
                                                                 error == null
-                                                                        && current.coordinates(group);
-                                                        reply.accept(isCoordinator ? store.offsets() : null);
+                                                                        && current.coordinates(
+                                                                                group);
+                                                        reply.accept(
+                                                                isCoordinator
+                                                                        ? store.offsets()
+                                                                        : null);
                                                     }
                                                 }));
     }
@@ -236,7 +244,8 @@ final class SimGroupCoordinator implements NodeComponent {
                 epochStates.remove(group);
             } else if (epochState == null || epochState.epoch != coordinatorPartition.epoch()) {
                 epochStates.put(group, new EpochState(coordinatorPartition.epoch(), node.nowMs()));
-                checker.onTakeover(group, node, coordinatorPartition.epoch(), state.image().group(group));
+                checker.onTakeover(
+                        group, node, coordinatorPartition.epoch(), state.image().group(group));
             }
         }
     }
@@ -278,7 +287,9 @@ final class SimGroupCoordinator implements NodeComponent {
                 return;
             }
             if (outcome == null) {
-                future.completeExceptionally(new IllegalStateException("metadata request timed out; the outcome is unknown"));
+                future.completeExceptionally(
+                        new IllegalStateException(
+                                "metadata request timed out; the outcome is unknown"));
             } else {
                 future.complete(outcome);
             }
@@ -287,7 +298,8 @@ final class SimGroupCoordinator implements NodeComponent {
     }
 
     /// Creates a coordinator on each node, and returns them in node ID order.
-    static List<SimGroupCoordinator> of(SimCluster cluster, GroupCoordinatorSettings settings, GroupInvariantChecker checker) {
+    static List<SimGroupCoordinator> of(
+            SimCluster cluster, GroupCoordinatorSettings settings, GroupInvariantChecker checker) {
         var all =
                 cluster.nodes().stream()
                         .map(node -> new SimGroupCoordinator(node, cluster, settings, checker))

@@ -17,7 +17,11 @@ abstract class SimGroupMember implements CoordinatorConnector.Client {
     private boolean stopped;
 
     /// @param processName a name that is unique in the simulation
-    SimGroupMember(GroupMemberContext context, Optional<String> instanceId, String processName, SimRandom random) {
+    SimGroupMember(
+            GroupMemberContext context,
+            Optional<String> instanceId,
+            String processName,
+            SimRandom random) {
         this.cluster = context.cluster();
         this.instanceId = instanceId;
         this.processName = processName;

@@ -53,7 +53,9 @@ public final class SimGroups {
         }
         cluster.metadata().listen(this::onCommandCommitted);
         var consumerTimeouts = GroupTimeouts.of(new SimRandom(cluster.scenario().seed(), 16));
-        coordinators = SimGroupCoordinator.of(cluster, settings(cluster.scenario(), consumerTimeouts), checker);
+        coordinators =
+                SimGroupCoordinator.of(
+                        cluster, settings(cluster.scenario(), consumerTimeouts), checker);
         for (var name : names) {
             groups.add(group(name, consumerTimeouts));
         }
@@ -68,7 +70,8 @@ public final class SimGroups {
             return new SimClassicGroup(name, number, random, checker, coordinators);
         }
         var group =
-                new SimConsumerGroup(name, number, consumerTimeouts, migrates, random, checker, coordinators);
+                new SimConsumerGroup(
+                        name, number, consumerTimeouts, migrates, random, checker, coordinators);
         ownershipCheckers.put(name, group.ownershipChecker());
         return group;
     }
@@ -76,7 +79,8 @@ public final class SimGroups {
     private void onCommandCommitted(MetadataCommand command, Outcome outcome, ClusterImage before) {
         checker.onCommandCommitted(command, outcome, before);
         if (outcome instanceof Outcome.Accepted) {
-            if (command instanceof CommitOffsets commit && ownershipCheckers.containsKey(commit.group())) {
+            if (command instanceof CommitOffsets commit
+                    && ownershipCheckers.containsKey(commit.group())) {
                 ownershipCheckers.get(commit.group()).onCommit(commit, before);
             } else if (command instanceof ChangeConsumerGroup change) {
                 ownershipCheckers.get(change.group()).onSaved(before);
@@ -89,7 +93,8 @@ public final class SimGroups {
 
     /// Returns the coordinator settings. In some scenarios, offsets expire soon after their group
     /// becomes empty.
-    private static GroupCoordinatorSettings settings(Scenario scenario, GroupTimeouts consumerTimeouts) {
+    private static GroupCoordinatorSettings settings(
+            Scenario scenario, GroupTimeouts consumerTimeouts) {
         var random = new SimRandom(scenario.seed(), 15);
         boolean expires = scenario.expiresOffsets();
         return new GroupCoordinatorSettings(
@@ -124,7 +129,9 @@ public final class SimGroups {
     /// Returns the coordinator node of a random group, or null if that group has none.
     public @Nullable SimNode coordinator(SimRandom random) {
         var group = groups.get(random.below(groups.size()));
-        var coordinatorPartition = CoordinatorPartition.of(group.name(), cluster.metadata().latestImage()).orElseThrow();
+        var coordinatorPartition =
+                CoordinatorPartition.of(group.name(), cluster.metadata().latestImage())
+                        .orElseThrow();
         return coordinatorPartition.node() < 1 ? null : cluster.node(coordinatorPartition.node());
     }
 
@@ -214,7 +221,10 @@ public final class SimGroups {
                 }
                 expected = snapshot;
                 for (var group : checker.groups()) {
-                    checker.onOffsetsFetched(group, checker.acknowledgedOrders(group), coordinator.state().offsets());
+                    checker.onOffsetsFetched(
+                            group,
+                            checker.acknowledgedOrders(group),
+                            coordinator.state().offsets());
                 }
             }
         }

@@ -30,8 +30,11 @@ final class SimOffsetMonitor {
 
     private void fetchOffsets() {
         var bootstrapNode = cluster.node(1 + random.below(cluster.scenario().nodes()));
-        var coordinatorPartition = CoordinatorPartition.of(group.name(), bootstrapNode.image()).orElseThrow();
-        if (!bootstrapNode.isAlive() || coordinatorPartition.node() < 1 || !cluster.node(coordinatorPartition.node()).isAlive()) {
+        var coordinatorPartition =
+                CoordinatorPartition.of(group.name(), bootstrapNode.image()).orElseThrow();
+        if (!bootstrapNode.isAlive()
+                || coordinatorPartition.node() < 1
+                || !cluster.node(coordinatorPartition.node()).isAlive()) {
             return;
         }
         var node = cluster.node(coordinatorPartition.node());

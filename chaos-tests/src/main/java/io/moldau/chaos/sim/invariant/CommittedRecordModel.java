@@ -70,7 +70,9 @@ final class CommittedRecordModel {
     /// Returns false for a replica of a deleted topic, or in an epoch before the last unclean
     /// election. The state of such a replica is not checked.
     boolean isChecked(ReplicaView replica) {
-        return replica.hasCurrentTopicId() && !awaitingUncleanLeader && replica.leaderEpoch() >= uncleanEpoch;
+        return replica.hasCurrentTopicId()
+                && !awaitingUncleanLeader
+                && replica.leaderEpoch() >= uncleanEpoch;
     }
 
     /// Makes the next check cover the replica's whole log, because its data on disk may have
@@ -102,7 +104,9 @@ final class CommittedRecordModel {
         }
         long record = replica.record(recordOffset);
         int epoch = replica.epoch(recordOffset);
-        if (record == LogContentCache.UNREADABLE && recordOffset < committedEnd && committed[recordOffset] != LogContentCache.UNREADABLE) {
+        if (record == LogContentCache.UNREADABLE
+                && recordOffset < committedEnd
+                && committed[recordOffset] != LogContentCache.UNREADABLE) {
             return; // A reader detects the corruption and uses another replica.
         }
         if (recordOffset >= committedEnd || committed[recordOffset] == LogContentCache.UNREADABLE) {
@@ -116,7 +120,8 @@ final class CommittedRecordModel {
         }
         require(
                 committed[recordOffset] == record && epochs[recordOffset] == epoch,
-                "committed offset %s of partition %s changed from record %x of epoch %s to %x of epoch %s on node %s",
+                "committed offset %s of partition %s changed from record %x of epoch %s to %x of"
+                        + " epoch %s on node %s",
                 recordOffset,
                 partition,
                 committed[recordOffset],
@@ -155,7 +160,8 @@ final class CommittedRecordModel {
     void adoptLeaderLog(ReplicaView leader) {
         awaitingUncleanLeader = false;
         int end = (int) Math.min(committedEnd, leader.logStartOffset());
-        while (end < Math.min(committedEnd, leader.logEndOffset()) && matchesCommitted(leader, end)) {
+        while (end < Math.min(committedEnd, leader.logEndOffset())
+                && matchesCommitted(leader, end)) {
             end++;
         }
         int kept = end;
@@ -169,33 +175,39 @@ final class CommittedRecordModel {
     private boolean matchesCommitted(ReplicaView leader, int recordOffset) {
         long record = leader.record(recordOffset);
         return record == LogContentCache.UNREADABLE
-                || (record == committed[recordOffset] && leader.epoch(recordOffset) == epochs[recordOffset]);
+                || (record == committed[recordOffset]
+                        && leader.epoch(recordOffset) == epochs[recordOffset]);
     }
 
     /// Checks that a leader has all committed records, and none whose deletion was acknowledged.
     void checkLeaderCompleteness(ReplicaView leader) {
         require(
                 leader.logStartOffset() >= acknowledgedDeletionEnd,
-                "deleted records reappeared: node %s leads partition %s with log start offset %s, but a deletion up to %s was acknowledged",
+                "deleted records reappeared: node %s leads partition %s with log start offset %s,"
+                        + " but a deletion up to %s was acknowledged",
                 leader.nodeId(),
                 partition,
                 leader.logStartOffset(),
                 acknowledgedDeletionEnd);
         require(
                 leader.logStartOffset() <= requestedDeletionEnd,
-                "acknowledged record missing: node %s leads partition %s with log start offset %s, but records were deleted only up to %s",
+                "acknowledged record missing: node %s leads partition %s with log start offset %s,"
+                        + " but records were deleted only up to %s",
                 leader.nodeId(),
                 partition,
                 leader.logStartOffset(),
                 requestedDeletionEnd);
         require(
                 leader.logEndOffset() >= committedEnd,
-                "acknowledged record missing: node %s leads partition %s with log end offset %s, but records are committed up to %s",
+                "acknowledged record missing: node %s leads partition %s with log end offset %s,"
+                        + " but records are committed up to %s",
                 leader.nodeId(),
                 partition,
                 leader.logEndOffset(),
                 committedEnd);
-        for (int recordOffset = (int) leader.logStartOffset(); recordOffset < committedEnd; recordOffset++) {
+        for (int recordOffset = (int) leader.logStartOffset();
+                recordOffset < committedEnd;
+                recordOffset++) {
             checkRecord(leader, recordOffset);
         }
     }
@@ -203,8 +215,11 @@ final class CommittedRecordModel {
     // ---- responses to clients ----
 
     void onAcknowledged(Uuid responseTopicId, long record, long offset) {
-        boolean isCommitted = offset >= 0 && offset < committedEnd && committed[(int) offset] == record;
-        boolean isExempt = !responseTopicId.equals(topicId) || (!isCommitted && scenario.allowsUncleanElections());
+        boolean isCommitted =
+                offset >= 0 && offset < committedEnd && committed[(int) offset] == record;
+        boolean isExempt =
+                !responseTopicId.equals(topicId)
+                        || (!isCommitted && scenario.allowsUncleanElections());
         if (isExempt) {
             return;
         }
@@ -230,7 +245,8 @@ final class CommittedRecordModel {
         }
         require(
                 offset < committedEnd,
-                "record %x was fetched at offset %s of partition %s, but records are committed only up to %s",
+                "record %x was fetched at offset %s of partition %s, but records are committed only"
+                        + " up to %s",
                 record,
                 offset,
                 partition,

@@ -247,7 +247,8 @@ public final class ReplicaView {
     private void observeRole() {
         // Also check a high watermark that advanced in the step in which the replica lost its
         // leadership.
-        boolean isChecked = (!isOffline() || activeLeaderEpoch != NONE) && !mayHaveStaleHighWatermark();
+        boolean isChecked =
+                (!isOffline() || activeLeaderEpoch != NONE) && !mayHaveStaleHighWatermark();
         int epoch = activeLeaderEpoch();
         if (epoch != NONE && epoch != activeLeaderEpoch) {
             trace(4, epoch, "leads in epoch");
@@ -266,7 +267,9 @@ public final class ReplicaView {
     /// Returns whether the high watermark may come from a leader that an unclean election has
     /// deposed, which this replica has only just learned.
     private boolean mayHaveStaleHighWatermark() {
-        return context.scenario().allowsUncleanElections() && !isLeader() && leaderEpoch() != lastEpoch;
+        return context.scenario().allowsUncleanElections()
+                && !isLeader()
+                && leaderEpoch() != lastEpoch;
     }
 
     private void trace(int eventType, long value, String verb) {
@@ -276,6 +279,8 @@ public final class ReplicaView {
                         nodeId,
                         partition,
                         value,
-                        () -> "node %s %s %s in partition %s".formatted(nodeId, verb, value, partition));
+                        () ->
+                                "node %s %s %s in partition %s"
+                                        .formatted(nodeId, verb, value, partition));
     }
 }

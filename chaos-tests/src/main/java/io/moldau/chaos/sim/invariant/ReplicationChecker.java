@@ -44,14 +44,20 @@ public final class ReplicationChecker implements ReplicaView.Listener {
         @Nullable ReplicaView of(NodeImage node, int partition);
     }
 
-    public ReplicationChecker(SimContext context, SimLogLayout layout, ClusterImage initialImage, ReplicaLookup replicaLookup) {
+    public ReplicationChecker(
+            SimContext context,
+            SimLogLayout layout,
+            ClusterImage initialImage,
+            ReplicaLookup replicaLookup) {
         scenario = context.scenario();
         scheduler = context.scheduler();
         this.layout = layout;
         this.replicaLookup = replicaLookup;
         latestImage = initialImage;
         for (int i = 0; i < scenario.logCount(); i++) {
-            models.add(new CommittedRecordModel(i, scenario, initialImage.topic(layout.topicOf(i)).id()));
+            models.add(
+                    new CommittedRecordModel(
+                            i, scenario, initialImage.topic(layout.topicOf(i)).id()));
         }
     }
 
@@ -200,7 +206,8 @@ public final class ReplicationChecker implements ReplicaView.Listener {
                 command instanceof AlterPartition change
                         && change.isr().stream().anyMatch(member -> member.nodeId() == leader);
         // If no complete replica is left, the last known leader is the best candidate (KIP-966).
-        boolean isLastKnownLeader = before.lastKnownElr().contains(leader) && !scenario.allowsUncleanElections();
+        boolean isLastKnownLeader =
+                before.lastKnownElr().contains(leader) && !scenario.allowsUncleanElections();
         boolean unclean =
                 leader != PartitionImage.NO_LEADER
                         && after.leaderEpoch() > before.leaderEpoch()
@@ -211,7 +218,8 @@ public final class ReplicationChecker implements ReplicaView.Listener {
         if (unclean) {
             require(
                     scenario.allowsUncleanElections(),
-                    "node %s was elected leader of partition %s, but was in neither the ISR nor the ELR",
+                    "node %s was elected leader of partition %s, but was in neither the ISR nor the"
+                            + " ELR",
                     leader,
                     logIndex);
             models.get(logIndex).onUncleanElection(after.leaderEpoch());
@@ -222,7 +230,8 @@ public final class ReplicationChecker implements ReplicaView.Listener {
     /// registered incarnation.
     private void checkElectable(ClusterImage image) {
         for (int logIndex = 0; logIndex < scenario.logCount(); logIndex++) {
-            if (image.topic(layout.topicOf(logIndex)) == null || models.get(logIndex).isAwaitingUncleanLeader()) {
+            if (image.topic(layout.topicOf(logIndex)) == null
+                    || models.get(logIndex).isAwaitingUncleanLeader()) {
                 continue;
             }
             var partition = layout.partition(image, logIndex);
@@ -250,7 +259,8 @@ public final class ReplicationChecker implements ReplicaView.Listener {
                 partition);
         require(
                 replica.logEndOffset() >= end,
-                "node %s is eligible to lead partition %s with log end offset %s, but records are committed up to %s",
+                "node %s is eligible to lead partition %s with log end offset %s, but records are"
+                        + " committed up to %s",
                 id,
                 partition,
                 replica.logEndOffset(),

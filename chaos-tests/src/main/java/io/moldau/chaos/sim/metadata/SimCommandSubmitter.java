@@ -28,12 +28,15 @@ public final class SimCommandSubmitter {
     private boolean scheduled;
     private boolean unsent;
 
-    public SimCommandSubmitter(MetadataFollower sender, SimMetadataQuorum metadata, SimContext context) {
+    public SimCommandSubmitter(
+            MetadataFollower sender, SimMetadataQuorum metadata, SimContext context) {
         this.sender = sender;
         this.incarnation = sender.incarnation();
         this.metadata = metadata;
         this.scheduler = context.scheduler();
-        random = new SimRandom(context.scenario().seed(), 20_000 + sender.id() * 1_000L + incarnation);
+        random =
+                new SimRandom(
+                        context.scenario().seed(), 20_000 + sender.id() * 1_000L + incarnation);
     }
 
     /// @param onReply receives null if the outcome of the command is unknown

@@ -62,8 +62,8 @@ public final class SimMetadataQuorum {
         followers.add(follower);
     }
 
-    /// @param checker receives each new image that affects replicas, with its command, before
-    ///     any node does
+    /// @param checker receives each new image that affects replicas, with its command, before any
+    ///   node does
     public void setImageChecker(BiConsumer<ClusterImage, MetadataCommand> checker) {
         imageChecker = checker;
     }
@@ -117,10 +117,12 @@ public final class SimMetadataQuorum {
 
     /// @param sender receives the response only after it has applied the command
     /// @param reply receives null if the outcome of the command is unknown
-    public void submit(MetadataFollower sender, MetadataCommand command, Consumer<@Nullable Outcome> reply) {
+    public void submit(
+            MetadataFollower sender, MetadataCommand command, Consumer<@Nullable Outcome> reply) {
         long incarnation = sender.incarnation();
         if (shouldInject(SimFault.COMMAND_LOSS, 0.15) || sender.isIsolated()) {
-            scheduler.schedule(TIMEOUT_MS, () -> sender.deliver(incarnation, () -> reply.accept(null)));
+            scheduler.schedule(
+                    TIMEOUT_MS, () -> sender.deliver(incarnation, () -> reply.accept(null)));
             return;
         }
         scheduler.schedule(
@@ -155,9 +157,14 @@ public final class SimMetadataQuorum {
     }
 
     private void respond(
-            MetadataFollower sender, long incarnation, int index, Outcome outcome, Consumer<Outcome> reply) {
+            MetadataFollower sender,
+            long incarnation,
+            int index,
+            Outcome outcome,
+            Consumer<Outcome> reply) {
         if (shouldInject(SimFault.COMMAND_LOSS, 0.15)) {
-            scheduler.schedule(TIMEOUT_MS, () -> sender.deliver(incarnation, () -> reply.accept(null)));
+            scheduler.schedule(
+                    TIMEOUT_MS, () -> sender.deliver(incarnation, () -> reply.accept(null)));
             return;
         }
         scheduler.schedule(
@@ -193,7 +200,8 @@ public final class SimMetadataQuorum {
             }
             replicate(latestIndex());
         }
-        listeners.forEach(listener -> listener.onCommandCommitted(command, decision.outcome(), before));
+        listeners.forEach(
+                listener -> listener.onCommandCommitted(command, decision.outcome(), before));
         return decision.outcome();
     }
 

@@ -17,7 +17,7 @@ public final class SimPipe {
     private boolean scheduled;
 
     /// @param isQuorumTraffic whether this is quorum traffic, which also stops while either node is
-    ///     isolated from the quorum
+    ///   isolated from the quorum
     public SimPipe(
             EventScheduler scheduler,
             SimNetwork network,

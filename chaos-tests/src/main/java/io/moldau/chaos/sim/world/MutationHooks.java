@@ -61,7 +61,8 @@ public interface MutationHooks extends ReplicaStateMachineFactory {
     }
 
     /// Returns the handler that serves consumer fetches.
-    default RequestHandler<FetchRequestData, FetchResponseData> fetchHandler(FetchHandler production) {
+    default RequestHandler<FetchRequestData, FetchResponseData> fetchHandler(
+            FetchHandler production) {
         return production;
     }
 

@@ -8,11 +8,11 @@ import java.util.Set;
 
 /// The cluster configuration, workload and faults that are drawn from one seed.
 ///
-/// @param flushesBeforeAck whether records are synced before they are acknowledged, in which case any number
-///     of machines may lose power
+/// @param flushesBeforeAck whether records are synced before they are acknowledged, in which case
+///   any number of machines may lose power
 /// @param standaloneConsumers the number of consumers without a group
 /// @param groups the number of consumer groups, which is also the partition count of the offsets
-///     topic
+///   topic
 /// @param scrubs whether nodes scrub their logs periodically
 /// @param faultPhaseMs the duration of the fault injection phase
 /// @param faultIntervalsMs the approximate interval of each enabled fault
@@ -44,7 +44,10 @@ public record Scenario(
     /// The faults that require consumer groups.
     private static final Set<SimFault> GROUP_FAULTS =
             EnumSet.of(
-                    SimFault.MEMBER_CRASH, SimFault.MEMBER_PAUSE, SimFault.MEMBER_LEAVE, SimFault.COORDINATOR);
+                    SimFault.MEMBER_CRASH,
+                    SimFault.MEMBER_PAUSE,
+                    SimFault.MEMBER_LEAVE,
+                    SimFault.COORDINATOR);
 
     /// Draws the scenario of a seed, excluding the given faults.
     public static Scenario of(long seed, Set<SimFault> excludedFaults) {
@@ -79,7 +82,11 @@ public record Scenario(
     }
 
     private static Map<SimFault, Long> faults(
-            SimRandom random, int minIsr, boolean flushesBeforeAck, int groups, Set<SimFault> excludedFaults) {
+            SimRandom random,
+            int minIsr,
+            boolean flushesBeforeAck,
+            int groups,
+            Set<SimFault> excludedFaults) {
         var faultIntervalsMs = new EnumMap<SimFault, Long>(SimFault.class);
         double probability = random.chance(0.2) ? 0.8 : 0.35;
         for (var fault : SimFault.values()) {
@@ -91,7 +98,8 @@ public record Scenario(
                             && fault != SimFault.RETENTION;
             boolean drawn = random.chance(keepsAllInvariants ? probability : probability / 3);
             long interval = random.between(100, 1200);
-            boolean toleratesDataLoss = minIsr > 1 || (flushesBeforeAck && fault == SimFault.POWER_LOSS);
+            boolean toleratesDataLoss =
+                    minIsr > 1 || (flushesBeforeAck && fault == SimFault.POWER_LOSS);
             boolean losesData =
                     fault == SimFault.DAMAGE
                             || fault == SimFault.DISK_LOSS
@@ -206,12 +214,16 @@ public record Scenario(
     }
 
     public Set<SimFault> faults() {
-        return faultIntervalsMs.isEmpty() ? EnumSet.noneOf(SimFault.class) : EnumSet.copyOf(faultIntervalsMs.keySet());
+        return faultIntervalsMs.isEmpty()
+                ? EnumSet.noneOf(SimFault.class)
+                : EnumSet.copyOf(faultIntervalsMs.keySet());
     }
 
     @Override
     public String toString() {
-        return ("seed %s: %s nodes, %s partitions of %s replicas, min.insync.replicas %s, %s, %s producers, %s standalone consumers, %s groups, %s, lag time %s ms, %s ms of %s")
+        return ("seed %s: %s nodes, %s partitions of %s replicas, min.insync.replicas %s, %s, %s"
+                        + " producers, %s standalone consumers, %s groups, %s, lag time %s ms, %s ms of"
+                        + " %s")
                 .formatted(
                         seed,
                         nodes,

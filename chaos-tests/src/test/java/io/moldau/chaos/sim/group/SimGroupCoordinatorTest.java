@@ -41,7 +41,8 @@ class SimGroupCoordinatorTest {
         var coordinators = SimGroupCoordinator.of(cluster, settings, checker);
         cluster.controller().start();
         cluster.scheduler().runUntil(500);
-        var coordinatorPartition = CoordinatorPartition.of(GROUP, cluster.metadata().latestImage()).orElseThrow();
+        var coordinatorPartition =
+                CoordinatorPartition.of(GROUP, cluster.metadata().latestImage()).orElseThrow();
         var coordinator = coordinators.get(coordinatorPartition.node() - 1);
         var epochs = new ArrayList<Integer>();
 

@@ -19,7 +19,8 @@ class SimCommandSubmitterTest {
     private static final int COMMANDS = 40;
 
     private final SimCluster cluster =
-            new SimCluster(Scenario.of(1, EnumSet.allOf(SimFault.class)), MutationHooks.PRODUCTION, false);
+            new SimCluster(
+                    Scenario.of(1, EnumSet.allOf(SimFault.class)), MutationHooks.PRODUCTION, false);
     private final ArrayList<String> committed = new ArrayList<>();
     private SimNode node;
 
