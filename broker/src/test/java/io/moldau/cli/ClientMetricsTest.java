@@ -78,7 +78,7 @@ class ClientMetricsTest {
             });
 
             assertThat(node.run("clients", "--seconds", "0.1"))
-                    .containsPattern("billing .* answers in \\d")
+                    .containsPattern("billing .* request latency \\d")
                     .containsPattern("mails .* idle [01]\\.\\d\\d");
         }
     }

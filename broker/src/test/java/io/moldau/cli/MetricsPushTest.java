@@ -159,7 +159,8 @@ class MetricsPushTest {
         var log = new ByteArrayOutputStream();
         System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
         try (var node = node()) {
-            await().until(() -> log.toString(StandardCharsets.UTF_8).contains("nobody takes"));
+            await().until(() ->
+                    log.toString(StandardCharsets.UTF_8).contains("OTLP export failed"));
             node.run("topics", "create", "orders", "-p", "1"); // The node retries in the meantime.
 
             collector = startCollector(port);
@@ -168,6 +169,6 @@ class MetricsPushTest {
         } finally {
             System.setErr(stderr);
         }
-        assertThat(log.toString(StandardCharsets.UTF_8)).containsOnlyOnce("nobody takes");
+        assertThat(log.toString(StandardCharsets.UTF_8)).containsOnlyOnce("OTLP export failed");
     }
 }

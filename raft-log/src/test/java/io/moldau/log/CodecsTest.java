@@ -35,7 +35,7 @@ class CodecsTest {
                 .containsExactly(
                         "snappy from a client: UNSUPPORTED_COMPRESSION_TYPE",
                         "snappy for a topic: UNSUPPORTED_COMPRESSION_TYPE",
-                        "Batches compressed with snappy are refused, since its native library cannot be unpacked into %s and loaded from there (nothing can be written there): name a folder that is writable and not mounted noexec, as in MOLDAU_JVM_OPTS=-Djava.io.tmpdir=/var/lib/moldau/tmp."
+                        "Batches compressed with snappy are rejected, because its native library cannot be extracted to and loaded from %s (the directory is not writable): specify a directory that is writable and not mounted noexec, as in MOLDAU_JVM_OPTS=-Djava.io.tmpdir=/var/lib/moldau/tmp."
                                 .formatted(notADirectory));
     }
 

@@ -196,7 +196,7 @@ class LogCleaningTest {
 
         assertThatThrownBy(() -> CompactionTestUtils.clean(fixture))
                 .isInstanceOf(CorruptLogException.class)
-                .hasMessageContaining("is damaged at position 0, offset 0: wrong CRC");
+                .hasMessageContaining("is corrupt at position 0, offset 0: CRC mismatch");
         assertThat(disk.list(fixture.partitionDirectory()))
                 .noneMatch(name -> name.endsWith(".cleaned"));
     }

@@ -108,7 +108,7 @@ class LogScrubTest {
 
         // then
         assertThat(found)
-                .containsExactly(new LogCorruption(segment(6), BATCH_BYTES, 9, 12, "wrong CRC"));
+                .containsExactly(new LogCorruption(segment(6), BATCH_BYTES, 9, 12, "CRC mismatch"));
     }
 
     @Test
@@ -175,7 +175,7 @@ class LogScrubTest {
         // then
         assertThat(ticket.endOffset()).isEqualTo(durable);
         assertThat(fixture.log.completeScrub(ticket))
-                .isEqualTo(new LogCorruption(segment(12), 0, 12, 15, "wrong CRC"));
+                .isEqualTo(new LogCorruption(segment(12), 0, 12, 15, "CRC mismatch"));
         assertThat(fixture.log.beginTailScrub(ticket.endOffset())).isNull();
     }
 
@@ -208,7 +208,7 @@ class LogScrubTest {
                                 assertThat(e.corruption())
                                         .isEqualTo(
                                                 new LogCorruption(
-                                                        segment(0), 0, 0, 3, "wrong CRC")));
+                                                        segment(0), 0, 0, 3, "CRC mismatch")));
     }
 
     @Test
@@ -223,7 +223,7 @@ class LogScrubTest {
 
         // then
         assertThat(fixture.log.corruptionAtLoad())
-                .isEqualTo(new LogCorruption(segment(12), 0, 12, -1, "wrong CRC"));
+                .isEqualTo(new LogCorruption(segment(12), 0, 12, -1, "CRC mismatch"));
     }
 
     /// The process may be killed before it reports the loss to the cluster (seed 5008757).

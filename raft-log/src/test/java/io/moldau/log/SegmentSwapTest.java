@@ -96,7 +96,7 @@ class SegmentSwapTest {
                                 .clean());
 
         // then
-        assertThat(thrown).hasMessage("the log has changed");
+        assertThat(thrown).hasMessage("the log changed during compaction");
         assertThat(CompactionTestUtils.texts(fixture.log)).isEqualTo(before);
         assertThat(fixture.log.cleaning().cleanedUpTo()).isZero();
         fixture.close();

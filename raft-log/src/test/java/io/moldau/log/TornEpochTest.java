@@ -250,7 +250,11 @@ class TornEpochTest {
         assertThat(scrub(fixture.log))
                 .isEqualTo(
                         new LogCorruption(
-                                file(6), BATCH_BYTES, 9, 12, "leader epoch 9 where it was 3"));
+                                file(6),
+                                BATCH_BYTES,
+                                9,
+                                12,
+                                "batch has leader epoch 9, expected 3"));
     }
 
     private static LogCorruption scrub(PartitionLog log) {

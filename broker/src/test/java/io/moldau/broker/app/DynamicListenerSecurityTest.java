@@ -146,7 +146,7 @@ class DynamicListenerSecurityTest {
                 .hasMessageContaining("Listener SSL cannot enable TLS")
                 .hasMessageContaining(missing);
         assertThatThrownBy(() -> set(new ConfigResource(NODE.type(), ""), STORE, missing))
-                .hasMessageContaining("set it node by node");
+                .hasMessageContaining("set it for each node");
         assertThat(isTrustedBy(first)).isTrue();
     }
 

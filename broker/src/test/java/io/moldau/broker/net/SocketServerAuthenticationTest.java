@@ -187,7 +187,8 @@ class SocketServerAuthenticationTest {
 
             var response = authenticate(client, "bank", "b");
 
-            assertThat(response.errorMessage()).contains("User:shop cannot become User:bank");
+            assertThat(response.errorMessage())
+                    .contains("Cannot change the principal from User:shop to User:bank");
             assertThat(client.isClosedByBroker()).isTrue();
         }
     }

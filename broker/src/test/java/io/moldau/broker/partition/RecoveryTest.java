@@ -154,7 +154,7 @@ class RecoveryTest {
         eventually(() -> assertThat(logManager.recovery().remainingLogs(directory)).isEqualTo(1));
         eventually(() ->
                 assertThat(logManager.recovery().progressMessage())
-                        .startsWith("Logs are recovered after an unclean stop: 1 to go, "));
+                        .startsWith("Recovering logs after an unclean shutdown: 1 remaining, "));
         disk.unblockOpens(root.resolve("orders-2"));
         eventually(() -> assertThat(logManager.recovery().progressMessage()).isEmpty());
     }
@@ -219,7 +219,7 @@ class RecoveryTest {
             assertThat(cluster.node(1).produce(false, "c")).succeedsWithin(Duration.ofSeconds(20));
 
             // then
-            assertThat(cluster.node(2).recoveryStatus()).contains("1 to go");
+            assertThat(cluster.node(2).recoveryStatus()).contains("1 remaining");
             assertThat(cluster.metadata().isr()).containsExactly(1);
             cluster.disk(2).unblockOpens(partitionDirectory);
             eventually(() -> assertThat(cluster.metadata().isr()).containsExactly(1, 2));

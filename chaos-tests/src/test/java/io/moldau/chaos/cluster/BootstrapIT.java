@@ -269,7 +269,7 @@ class BootstrapIT {
 
         // then
         await().atMost(TIMEOUT).until(() -> first.logText().contains(layout.address(3)));
-        assertThat(first.logText()).contains("have not answered").contains(layout.address(2));
+        assertThat(first.logText()).contains("have not responded").contains(layout.address(2));
         assertThat(first.isAlive()).isTrue();
         assertThat(first.stop()).isZero();
     }

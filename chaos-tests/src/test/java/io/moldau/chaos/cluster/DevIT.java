@@ -45,7 +45,7 @@ class DevIT {
     private void awaitReady() {
         await("the startup banner")
                 .atMost(TIMEOUT)
-                .until(() -> output().contains("Ctrl-C stops all of them") || !process.isAlive());
+                .until(() -> output().contains("Ctrl-C stops all nodes") || !process.isAlive());
     }
 
     private int awaitExit() throws InterruptedException {
@@ -88,7 +88,7 @@ class DevIT {
 
         // then
         assertThat(awaitExit()).isEqualTo(EXIT_FAILURE);
-        assertThat(output()).containsPattern("Node \\d ended with status \\d+");
+        assertThat(output()).containsPattern("Node \\d exited with status \\d+");
     }
 
     @Test

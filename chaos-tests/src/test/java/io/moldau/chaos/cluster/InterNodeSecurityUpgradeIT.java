@@ -143,7 +143,7 @@ class InterNodeSecurityUpgradeIT {
             for (int i = 0; i < NODES; i++) {
                 restart(i, view, producers);
                 assertThat(nodes.get(i).logText())
-                        .containsPattern("ERROR.*founded without protection");
+                        .containsPattern("ERROR.*bootstrapped without protection");
                 assertThat(metrics(i)).contains("moldau_cluster_port_unprotected 1");
             }
             for (var mode : List.of("optional", "required")) {

@@ -110,9 +110,9 @@ class NodesCommandIT {
         var removed = runNodes("remove", "3");
 
         // then
-        assertThat(drained.output()).contains("Node 3 holds no replicas any more; 2 were moved.");
+        assertThat(drained.output()).contains("Node 3 no longer holds replicas; 2 were moved.");
         assertThat(drained.exitStatus()).isZero();
-        assertThat(removeWhileRunning.output()).contains("Node 3 is alive");
+        assertThat(removeWhileRunning.output()).contains("Node 3 is running");
         assertThat(removed.output()).contains("Node 3 was removed.");
         assertThat(removed.exitStatus()).isZero();
         assertThat(listNodes()).containsOnlyKeys(1, 2, 4);
@@ -149,10 +149,10 @@ class NodesCommandIT {
         var addExistingVoter = runNodes("add", "1");
 
         // then
-        assertThat(added.output()).contains("votes.");
+        assertThat(added.output()).contains("is now a voter.");
         assertThat(added.exitStatus()).isZero();
         assertThat(voters()).containsExactly(1, 2, 3, 4);
-        assertThat(addExistingVoter.output()).contains("Node 1 votes already.");
+        assertThat(addExistingVoter.output()).contains("Node 1 is already a voter.");
         assertThat(addExistingVoter.exitStatus()).isOne();
     }
 

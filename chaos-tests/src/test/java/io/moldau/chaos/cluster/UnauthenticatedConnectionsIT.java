@@ -182,9 +182,9 @@ class UnauthenticatedConnectionsIT {
             // then
             assertLogged(
                     minutes,
-                    "peer: a connection was refused: it does not prove that it knows this"
+                    "peer: rejected a connection: the client did not authenticate with"
                             + " cluster.secret",
-                    "peer: a node was refused: its cluster.secret is another one");
+                    "peer: rejected a connection: cluster.secret does not match");
         }
     }
 

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import javax.tools.ToolProvider;
 
@@ -19,7 +20,7 @@ import javax.tools.ToolProvider;
 ///
 /// @param label a description of the bug
 /// @param source the path of the source file, relative to the repository root
-/// @param original the original fragment, which must occur exactly once
+/// @param original the original fragment, which must occur exactly once, ignoring white space
 /// @param replacement the replacement
 /// @param faults the faults that expose the bug
 /// @param expectedAnomalies the expected anomalies, of which at least one must be reported
@@ -33,6 +34,7 @@ record PlantedBug(
         List<String> faults,
         List<String> expectedAnomalies,
         List<String> settings) {
+    private static final Pattern TOKEN = Pattern.compile("\\w+|\\S");
     private static final String REPLICATION = "broker/src/main/java/io/moldau/broker/replication/";
     private static final String PARTITION = "broker/src/main/java/io/moldau/broker/partition/";
 
@@ -40,10 +42,10 @@ record PlantedBug(
             List.of(
                     new PlantedBug(
                             "acknowledges before replication",
-                            PARTITION + "Appends.java",
-                            "if (endOffset <= (all ? replica.highWatermark() :"
-                                    + " keeper.promisedEnd())) {",
-                            "if (endOffset <= keeper.promisedEnd()) {",
+                            PARTITION + "LeaderAppender.java",
+                            "if (endOffset <= (acksAll ? replica.highWatermark() :"
+                                    + " logHandle.ackableEndOffset())) {",
+                            "if (endOffset <= logHandle.ackableEndOffset()) {",
                             List.of("isolate", "kill"),
                             List.of("lost-write"),
                             List.of()),
@@ -72,9 +74,9 @@ record PlantedBug(
                     new PlantedBug(
                             "lets consumers read beyond the high watermark",
                             PARTITION + "Partition.java",
-                            "log(), highWatermark(), leadership(), !replica.leads(),"
+                            "log(), highWatermark(), leadership(), !replica.isLeader(),"
                                     + " replica::mayReadAt);",
-                            "log(), log().logEndOffset(), leadership(), !replica.leads(),"
+                            "log(), log().logEndOffset(), leadership(), !replica.isLeader(),"
                                     + " replica::mayReadAt);",
                             List.of("isolate", "pause"),
                             List.of("inconsistent-offsets", "aborted-read", "unseen"),
@@ -82,8 +84,8 @@ record PlantedBug(
                     new PlantedBug(
                             "does not truncate the divergent log of a former leader",
                             REPLICATION + "LeaderReplica.java",
-                            "return here.epoch() < lastFetchedEpoch || here.endOffset() <"
-                                    + " fetchOffset ? here : null;",
+                            "return localEnd.epoch() < lastFetchedEpoch || localEnd.endOffset() <"
+                                    + " fetchOffset ? localEnd : null;",
                             "return null;",
                             List.of("isolate", "cut", "elect"),
                             List.of("inconsistent-offsets", "lost-write"),
@@ -143,12 +145,22 @@ record PlantedBug(
     /// @throws IllegalStateException if the original fragment does not occur exactly once
     String changedText(Path checkout) throws IOException {
         var text = Files.readString(checkout.resolve(source));
-        int position = text.indexOf(original);
-        if (position < 0 || text.indexOf(original, position + 1) >= 0) {
+        var matches = ignoringWhiteSpace(original).matcher(text).results().toList();
+        if (matches.size() != 1) {
             throw new IllegalStateException(
                     "%s must contain this fragment exactly once: %s".formatted(source, original));
         }
-        return text.replace(original, replacement);
+        var match = matches.getFirst();
+        return text.substring(0, match.start()) + replacement + text.substring(match.end());
+    }
+
+    /// Returns a pattern that matches the fragment however the formatter wraps or indents it.
+    private static Pattern ignoringWhiteSpace(String fragment) {
+        return Pattern.compile(
+                TOKEN.matcher(fragment)
+                        .results()
+                        .map(token -> Pattern.quote(token.group()))
+                        .collect(Collectors.joining("\\s*")));
     }
 
     private static void compile(Path changed, Path classes) {

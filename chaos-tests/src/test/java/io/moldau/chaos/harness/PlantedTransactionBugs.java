@@ -21,14 +21,14 @@ final class PlantedTransactionBugs {
                             "the metadata has no such open transaction"),
                     bug(
                             "lets pending offsets overwrite later commits and deletions",
-                            METADATA + "PendingOffsets.java",
+                            METADATA + "decision/PendingOffsets.java",
                             "return image.featureLevel() >="
                                     + " ClusterImage.ORDERED_TRANSACTIONS_LEVEL;",
                             "return image.featureLevel() < 0;",
                             "but the last writes are"),
                     bug(
                             "does not look for transactions that only a leader's log has",
-                            TXN + "LogReconciler.java",
+                            TXN + "OpenTransactionReconciler.java",
                             "if (partition.hasOpenTransaction(transaction.producer())) {",
                             "if (partition.hasOpenTransaction(transaction.producer()) && id =="
                                     + " null) {",

@@ -43,15 +43,15 @@ class FeaturesToolIT {
             assertThat(outputs)
                     .containsExactly(
                             describeOutput(1),
-                            "Could not downgrade %s to %s. The cluster is at feature level 1: only an upgrade leads to %2$s. (status 1)"
+                            "Could not downgrade %s to %s. The cluster is at feature level 1; a downgrade cannot raise it to %2$s. (status 1)"
                                     .formatted(FEATURE, NEWEST),
-                            "Could not upgrade %s to %s. Node 1 knows feature level %s, not %2$s: upgrade it, or remove it if it is gone. (status 1)"
+                            "Could not upgrade %s to %s. Node 1 supports feature level %s, not %2$s: upgrade it, or remove it if it is no longer in use. (status 1)"
                                     .formatted(FEATURE, NEWEST + 1, NEWEST),
                             "%s can be upgraded to %s. (status 0)".formatted(FEATURE, NEWEST),
                             describeOutput(1),
                             "%s was upgraded to %s. (status 0)".formatted(FEATURE, NEWEST),
                             describeOutput(NEWEST),
-                            "Could not downgrade %s to 1. The cluster has reached feature level %s and cannot go back to 1. (status 1)"
+                            "Could not downgrade %s to 1. The cluster has reached feature level %s and cannot be downgraded to 1. (status 1)"
                                     .formatted(FEATURE, NEWEST));
         }
     }

@@ -68,7 +68,7 @@ class VoterHandlersTest {
     @Test
     void returnsTheErrorOfTheQuorum() {
         // given
-        quorum.result = new Result(Errors.VOTER_NOT_FOUND, "Node 9 is no voter.");
+        quorum.result = new Result(Errors.VOTER_NOT_FOUND, "Node 9 is not a voter.");
         var handler = new RemoveRaftVoterHandler(fixture.metadata, quorum);
 
         // when
@@ -76,7 +76,7 @@ class VoterHandlersTest {
 
         // then
         assertThat(error(response.errorCode())).isEqualTo(Errors.VOTER_NOT_FOUND);
-        assertThat(response.errorMessage()).isEqualTo("Node 9 is no voter.");
+        assertThat(response.errorMessage()).isEqualTo("Node 9 is not a voter.");
     }
 
     @Test
