@@ -3,7 +3,7 @@ package io.moldau.broker.admin;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.moldau.broker.metrics.NodeMetrics;
-import io.moldau.cli.text.Json;
+import io.moldau.broker.text.Json;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.UserImage;
 import java.io.IOException;

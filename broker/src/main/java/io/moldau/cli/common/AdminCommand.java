@@ -1,6 +1,6 @@
 package io.moldau.cli.common;
 
-import io.moldau.cli.text.Json;
+import io.moldau.broker.text.Json;
 import io.moldau.cli.text.Table;
 import java.util.List;
 import java.util.Map;

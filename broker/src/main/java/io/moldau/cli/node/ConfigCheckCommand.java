@@ -6,7 +6,7 @@ import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.common.MoldauCommand;
-import io.moldau.cli.text.Json;
+import io.moldau.broker.text.Json;
 import io.moldau.cli.text.Table;
 import java.util.LinkedHashMap;
 import java.util.List;

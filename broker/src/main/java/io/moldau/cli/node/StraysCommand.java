@@ -7,7 +7,7 @@ import io.moldau.cli.common.ClientOptions;
 import io.moldau.cli.common.CommandGroup;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.common.MoldauCommand;
-import io.moldau.cli.text.Json;
+import io.moldau.broker.text.Json;
 import io.moldau.cli.text.Table;
 import io.moldau.env.Disk;
 import io.moldau.log.StrayLog;

@@ -1,5 +1,6 @@
 package io.moldau.cli.text;
 
+import io.moldau.broker.text.Json;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;

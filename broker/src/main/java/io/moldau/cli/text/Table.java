@@ -1,5 +1,6 @@
 package io.moldau.cli.text;
 
+import io.moldau.broker.text.ControlCharacters;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

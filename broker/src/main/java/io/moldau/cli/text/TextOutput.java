@@ -1,5 +1,6 @@
 package io.moldau.cli.text;
 
+import io.moldau.broker.text.ControlCharacters;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

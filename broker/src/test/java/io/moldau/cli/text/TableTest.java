@@ -1,5 +1,6 @@
 package io.moldau.cli.text;
 
+import io.moldau.broker.text.Json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,5 +1,6 @@
 package io.moldau.cli.text;
 
+import io.moldau.broker.text.ControlCharacters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;

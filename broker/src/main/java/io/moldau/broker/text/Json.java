@@ -1,4 +1,4 @@
-package io.moldau.cli.text;
+package io.moldau.broker.text;
 
 import java.util.Iterator;
 import java.util.Locale;

@@ -1,4 +1,4 @@
-package io.moldau.cli.text;
+package io.moldau.broker.text;
 
 /// The characters that a terminal interprets instead of displaying them.
 public final class ControlCharacters {

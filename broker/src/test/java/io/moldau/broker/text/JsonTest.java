@@ -1,4 +1,4 @@
-package io.moldau.cli.text;
+package io.moldau.broker.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
