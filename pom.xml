@@ -64,6 +64,8 @@
       <!-- What Kafka's classes check and fetch OAuth tokens with; in the versions that it is built with. -->
       <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId><version>0.9.6</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>2.21.7</version></dependency>
+      <!-- Writes the JSON of the commands, the admin endpoint and the log. -->
+      <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>2.21.7</version></dependency>
       <!-- Consensus for the metadata, years in production under Ozone and IoTDB. -->
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>
       <!-- Immutable maps that share structure: the metadata image changes without being copied. -->

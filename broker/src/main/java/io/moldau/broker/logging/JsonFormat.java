@@ -1,7 +1,9 @@
 package io.moldau.broker.logging;
 
-import java.util.Locale;
+import io.moldau.broker.text.Json;
+import java.util.LinkedHashMap;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.event.KeyValuePair;
 
 /// Formats each event as one line of JSON: `time`, `level`, `logger`, `thread` and `message`, then
@@ -12,68 +14,32 @@ final class JsonFormat implements EventFormat {
 
     @Override
     public String format(LogEvent event) {
-        StringBuilder line = new StringBuilder(256).append("{\"time\":\"");
-        Timestamps.append(line, event.timeMs());
-        line.append("\",\"level\":\"").append(event.level().name()).append('"');
-        text(line, "logger", event.logger());
-        text(line, "thread", event.thread());
-        text(line, "message", event.message());
+        var time = new StringBuilder();
+        Timestamps.append(time, event.timeMs());
+        var fields = new LinkedHashMap<String, @Nullable Object>();
+        fields.put("time", time);
+        fields.put("level", event.level().name());
+        fields.put("logger", event.logger());
+        fields.put("thread", event.thread());
+        fields.put("message", event.message());
         for (KeyValuePair pair : event.keyValues()) {
-            keyValue(line, pair);
+            String key = RESERVED_KEYS.contains(pair.key) ? "_" + pair.key : pair.key;
+            fields.put(key, scalar(pair.value));
         }
         event.failure()
                 .ifPresent(failure -> {
-                    text(line, "error", failure.toString());
-                    text(line, "stack", TextFormat.stackTrace(failure));
+                    fields.put("error", failure.toString());
+                    fields.put("stack", TextFormat.stackTrace(failure));
                 });
-        return line.append("}\n").toString();
+        return Json.of(fields) + "\n";
     }
 
-    private static void keyValue(StringBuilder line, KeyValuePair pair) {
-        // Avoid duplicate keys, which JSON parsers resolve differently.
-        String key = RESERVED_KEYS.contains(pair.key) ? "_" + pair.key : pair.key;
-        switch (pair.value) {
-            case Integer number -> raw(line, key, number);
-            case Long number -> raw(line, key, number);
-            case Short number -> raw(line, key, number);
-            case Boolean flag -> raw(line, key, flag);
-            case null -> raw(line, key, "null");
-            case Object other -> text(line, key, other.toString());
-        }
-    }
-
-    private static void raw(StringBuilder line, String key, Object value) {
-        line.append(',');
-        quoted(line, key);
-        line.append(':').append(value);
-    }
-
-    private static void text(StringBuilder line, String key, String value) {
-        line.append(',');
-        quoted(line, key);
-        line.append(':');
-        quoted(line, value);
-    }
-
-    private static void quoted(StringBuilder line, String text) {
-        line.append('"');
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            switch (c) {
-                case '"' -> line.append("\\\"");
-                case '\\' -> line.append("\\\\");
-                case '\n' -> line.append("\\n");
-                case '\r' -> line.append("\\r");
-                case '\t' -> line.append("\\t");
-                default -> {
-                    if (Character.isISOControl(c) || Character.isSurrogate(c)) {
-                        line.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
-                    } else {
-                        line.append(c);
-                    }
-                }
-            }
-        }
-        line.append('"');
+    /// Integers and booleans keep their type. Everything else is a string, as in the text format.
+    private static @Nullable Object scalar(@Nullable Object value) {
+        return switch (value) {
+            case null -> null;
+            case Integer _, Long _, Short _, Boolean _ -> value;
+            default -> value.toString();
+        };
     }
 }

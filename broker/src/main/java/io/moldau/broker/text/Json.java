@@ -1,84 +1,84 @@
 package io.moldau.broker.text;
 
-import java.util.Iterator;
-import java.util.Locale;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.util.HexFormat;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Serializes maps, iterables, numbers and booleans as single-line JSON. Any other value becomes a
-/// string.
+/// string, and a number that is not finite becomes `null`.
+///
+/// It uses Jackson's streaming generator. `ObjectMapper` would load several hundred classes at the
+/// start of each command.
 public final class Json {
+    private static final JsonFactory FACTORY =
+            JsonFactory.builder().disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE).build();
+
     private Json() {}
 
-    public static String of(Object value) {
-        var out = new StringBuilder();
-        append(out, value);
-        return out.toString();
+    /// Returns text that can be encoded as UTF-8 and contains no [ControlCharacters].
+    public static String of(@Nullable Object value) {
+        var text = new StringWriter();
+        try (var generator = FACTORY.createGenerator(text)) {
+            write(generator, value);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot serialize a value as JSON", e);
+        }
+        return escapeUnprintable(text.toString());
     }
 
-    private static void append(StringBuilder out, Object value) {
+    private static void write(JsonGenerator out, @Nullable Object value) throws IOException {
         switch (value) {
-            case null -> out.append("null");
-            case Boolean bool -> out.append(bool);
-            case Double number when !Double.isFinite(number) -> out.append("null");
-            case Number number -> out.append(number);
-            case Map<?, ?> map -> appendObject(out, map);
-            case Iterable<?> list -> appendArray(out, list.iterator());
-            default -> appendString(out, value.toString());
-        }
-    }
-
-    private static void appendObject(StringBuilder out, Map<?, ?> map) {
-        char separator = '{';
-        for (var entry : map.entrySet()) {
-            out.append(separator);
-            appendString(out, entry.getKey().toString());
-            out.append(':');
-            append(out, entry.getValue());
-            separator = ',';
-        }
-        out.append(map.isEmpty() ? "{}" : "}");
-    }
-
-    private static void appendArray(StringBuilder out, Iterator<?> values) {
-        out.append('[');
-        while (values.hasNext()) {
-            append(out, values.next());
-            if (values.hasNext()) {
-                out.append(',');
-            }
-        }
-        out.append(']');
-    }
-
-    /// Writes `text` in quotes. A lone surrogate is written as its escape, so the result is always
-    /// valid UTF-8.
-    private static void appendString(StringBuilder out, String text) {
-        out.append('"');
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            switch (c) {
-                case '"' -> out.append("\\\"");
-                case '\\' -> out.append("\\\\");
-                case '\n' -> out.append("\\n");
-                case '\r' -> out.append("\\r");
-                case '\t' -> out.append("\\t");
-                default -> {
-                    if (ControlCharacters.contains(c)
-                            || (Character.isSurrogate(c) && !isPair(text, i))) {
-                        out.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
-                    } else {
-                        out.append(c);
-                    }
+            case null -> out.writeNull();
+            case Boolean bool -> out.writeBoolean(bool);
+            case Double number when !Double.isFinite(number) -> out.writeNull();
+            case Float number when !Float.isFinite(number) -> out.writeNull();
+            case Number number -> out.writeNumber(number.toString());
+            case Map<?, ?> map -> {
+                out.writeStartObject();
+                for (var entry : map.entrySet()) {
+                    out.writeFieldName(String.valueOf(entry.getKey()));
+                    write(out, entry.getValue());
                 }
+                out.writeEndObject();
             }
+            case Iterable<?> elements -> {
+                out.writeStartArray();
+                for (var element : elements) {
+                    write(out, element);
+                }
+                out.writeEndArray();
+            }
+            default -> out.writeString(value.toString());
         }
-        out.append('"');
     }
 
-    private static boolean isPair(String text, int index) {
-        char c = text.charAt(index);
-        return Character.isHighSurrogate(c)
-                ? index + 1 < text.length() && Character.isLowSurrogate(text.charAt(index + 1))
-                : index > 0 && Character.isHighSurrogate(text.charAt(index - 1));
+    /// Escapes the control characters above U+001F, and unpaired surrogates. Jackson's
+    /// `CharacterEscapes` sees one `char` at a time, so it cannot tell these from a surrogate pair.
+    /// All of them can occur only inside a JSON string, where an escape is equivalent.
+    private static String escapeUnprintable(String json) {
+        StringBuilder escaped = null;
+        int copiedEnd = 0;
+        int index = 0;
+        while (index < json.length()) {
+            int c = json.codePointAt(index);
+            if (ControlCharacters.contains(c)
+                    || (c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE)) {
+                if (escaped == null) {
+                    escaped = new StringBuilder();
+                }
+                escaped.append(json, copiedEnd, index)
+                        .append("\\u")
+                        .append(HexFormat.of().toHexDigits((char) c));
+                copiedEnd = index + 1;
+            }
+            index += Character.charCount(c);
+        }
+        return escaped == null ? json : escaped.append(json, copiedEnd, json.length()).toString();
     }
 }

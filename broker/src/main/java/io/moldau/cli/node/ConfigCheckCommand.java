@@ -2,11 +2,11 @@ package io.moldau.cli.node;
 
 import io.moldau.broker.app.PortAccess;
 import io.moldau.broker.config.ClassifiedSetting;
+import io.moldau.broker.text.Json;
 import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.common.MoldauCommand;
-import io.moldau.broker.text.Json;
 import io.moldau.cli.text.Table;
 import java.util.LinkedHashMap;
 import java.util.List;

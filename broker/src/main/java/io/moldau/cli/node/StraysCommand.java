@@ -1,13 +1,13 @@
 package io.moldau.cli.node;
 
 import io.moldau.broker.config.InvalidSettingException;
+import io.moldau.broker.text.Json;
 import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ClientOptions;
 import io.moldau.cli.common.CommandGroup;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.common.MoldauCommand;
-import io.moldau.broker.text.Json;
 import io.moldau.cli.text.Table;
 import io.moldau.env.Disk;
 import io.moldau.log.StrayLog;

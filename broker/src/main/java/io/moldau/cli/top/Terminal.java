@@ -1,8 +1,8 @@
 package io.moldau.cli.top;
 
+import io.moldau.broker.text.ControlCharacters;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CliSession;
-import io.moldau.broker.text.ControlCharacters;
 import io.moldau.cli.text.TextOutput;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;

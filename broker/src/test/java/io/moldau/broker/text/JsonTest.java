@@ -32,6 +32,22 @@ class JsonTest {
                                 + "\"nothing\":null,\"list\":[1,\"x\",{}],\"rate\":null}");
     }
 
+    @Test
+    void writesNonFiniteNumbersAsNull() {
+        assertThat(Json.of(List.of(Double.NEGATIVE_INFINITY, Float.NaN, 0.5f, 1e21)))
+                .isEqualTo("[null,null,0.5,1.0E21]");
+    }
+
+    @Test
+    void escapesUnpairedSurrogatesAndControlCharactersButNotSurrogatePairs() {
+        var pair = Character.toString(0x1f600);
+
+        var json = Json.of(Map.of("\udc00", "\ud800" + pair + "\u007f\u009b\u202e\ud800"));
+
+        assertThat(json)
+                .isEqualTo("{\"\\udc00\":\"\\ud800" + pair + "\\u007f\\u009b\\u202e\\ud800\"}");
+    }
+
     /// Every string round-trips, and the output is valid UTF-8 even with unpaired surrogates.
     @Property(tries = 200)
     void roundTripsEveryString(@ForAll String text) {
@@ -57,9 +73,9 @@ class JsonTest {
                 text.append((char) Integer.parseInt(json.substring(i + 1, i + 5), 16));
                 i += 4;
             } else {
-                int at = "\"\\nrt".indexOf(escape);
+                int at = "\"\\nrtbf".indexOf(escape);
                 assertThat(at).isNotNegative();
-                text.append("\"\\\n\r\t".charAt(at));
+                text.append("\"\\\n\r\t\b\f".charAt(at));
             }
         }
         return text.toString();

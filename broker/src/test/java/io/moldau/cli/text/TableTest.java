@@ -1,9 +1,9 @@
 package io.moldau.cli.text;
 
-import io.moldau.broker.text.Json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.broker.text.Json;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,8 +1,8 @@
 package io.moldau.cli.text;
 
-import io.moldau.broker.text.ControlCharacters;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.text.ControlCharacters;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;

@@ -1,13 +1,14 @@
 package io.moldau.chaos.harness;
 
+import io.moldau.broker.text.Json;
 import io.moldau.chaos.check.HistoryCheckResult.UnavailableInterval;
 import io.moldau.chaos.timeline.FaultSpan;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// Formats the result of a run as one line of JSON.
@@ -18,23 +19,22 @@ final class ChaosRunJson {
         var report = result.report();
         var info = report.info();
         var checkResult = report.checkResult();
-        var fields = new LinkedHashMap<String, String>();
-        fields.put("broker", text(info.broker()));
-        fields.put("seed", Long.toString(info.seed()));
-        fields.put("nodes", Integer.toString(info.nodes()));
-        fields.put("seconds", Long.toString(info.duration().toSeconds()));
-        fields.put("passed", Boolean.toString(report.passed()));
-        fields.put("faults", counts(byKind(report.faults())));
-        fields.put(
-                "operations",
-                checkResult.operations().entrySet().stream()
-                        .sorted(Map.Entry.comparingByKey())
-                        .map(entry -> text(entry.getKey()) + ":" + counts(entry.getValue()))
-                        .collect(Collectors.joining(",", "{", "}")));
-        fields.put("acknowledged", Long.toString(checkResult.acknowledgedRecords()));
-        fields.put("read", Long.toString(checkResult.readRecords()));
-        fields.put("unseen", Long.toString(checkResult.unseen()));
-        fields.put("anomalies", counts(checkResult.counts()));
+        var fields = new LinkedHashMap<String, Object>();
+        fields.put("broker", info.broker());
+        fields.put("seed", info.seed());
+        fields.put("nodes", info.nodes());
+        fields.put("seconds", info.duration().toSeconds());
+        fields.put("passed", report.passed());
+        fields.put("faults", new TreeMap<>(byKind(report.faults())));
+        var operations = new TreeMap<String, Object>();
+        checkResult
+                .operations()
+                .forEach((name, counts) -> operations.put(name, new TreeMap<>(counts)));
+        fields.put("operations", operations);
+        fields.put("acknowledged", checkResult.acknowledgedRecords());
+        fields.put("read", checkResult.readRecords());
+        fields.put("unseen", checkResult.unseen());
+        fields.put("anomalies", new TreeMap<>(checkResult.counts()));
         fields.put(
                 "worstUnavailabilityS",
                 seconds(
@@ -46,13 +46,11 @@ final class ChaosRunJson {
         fields.put("recoveryP99S", seconds(checkResult.recoveryNanos(0.99)));
         fields.put("recoveryMaxS", seconds(checkResult.recoveryNanos(1)));
         fields.put("longestStallS", seconds(result.longestStallNanos()));
-        fields.put("wholeAgain", text(result.recoveries()));
-        fields.put("problems", list(report.problems()));
-        fields.put("skipped", list(info.skipped()));
-        fields.put("replay", text(info.replay()));
-        return fields.entrySet().stream()
-                .map(entry -> text(entry.getKey()) + ":" + entry.getValue())
-                .collect(Collectors.joining(",", "{", "}"));
+        fields.put("wholeAgain", result.recoveries());
+        fields.put("problems", report.problems());
+        fields.put("skipped", info.skipped());
+        fields.put("replay", info.replay());
+        return Json.of(fields);
     }
 
     private static Map<String, Long> byKind(List<FaultSpan> faults) {
@@ -60,35 +58,7 @@ final class ChaosRunJson {
                 .collect(Collectors.groupingBy(FaultSpan::kind, Collectors.counting()));
     }
 
-    private static String seconds(long nanos) {
-        return String.format(Locale.ROOT, "%.3f", nanos / 1e9);
-    }
-
-    private static String counts(Map<String, Long> counts) {
-        return new TreeMap<>(counts)
-                .entrySet().stream()
-                        .map(entry -> text(entry.getKey()) + ":" + entry.getValue())
-                        .collect(Collectors.joining(",", "{", "}"));
-    }
-
-    private static String list(List<String> messages) {
-        return messages.stream()
-                .map((Function<String, String>) ChaosRunJson::text)
-                .collect(Collectors.joining(",", "[", "]"));
-    }
-
-    private static String text(String text) {
-        var quoted = new StringBuilder("\"");
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c == '"' || c == '\\') {
-                quoted.append('\\').append(c);
-            } else if (c < ' ') {
-                quoted.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
-            } else {
-                quoted.append(c);
-            }
-        }
-        return quoted.append('"').toString();
+    private static BigDecimal seconds(long nanos) {
+        return BigDecimal.valueOf(nanos, 9).setScale(3, RoundingMode.HALF_UP);
     }
 }

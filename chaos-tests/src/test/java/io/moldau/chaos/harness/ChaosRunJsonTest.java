@@ -67,7 +67,7 @@ class ChaosRunJsonTest {
                                 + "\"recoveryP99S\":2.000,\"recoveryMaxS\":2.000,"
                                 + "\"longestStallS\":3.000,"
                                 + "\"wholeAgain\":\"never\",\"problems\":[\"x\"],"
-                                + "\"skipped\":[\"disk-full: no\\u000areason\"],"
+                                + "\"skipped\":[\"disk-full: no\\nreason\"],"
                                 + "\"replay\":\"moldau chaos run --target-name 'a \\\"good\\\" one'\"}");
     }
 
