@@ -171,6 +171,9 @@ class DropInIT {
     private boolean wasRejected(DropInNodeProcess unauthenticatedNode) throws Exception {
         return BROKER == Broker.KAFKA
                 ? !unauthenticatedNode.process().isAlive()
-                : processes.getFirst().logText().contains("rejected a connection");
+                : processes
+                        .getFirst()
+                        .logText()
+                        .contains("rejected a connection: the client did not authenticate");
     }
 }

@@ -78,10 +78,10 @@ class ClusterAlertsIT {
                 "MoldauUnderReplicated");
         assertThat(new GrafanaDashboard().nonGreenPanels(prometheus))
                 .containsExactly(
-                        Map.entry("Below min.insync.replicas", "red"),
-                        Map.entry("Nodes that do not answer", "red"),
-                        Map.entry("Partitions without a leader", "red"),
-                        Map.entry("Under-replicated", "orange"));
+                        Map.entry("Nodes down", "red"),
+                        Map.entry("Offline partitions", "red"),
+                        Map.entry("Under min ISR partitions", "red"),
+                        Map.entry("Under-replicated partitions", "orange"));
 
         view.awaitIsr(UNCLEAN_TOPIC, 1);
         send(cluster.bootstrap());

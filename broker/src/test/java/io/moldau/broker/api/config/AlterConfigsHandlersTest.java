@@ -276,7 +276,7 @@ class AlterConfigsHandlersTest extends ConfigHandlersTestBase {
         assertThat(error(tooLong.errorCode())).isEqualTo(Errors.INVALID_CONFIG);
         assertThat(tooLong.errorMessage())
                 .isEqualTo(
-                        "consumer.heartbeat.interval.ms is more than"
+                        "consumer.heartbeat.interval.ms is greater than"
                                 + " group.consumer.max.heartbeat.interval.ms, which is 15000.");
         assertThat(error(set(group, "consumer.heartbeat.interval.ms", "15000").errorCode()))
                 .isEqualTo(Errors.NONE);
