@@ -9,12 +9,12 @@ import java.util.function.BiPredicate;
 /// misuses the log. They verify that the checker detects such bugs.
 enum PlantedLogBug {
     NONE,
-    NAMES_OF_SEGMENTS_ARE_NOT_SYNCED(ignoring(DiskOperation.SYNC_DIRECTORY, "orders-0")),
-    NAME_OF_THE_FOLDER_IS_NOT_SYNCED(ignoring(DiskOperation.SYNC_DIRECTORY, "log")),
+    SKIPS_THE_PARTITION_DIRECTORY_SYNC(ignoring(DiskOperation.SYNC_DIRECTORY, "orders-0")),
+    SKIPS_THE_LOG_DIRECTORY_SYNC(ignoring(DiskOperation.SYNC_DIRECTORY, "log")),
     ACKNOWLEDGES_A_FLUSH_BEFORE_IT_IS_FORCED(ignoring(DiskOperation.FORCE, ".log")),
     INDEXES_OF_CLOSED_SEGMENTS_ARE_NOT_FORCED(ignoring(DiskOperation.FORCE, "index")),
-    A_TORN_TAIL_IS_NOT_CUT(ignoring(DiskOperation.TRUNCATE, ".log")),
-    A_CUT_IS_NOT_FORCED {
+    KEEPS_A_TORN_TAIL(ignoring(DiskOperation.TRUNCATE, ".log")),
+    DOES_NOT_FORCE_A_TRUNCATION {
         @Override
         void plant(DiskHistory history) {
             var truncated = new boolean[1];
@@ -28,16 +28,16 @@ enum PlantedLogBug {
             });
         }
     },
-    LATER_SEGMENTS_STAY_AFTER_A_TRUNCATION((operation, path) ->
+    KEEPS_TRUNCATED_SEGMENTS((operation, path) ->
             operation == DiskOperation.RENAME
                     && path.toString().endsWith(".deleted")
                     && path.toString().contains(".log")),
-    THE_INDEX_STAYS_AFTER_A_TRUNCATION(ignoring(DiskOperation.TRUNCATE, "index")),
-    EPOCHS_STAY_AS_THEY_WERE(ignoring(DiskOperation.RENAME, "leader-epoch-checkpoint")),
-    A_SNAPSHOT_OF_THE_FUTURE_IS_KEPT(ignoring(DiskOperation.DELETE, ".snapshot")),
-    THE_MARK_OF_A_CLEAN_STOP_STAYS(ignoring(DiskOperation.DELETE, ".kafka_cleanshutdown")),
-    THE_LOG_START_IS_NOT_WRITTEN(ignoring(DiskOperation.RENAME, "log-start-offset-checkpoint")),
-    THE_RECOVERY_POINT_GOES_FIRST {
+    KEEPS_TRUNCATED_INDEX_ENTRIES(ignoring(DiskOperation.TRUNCATE, "index")),
+    KEEPS_A_STALE_EPOCH_CHECKPOINT(ignoring(DiskOperation.RENAME, "leader-epoch-checkpoint")),
+    KEEPS_A_SNAPSHOT_BEYOND_THE_LOG_END(ignoring(DiskOperation.DELETE, ".snapshot")),
+    KEEPS_THE_CLEAN_SHUTDOWN_FILE(ignoring(DiskOperation.DELETE, ".kafka_cleanshutdown")),
+    SKIPS_THE_LOG_START_CHECKPOINT(ignoring(DiskOperation.RENAME, "log-start-offset-checkpoint")),
+    CHECKPOINTS_BEFORE_THE_SYNC {
         @Override
         void sync(DiskHistory history, FlushTicket ticket) {
             history.log.completeFlush(ticket);
@@ -45,7 +45,7 @@ enum PlantedLogBug {
             ticket.sync();
         }
     },
-    A_FAILED_SYNC_IS_TRIED_AGAIN {
+    RETRIES_A_FAILED_SYNC {
         @Override
         void sync(DiskHistory history, FlushTicket ticket) {
             try {

@@ -32,13 +32,13 @@ enum ClassicGroupMutant implements MutationHooks {
     /// group.
     IS_NOT_FENCED(UnfencedStore::new),
     /// Does not load the offsets that were committed through another coordinator.
-    FORGETS_COMMITS_AT_A_TAKEOVER(LocalCommitsOnlyStore::new),
+    LOSES_COMMITS_ON_FAILOVER(LocalCommitsOnlyStore::new),
     /// Does not load the members that joined through another coordinator.
-    FORGETS_MEMBERS_AT_A_TAKEOVER(LocalMembersOnlyStore::new),
+    LOSES_MEMBERS_ON_FAILOVER(LocalMembersOnlyStore::new),
     /// Loads an outdated generation, as if it had not replayed the whole log.
-    TAKES_OVER_BEFORE_THE_STATE_IS_WHOLE(StaleGenerationStore::new),
+    LOADS_A_STALE_GENERATION(StaleGenerationStore::new),
     /// Acknowledges a commit before it is durable.
-    ANSWERS_COMMITS_BEFORE_THEY_ARE_DURABLE(store -> new EarlyAckStore(store, CommitOffsets.class)),
+    ACKNOWLEDGES_COMMITS_EARLY(store -> new EarlyAckStore(store, CommitOffsets.class)),
     /// Sends assignments to the members before they are durable.
     ASSIGNS_BEFORE_IT_IS_DURABLE(store -> new EarlyAckStore(store, SaveGroup.class)),
     /// Treats every commit as coming from a member of the current generation.
@@ -51,7 +51,7 @@ enum ClassicGroupMutant implements MutationHooks {
         }
     },
     /// Deletes the offsets of a group that still has members (KAFKA-13636).
-    FORGETS_THAT_A_GROUP_HAS_MEMBERS(OffsetDeletingStore::new);
+    DELETES_OFFSETS_OF_AN_ACTIVE_GROUP(OffsetDeletingStore::new);
 
     /// Wraps the metadata store that the coordinator uses.
     @Immutable

@@ -24,14 +24,14 @@ import org.jspecify.annotations.Nullable;
 /// each of them.
 enum ConsumerGroupMutant implements MutationHooks {
     /// Treats a partition as revoked before its owner has confirmed the revocation.
-    GIVES_AWAY_WHAT_IS_STILL_READ(store -> store) {
+    REASSIGNS_BEFORE_REVOCATION(store -> store) {
         @Override
         public ConsumerHeartbeat heartbeat(ConsumerHeartbeat heartbeat) {
             return heartbeat.memberEpoch() > 0 ? withoutOwnedPartitions(heartbeat) : heartbeat;
         }
     },
     /// Sends an assignment to a member before it is durable.
-    TELLS_BEFORE_IT_IS_SAVED(store -> new EarlyAckStore(store, ChangeConsumerGroup.class)),
+    ASSIGNS_BEFORE_IT_IS_DURABLE(store -> new EarlyAckStore(store, ChangeConsumerGroup.class)),
     /// A deposed coordinator keeps changing the group.
     IS_NOT_FENCED(UnfencedStore::new),
     /// Treats every commit as coming from a current member in its current epoch.
@@ -46,15 +46,15 @@ enum ConsumerGroupMutant implements MutationHooks {
         }
     },
     /// Does not load the members that joined through another coordinator.
-    FORGETS_MEMBERS_AT_A_TAKEOVER(LocalGroupsOnlyStore::new),
+    LOSES_MEMBERS_ON_FAILOVER(LocalGroupsOnlyStore::new),
     /// Loads an outdated group epoch after a failover.
-    LOSES_EPOCHS_AT_A_TAKEOVER(StaleEpochStore::new),
+    LOSES_EPOCHS_ON_FAILOVER(StaleEpochStore::new),
     /// Persists the members without their assignments.
-    FORGETS_OWNERS_AT_A_TAKEOVER(AssignmentDroppingStore::new),
+    LOSES_ASSIGNMENTS_ON_FAILOVER(AssignmentDroppingStore::new),
     /// Omits one member from every fifth save.
-    FORGETS_A_MEMBER(MemberDroppingStore::new),
+    OMITS_A_MEMBER(MemberDroppingStore::new),
     /// Keeps members that have left or were fenced in the metadata.
-    KEEPS_THOSE_WHO_ARE_GONE(RemovalDroppingStore::new),
+    KEEPS_REMOVED_MEMBERS(RemovalDroppingStore::new),
     /// Reports every fifth save as successful without submitting it.
     LOSES_A_SAVE(SaveDroppingStore::new),
     /// Resubmits the previous save after the current one.

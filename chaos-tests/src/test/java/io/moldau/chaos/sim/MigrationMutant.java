@@ -20,7 +20,7 @@ import org.apache.kafka.common.protocol.MessageUtil;
 /// Bugs in the migration of a group between protocols. The simulator must detect each of them.
 enum MigrationMutant implements MutationHooks {
     /// Ignores the owned partitions of a cooperative member that keeps consuming while it joins.
-    GIVES_AWAY_WHAT_IS_READ_DURING_A_JOIN {
+    IGNORES_OWNED_PARTITIONS {
         @Override
         public Join join(Join join) {
             return new Join(
@@ -40,7 +40,7 @@ enum MigrationMutant implements MutationHooks {
         }
     },
     /// Migrates the members without their assignments.
-    FORGETS_WHAT_ITS_MEMBERS_READ {
+    LOSES_ASSIGNMENTS {
         @Override
         public MetadataStore groupStore(MetadataStore store) {
             return new AssignmentDroppingStore(store);

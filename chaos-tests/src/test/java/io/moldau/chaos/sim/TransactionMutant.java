@@ -23,33 +23,33 @@ import java.util.function.Predicate;
 /// transactions. The simulator must detect each of them.
 public enum TransactionMutant implements MutationHooks {
     /// Acknowledges a transaction commit before the quorum has committed the command.
-    TELLS_OF_COMMITS_TOO_EARLY(TransactionMutant::acknowledgeCommitEarly),
+    ACKNOWLEDGES_COMMITS_EARLY(TransactionMutant::acknowledgeCommitEarly),
     /// Ends whichever transaction is open for the transactional ID, regardless of the producer
     /// epoch (KIP-890).
-    ENDS_WHAT_IS_OPEN(TransactionMutant::endAnyEpoch),
+    IGNORES_THE_PRODUCER_EPOCH(TransactionMutant::endAnyEpoch),
     /// Does not bump the producer epoch at the end of a transaction, although the client relies on
     /// it (KAFKA-17754).
     KEEPS_THE_EPOCH(TransactionMutant::keepEpoch),
     /// Initializes a new producer without aborting the previous producer's open transaction.
-    INHERITS_WHAT_IS_OPEN(TransactionMutant::inheritOpenTransaction),
+    INHERITS_THE_OPEN_TRANSACTION(TransactionMutant::inheritOpenTransaction),
     /// Reports success for the `EndTxn` request of a fenced producer.
-    FORGIVES_THE_FENCED(TransactionMutant::hideRejection),
+    ACKNOWLEDGES_A_FENCED_PRODUCER(TransactionMutant::hideRejection),
     /// Confirms transaction markers without writing them.
-    FORGETS_MARKERS(TransactionMutant::skipAllMarkers),
+    SKIPS_MARKERS(TransactionMutant::skipAllMarkers),
     /// Turns some aborts into commits.
-    COMMITS_WHAT_IS_GIVEN_UP(TransactionMutant::commitSomeAborts),
+    COMMITS_INSTEAD_OF_ABORTING(TransactionMutant::commitSomeAborts),
     /// Commits offsets when they are sent, instead of when their transaction commits.
-    SHOWS_OFFSETS_TOO_EARLY(TransactionMutant::commitOffsetsImmediately),
+    COMMITS_OFFSETS_EARLY(TransactionMutant::commitOffsetsImmediately),
     /// Acknowledges offsets without adding them to the transaction.
-    FORGETS_OFFSETS(TransactionMutant::dropOffsets),
+    DROPS_OFFSETS(TransactionMutant::dropOffsets),
     /// Commits the offsets of an aborted transaction.
-    MOVES_OFFSETS_ALL_THE_SAME(TransactionMutant::commitAbortedOffsets),
+    COMMITS_ABORTED_OFFSETS(TransactionMutant::commitAbortedOffsets),
     /// Counts an unconfirmed marker for the producer's next transaction as well.
     MARKS_THE_WRONG_EPOCH(TransactionMutant::reusePreviousMarkers),
     /// Skips the marker of a partition whose leader has changed.
-    FORGETS_A_PARTITION_AT_A_TAKEOVER(TransactionMutant::skipMarkersAfterLeaderChange),
+    SKIPS_A_MARKER_ON_LEADER_CHANGE(TransactionMutant::skipMarkersAfterLeaderChange),
     /// Loses the aborted transaction indexes at each restart.
-    LOSES_WHAT_WAS_ABORTED(MetadataStore::submit) {
+    LOSES_TRANSACTION_INDEXES(MetadataStore::submit) {
         @Override
         public void beforeRecovery(SimDisk disk, Path root) {
             for (var directory : disk.list(root)) {
@@ -61,7 +61,7 @@ public enum TransactionMutant implements MutationHooks {
     },
     /// Fetches offsets without a read barrier, and so misses commits that another node has
     /// acknowledged.
-    TELLS_OLD_OFFSETS(MetadataStore::submit) {
+    RETURNS_STALE_OFFSETS(MetadataStore::submit) {
         @Override
         public MetadataStore transactionStore(MetadataStore store) {
             return new DelegatingStore(store) {
