@@ -11,21 +11,20 @@
     <license><name>Apache-2.0</name></license>
   </licenses>
 
-  <!-- In the order in which data walks: contracts, the log, the metadata, the broker, what proves it, what ships it,
-       what measures it. -->
+  <!-- In dependency order. deploy is last, because it runs the integration tests and lists the skipped ones. -->
   <modules>
     <module>proto</module>
     <module>raft-log</module>
     <module>metadata-quorum</module>
     <module>broker</module>
     <module>chaos-tests</module>
-    <module>deploy</module>
     <module>benchmarks</module>
+    <module>deploy</module>
   </modules>
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <!-- One fixed time stamp in every jar: two builds of one commit are the same bytes. -->
+    <!-- A fixed timestamp in every jar makes the build reproducible. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <java.release>25</java.release>
     <kafka.version>4.4.0</kafka.version>
@@ -36,15 +35,23 @@
     <slf4j.version>2.0.20</slf4j.version>
     <junit.version>5.14.4</junit.version>
     <errorprone.version>2.50.0</errorprone.version>
-    <it.reruns>1</it.reruns>
-    <!-- The long tests' processes live for seconds, and the optimizing compiler would take a third of them. A night has it. -->
-    <it.jit>-XX:TieredStopAtLevel=1</it.jit>
+    <!-- The default test tier; the profiles `full` and `night` add the tests with those tags. -->
+    <test.tier>default</test.tier>
+    <excludedGroups>full,night</excludedGroups>
+    <!-- Test classes run side by side in this many JVMs. -->
+    <forkCount>2</forkCount>
+    <!-- Test processes live for seconds, and the optimizing compiler would use a third of their CPU time. -->
+    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <maven.build.timestamp.format>yyyyMMddHHmmss</maven.build.timestamp.format>
+    <test.skipped>${maven.multiModuleProjectDirectory}/target/skipped-${maven.build.timestamp}.txt</test.skipped>
+    <!-- The JDK that runs Maven, unless the profile `older-jdk` selects a toolchain. -->
+    <java.command>${java.home}/bin/java</java.command>
     <test.jvm>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -Xshare:auto</test.jvm>
   </properties>
 
   <dependencyManagement>
     <dependencies>
-      <!-- Agree on one version of what several libraries bring along. -->
+      <!-- Aligns the versions of transitive dependencies. -->
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-bom</artifactId><version>${protobuf.version}</version><type>pom</type><scope>import</scope></dependency>
@@ -59,27 +66,27 @@
       <dependency><groupId>io.moldau</groupId><artifactId>broker</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>chaos-tests</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
 
-      <!-- Kafka's wire schema: every version of every API, exact to the byte; its compression codecs; its admin client. -->
+      <!-- The message classes of every API version, the compression codecs and the admin client. -->
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.version}</version></dependency>
-      <!-- What Kafka's classes check and fetch OAuth tokens with; in the versions that it is built with. -->
+      <!-- Kafka's OAuth classes need these two, in the versions that Kafka is built with. -->
       <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId><version>0.9.6</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>2.21.7</version></dependency>
       <!-- Writes the JSON of the commands, the admin endpoint and the log. -->
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>2.21.7</version></dependency>
-      <!-- Consensus for the metadata, years in production under Ozone and IoTDB. -->
+      <!-- Raft for the metadata; used in production by Apache Ozone and IoTDB. -->
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>
       <!-- Immutable maps that share structure: the metadata image changes without being copied. -->
       <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId><version>5.0.0</version></dependency>
-      <!-- Bounded caches, foremost that of open segment files. -->
+      <!-- Bounded caches, mainly of open segment files. -->
       <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>3.3.1</version></dependency>
       <!-- Command line parsing, help texts and completion. -->
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>4.7.7</version></dependency>
-      <!-- Regular expressions that take linear time, whoever wrote them: subscriptions of consumer groups. -->
+      <!-- Linear-time matching of the regular expressions that clients send. -->
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>1.8</version></dependency>
-      <!-- Metrics in the form that Prometheus and its kin read. -->
+      <!-- Metrics in the Prometheus exposition format. -->
       <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId><version>1.17.2</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>1.7.0</version></dependency>
-      <!-- Logging as events with key=value facts. -->
+      <!-- Structured logging. -->
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <!-- Annotations of Error Prone, used by several libraries. -->
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>1.0.1</version></dependency>
@@ -109,7 +116,6 @@
           <configuration>
             <release>${java.release}</release>
             <parameters>true</parameters>
-            <fork>true</fork>
             <showWarnings>true</showWarnings>
             <compilerArgs>
               <arg>-Xlint:all,-processing,-serial,-classfile,-this-escape,-path</arg>
@@ -118,18 +124,6 @@
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
               <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NotJavadoc:OFF -Xep:MissingSummary:OFF -Xep:StringConcatToTextBlock:OFF -Xep:AssignmentExpression:OFF -Xep:DefaultLocale:ERROR</arg>
-              <arg>-J-XX:TieredStopAtLevel=1</arg>
-              <arg>-J-XX:+UseSerialGC</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
@@ -141,12 +135,18 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <!-- On a machine that is not ours: numbers have Arabic digits, and the system tells of its errors in Korean,
-                 where it has been taught to. -->
-            <argLine>${test.jvm} -Xmx1g -Duser.language=ar -Duser.country=EG</argLine>
+            <!-- Exposes locale dependencies: numbers have Arabic digits, and system errors are in Korean if that
+                 translation is installed. -->
+            <argLine>${test.jvm} ${test.jit} -XX:ReservedCodeCacheSize=160m -Xmx1g -Duser.language=ar -Duser.country=EG</argLine>
             <environmentVariables><LC_ALL>C.UTF-8</LC_ALL><LANGUAGE>ko</LANGUAGE></environmentVariables>
             <trimStackTrace>false</trimStackTrace>
-            <systemPropertyVariables><jqwik.database>${project.build.directory}/jqwik-database</jqwik.database></systemPropertyVariables>
+            <redirectTestOutputToFile>true</redirectTestOutputToFile>
+            <systemPropertyVariables>
+              <jqwik.database>${project.build.directory}/jqwik-database-$${surefire.forkNumber}</jqwik.database>
+              <moldau.tier>${test.tier}</moldau.tier>
+              <moldau.skipped>${test.skipped}</moldau.skipped>
+              <moldau.port.block>$${surefire.forkNumber}</moldau.port.block>
+            </systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin>
@@ -154,12 +154,14 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${test.jvm} ${it.jit} -XX:ReservedCodeCacheSize=160m -Xmx1g</argLine>
-            <environmentVariables><MOLDAU_JVM_OPTS>${it.jit}</MOLDAU_JVM_OPTS></environmentVariables>
+            <argLine>${test.jvm} ${test.jit} -XX:ReservedCodeCacheSize=160m -Xmx1g</argLine>
+            <environmentVariables><MOLDAU_JVM_OPTS>${test.jit}</MOLDAU_JVM_OPTS></environmentVariables>
             <trimStackTrace>false</trimStackTrace>
-            <!-- Real processes on a shared machine: what passes at the second try does not stop the build, and its summary
-                 names it among the flakes, for someone to find out why. -->
-            <rerunFailingTestsCount>${it.reruns}</rerunFailingTestsCount>
+            <systemPropertyVariables>
+              <moldau.tier>${test.tier}</moldau.tier>
+              <moldau.skipped>${test.skipped}</moldau.skipped>
+              <moldau.port.block>$${surefire.forkNumber}</moldau.port.block>
+            </systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin>
@@ -180,29 +182,13 @@
     </pluginManagement>
 
     <plugins>
-      <!-- Finds a JDK 25 on this machine whatever JDK runs Maven. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.3.0</version>
-        <executions>
-          <execution>
-            <goals><goal>select-jdk-toolchain</goal></goals>
-            <configuration>
-              <version>[${java.release},)</version>
-              <!-- Chosen even where Maven's own JDK would do: programs that the build starts look for it here. -->
-              <useJdk>Never</useJdk>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
         <version>3.7.0</version>
         <executions>
           <execution>
-            <id>house-rules</id>
+            <id>dependency-rules</id>
             <goals><goal>enforce</goal></goals>
             <configuration>
               <rules>
@@ -218,12 +204,12 @@
   </build>
 
   <profiles>
-    <!-- What `./moldau` builds when somebody only wants to run it: the same classes, unchecked. -->
+    <!-- The build that `./moldau` runs: the same classes, without tests and static checks. -->
     <profile>
       <id>quick</id>
       <activation><property><name>quick</name></property></activation>
       <build>
-        <!-- Apart from the others, or the full build would find them up to date and not check them. -->
+        <!-- A separate directory, or the normal build would find the classes up to date and not check them. -->
         <directory>${project.basedir}/target/quick</directory>
         <pluginManagement>
           <plugins>
@@ -235,9 +221,6 @@
                 <compilerArgs combine.self="override">
                   <arg>-Xlint:none</arg>
                   <arg>-proc:none</arg>
-                  <!-- Each compiler lives for seconds. -->
-                  <arg>-J-XX:TieredStopAtLevel=1</arg>
-                  <arg>-J-XX:+UseSerialGC</arg>
                 </compilerArgs>
                 <annotationProcessorPaths combine.self="override"/>
               </configuration>
@@ -246,8 +229,52 @@
         </pluginManagement>
       </build>
     </profile>
-    <!-- The formatter parses Java 25 with the parser of the JDK that runs Maven, so it runs where that is recent enough;
-         mvnw sees to it. -->
+    <!-- If Maven runs on an older JDK, a JDK 25 of this machine compiles and tests, in separate processes. -->
+    <profile>
+      <id>older-jdk</id>
+      <activation><jdk>(,25)</jdk></activation>
+      <properties><java.command>java</java.command></properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-toolchains-plugin</artifactId>
+            <version>3.3.0</version>
+            <executions>
+              <execution>
+                <goals><goal>select-jdk-toolchain</goal></goals>
+                <configuration><version>[${java.release},)</version></configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <fork>true</fork>
+                <!-- For Error Prone; .mvn/jvm.config has the same for Maven's own JVM. -->
+                <compilerArgs combine.children="append">
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
+                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
+                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+                </compilerArgs>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <!-- The formatter uses the parser of the JDK that runs Maven, so it needs JDK 25, which mvnw selects. -->
     <profile>
       <id>format</id>
       <activation><jdk>[25,)</jdk></activation>
@@ -261,15 +288,25 @@
         </plugins>
       </build>
     </profile>
-    <!-- What proves it, for a night: the same tests with hours in place of seconds, each time from other seeds. -->
+    <!-- The second tier: adds the client matrices, all released versions and the longer cluster tests. -->
+    <profile>
+      <id>full</id>
+      <properties>
+        <test.tier>full</test.tier>
+        <excludedGroups>night</excludedGroups>
+      </properties>
+    </profile>
+    <!-- The third tier: all tests, one at a time, for hours instead of seconds and with new seeds. -->
     <profile>
       <id>night</id>
       <properties>
-        <it.reruns>0</it.reruns>
-        <it.jit>-XX:TieredStopAtLevel=4</it.jit>
+        <test.tier>night</test.tier>
+        <excludedGroups/>
+        <forkCount>1</forkCount>
+        <test.jit>-XX:TieredStopAtLevel=4</test.jit>
         <maven.build.timestamp.format>yyyyMMddHHmm</maven.build.timestamp.format>
         <night.seed>${maven.build.timestamp}</night.seed>
-        <!-- Inputs that reached something new are kept here and built upon the next night. -->
+        <!-- The fuzzer keeps inputs that reached new code here, and the next run starts from them. -->
         <night.corpus>${user.home}/.cache/moldau/fuzz-corpus</night.corpus>
       </properties>
       <build>

@@ -55,7 +55,7 @@
                 <phase>verify</phase>
                 <goals><goal>exec</goal></goals>
                 <configuration>
-                  <executable>java</executable>
+                  <executable>${java.command}</executable>
                   <commandlineArgs>-cp %classpath io.moldau.benchmarks.groups.${load}</commandlineArgs>
                 </configuration>
               </execution>
@@ -81,7 +81,7 @@
                 <phase>verify</phase>
                 <goals><goal>exec</goal></goals>
                 <configuration>
-                  <executable>java</executable>
+                  <executable>${java.command}</executable>
                   <commandlineArgs>-cp %classpath --sun-misc-unsafe-memory-access=allow org.openjdk.jmh.Main ${bench} -prof gc -prof io.moldau.benchmarks.CpuProfiler -rf text -rff ${project.build.directory}/results.txt ${bench.options}</commandlineArgs>
                 </configuration>
               </execution>

@@ -22,10 +22,10 @@
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-aarch_64</classifier></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
-    <!-- Regular expressions of clients: those of KIP-848 are RE2's, and none takes longer than its text is. -->
+    <!-- KIP-848 subscriptions use RE2 syntax, which matches in linear time. -->
     <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId></dependency>
-    <!-- Both text formats of the registry above, which brings it at run time only. -->
+    <!-- Both Prometheus text formats; the registry declares this dependency only for run time. -->
     <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId></dependency>
   </dependencies>
 
@@ -40,7 +40,7 @@
   </build>
 
   <profiles>
-    <!-- Not there in a quick build, which has no tests. -->
+    <!-- Inactive in the quick build, which has no tests. -->
     <profile>
       <id>tests</id>
       <activation><property><name>!quick</name></property></activation>

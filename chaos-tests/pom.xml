@@ -7,7 +7,7 @@
     <version>0.1.0</version>
   </parent>
   <artifactId>chaos-tests</artifactId>
-  <description>What proves it: real clients, real processes, faults, checkers</description>
+  <description>The simulator, fault injection, history checkers and the integration tests</description>
 
   <dependencies>
     <dependency><groupId>io.moldau</groupId><artifactId>broker</artifactId></dependency>
@@ -19,7 +19,7 @@
 
   <build>
     <plugins>
-      <!-- The clients and tools of other people, each with a class path of its own, for the tests that deploy runs. -->
+      <!-- Downloads the third-party clients and tools of the integration tests, each with its own class path. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
@@ -35,8 +35,10 @@
                 <argument>--batch-mode</argument>
                 <argument>--file</argument>
                 <argument>${project.basedir}/clients/pom.xml</argument>
+                <argument>-Dtier=${test.tier}</argument>
                 <argument>package</argument>
               </arguments>
+              <environmentVariables><MAVEN_OPTS>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</MAVEN_OPTS></environmentVariables>
               <skip>${skipITs}</skip>
             </configuration>
           </execution>
@@ -51,19 +53,19 @@
   </build>
 
   <profiles>
-    <!-- Not there in a quick build, which has no tests. -->
+    <!-- Inactive in the quick build, which has no tests. -->
     <profile>
       <id>tests</id>
       <activation><property><name>!quick</name></property></activation>
       <dependencies>
-        <!-- Its key distribution centre. -->
+        <!-- Shared test support, such as the Kerberos realm. -->
         <dependency><groupId>io.moldau</groupId><artifactId>broker</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
         <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
-        <!-- Compiled against here; it runs on the class path that clients/ fetches. -->
+        <!-- Only for compilation; the drivers run on the class paths that clients/ downloads. -->
         <dependency><groupId>org.springframework.kafka</groupId><artifactId>spring-kafka</artifactId><version>4.1.1</version><scope>test</scope></dependency>
-        <!-- The same. -->
+        <!-- Likewise. -->
         <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-streams</artifactId><version>${kafka.version}</version><scope>test</scope></dependency>
         <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
       </dependencies>

@@ -7,11 +7,11 @@
     <version>0.1.0</version>
   </parent>
   <artifactId>deploy</artifactId>
-  <description>What ships: the one executable</description>
+  <description>Packages the executable and runs the integration tests against it</description>
 
   <properties>
     <moldau.executable>${project.basedir}/target/moldau</moldau.executable>
-    <!-- Of the executable, from 1, the quickest, to 9, the smallest. -->
+    <!-- The compression level of the executable, from 1 (fastest) to 9 (smallest). -->
     <moldau.compression>9</moldau.compression>
     <moldau.aot.skip>false</moldau.aot.skip>
   </properties>
@@ -25,7 +25,7 @@
 
   <build>
     <plugins>
-      <!-- One jar of all, with the libraries' service files joined and their licences kept. -->
+      <!-- Builds a single jar, with the libraries' service files merged and their licences kept. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
@@ -63,14 +63,14 @@
                     <exclude>META-INF/versions/*/module-info.class</exclude>
                   </excludes>
                 </filter>
-                <!-- OpenSSL, which Ratis would only use for TLS, and then does without. -->
+                <!-- Ratis does not need its OpenSSL binaries. -->
                 <filter>
                   <artifact>org.apache.ratis:ratis-thirdparty-misc</artifact>
                   <excludes>
                     <exclude>META-INF/native/*tcnative*</exclude>
                   </excludes>
                 </filter>
-                <!-- Codecs in machine code: for Linux and macOS, on x86-64 and 64-bit ARM. -->
+                <!-- Native codecs only for Linux and macOS, on x86-64 and 64-bit ARM. -->
                 <filter>
                   <artifact>com.github.luben:zstd-jni</artifact>
                   <excludes>
@@ -124,13 +124,13 @@
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
-          <!-- The script that finds a Java, and behind it the jar. -->
+          <!-- Concatenates the launcher script and the jar. -->
           <execution>
             <id>one-executable</id>
             <phase>package</phase>
             <goals><goal>exec</goal></goals>
             <configuration>
-              <executable>java</executable>
+              <executable>${java.command}</executable>
               <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument>
                 <argument>-XX:+UseSerialGC</argument>
@@ -142,8 +142,7 @@
               </arguments>
             </configuration>
           </execution>
-          <!-- A rehearsal of a first minute, from which the JVM keeps what it loaded, linked and found hot (JEP 483, 514,
-               515). The executable runs without the file too, only slower at first. -->
+          <!-- A training run writes the AOT cache (JEP 483, 514, 515). Without it the executable only starts more slowly. -->
           <execution>
             <id>start-up-cache</id>
             <phase>package</phase>
@@ -157,10 +156,19 @@
               <skip>${moldau.aot.skip}</skip>
             </configuration>
           </execution>
+          <execution>
+            <id>list-skipped-tests</id>
+            <phase>post-integration-test</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>${project.basedir}/../.ci/list-skipped</executable>
+              <arguments><argument>${test.skipped}</argument></arguments>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
 
-      <!-- The longer tests of chaos-tests, here because they run the executable itself. -->
+      <!-- The integration tests of chaos-tests run here, because they need the executable. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
@@ -170,7 +178,7 @@
           </dependenciesToScan>
           <includes><include>**/*IT.java</include></includes>
           <properties>
-            <!-- Only what is annotated runs side by side. -->
+            <!-- Within a class, only tests that are annotated as concurrent run in parallel. -->
             <configurationParameters>
               junit.jupiter.execution.parallel.enabled=true
             </configurationParameters>
@@ -188,13 +196,13 @@
   </build>
 
   <profiles>
-    <!-- Not there in a quick build, which has no tests. -->
+    <!-- Inactive in the quick build, which has no tests. -->
     <profile>
       <id>tests</id>
       <activation><property><name>!quick</name></property></activation>
       <dependencies>
         <dependency><groupId>io.moldau</groupId><artifactId>chaos-tests</artifactId><type>test-jar</type><scope>test</scope></dependency>
-        <!-- What those use of it. -->
+        <!-- The dependencies of those tests. -->
         <dependency><groupId>io.moldau</groupId><artifactId>broker</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
         <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><scope>test</scope></dependency>

@@ -11,17 +11,17 @@
 
   <dependencies>
     <dependency><groupId>io.moldau</groupId><artifactId>proto</artifactId></dependency>
-    <!-- For io.moldau.env, the lowest room. -->
+    <!-- For io.moldau.env. -->
     <dependency><groupId>io.moldau</groupId><artifactId>raft-log</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId></dependency>
     <!-- Calls and streams between nodes, on the same Netty that serves clients. -->
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
-    <!-- Sockets by Linux's epoll; the broker brings the native part. -->
+    <!-- The epoll transport; the broker module adds the native library. -->
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId></dependency>
-    <!-- To see why TLS between nodes was not agreed upon. -->
+    <!-- Reports why a TLS handshake between nodes failed. -->
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
-    <!-- A server to which services are added while it runs, and certificates that change. -->
+    <!-- Adds services to a running server, and reloads certificates. -->
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-util</artifactId></dependency>
     <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

@@ -7,7 +7,7 @@
     <version>0.1.0</version>
   </parent>
   <artifactId>proto</artifactId>
-  <description>Protobuf and gRPC contracts</description>
+  <description>Protobuf and gRPC schemas</description>
 
   <dependencies>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
@@ -39,7 +39,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <!-- Generated code only: nobody is to mend its warnings. -->
+          <!-- This module has only generated code, so warnings are off. -->
           <compilerArgs combine.self="override"><arg>-Xlint:none</arg></compilerArgs>
           <annotationProcessorPaths combine.self="override"/>
         </configuration>

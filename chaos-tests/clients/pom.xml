@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The programs of other people that the broker is proved with: each in the release its users have, each with a class path
-     of its own. `package` copies them to ../target/clients/NAME/. Not part of the reactor: they must not meet our own
-     dependencies, nor each other. -->
+<!-- The third-party clients, tools and servers of the integration tests. `package` copies each one with its dependencies to
+     ../target/clients/NAME/. They are not part of the reactor, because their dependencies conflict with ours and with each
+     other's. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.moldau.clients</groupId>
@@ -11,20 +11,29 @@
 
   <modules>
     <module>kafka-clients-4.4.0</module>
-    <module>kafka-clients-4.0.0</module>
-    <module>kafka-clients-3.9.1</module>
-    <module>kafka-clients-2.8.2</module>
-    <module>kafka-clients-2.5.1</module>
-    <module>kafka-streams-4.4.0</module>
-    <module>kafka-streams-3.9.1</module>
-    <module>kafka-connect-4.3.1</module>
-    <module>spring-kafka</module>
     <module>kafka-server-4.4.0</module>
-    <module>kafka-tools-4.3.1</module>
-    <module>kafka-tools-3.9.1</module>
-    <module>kafka-tools-2.8.2</module>
-    <module>strimzi-oauth</module>
   </modules>
+
+  <profiles>
+    <profile>
+      <id>all</id>
+      <activation><property><name>tier</name><value>!default</value></property></activation>
+      <modules>
+        <module>kafka-clients-4.0.0</module>
+        <module>kafka-clients-3.9.1</module>
+        <module>kafka-clients-2.8.2</module>
+        <module>kafka-clients-2.5.1</module>
+        <module>kafka-streams-4.4.0</module>
+        <module>kafka-streams-3.9.1</module>
+        <module>kafka-connect-4.3.1</module>
+        <module>spring-kafka</module>
+        <module>kafka-tools-4.3.1</module>
+        <module>kafka-tools-3.9.1</module>
+        <module>kafka-tools-2.8.2</module>
+        <module>strimzi-oauth</module>
+      </modules>
+    </profile>
+  </profiles>
 
   <build>
     <plugins>

@@ -6,7 +6,7 @@
   <packaging>pom</packaging>
 
   <dependencies>
-    <!-- A worker, and the one source with exactly-once that needs no other system. -->
+    <!-- A worker, and the only exactly-once source connector that needs no other system. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-runtime</artifactId><version>4.3.1</version></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-file</artifactId><version>4.3.1</version></dependency>
   </dependencies>

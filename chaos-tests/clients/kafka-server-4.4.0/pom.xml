@@ -5,7 +5,7 @@
   <artifactId>kafka-server-4.4.0</artifactId>
   <packaging>pom</packaging>
 
-  <!-- The real Apache Kafka, whose settings ours are compared with. -->
+  <!-- The Apache Kafka broker that the differential tests compare with. -->
   <dependencies>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>4.4.0</version></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><version>1.7.36</version></dependency>

@@ -7,7 +7,7 @@
 
   <dependencies>
     <dependency><groupId>org.springframework.kafka</groupId><artifactId>spring-kafka</artifactId><version>4.1.1</version></dependency>
-    <!-- Its log lines are what its users see of a rebalance. -->
+    <!-- Tests read the client's log to observe rebalances. -->
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-jdk14</artifactId><version>1.7.36</version></dependency>
   </dependencies>
 </project>

@@ -7,6 +7,7 @@ import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.SettingSources;
 import io.moldau.broker.security.TestKerberosRealm;
 import io.moldau.env.Clock;
+import io.moldau.testing.Prerequisites;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -22,7 +23,6 @@ import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,7 +39,7 @@ class KerberosClientsTest {
 
     @BeforeAll
     static void start() throws Exception {
-        TestKerberosRealm.missing().ifPresent(Assumptions::abort);
+        TestKerberosRealm.missing().ifPresent(Prerequisites::missing);
         Locale.setDefault(Locale.ROOT); // Java formats ticket times with the locale's digits.
         realm = new TestKerberosRealm(directory.resolve("realm"));
         System.setProperty(REALM_FILE, realm.configuration().toString());

@@ -10,8 +10,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// The ports are below the ephemeral range (32768 and up on Linux), because an ephemeral port could
 /// become the local port of any connection before the server binds it. Thread-safe.
 public final class FreePorts {
-    private static final int FROM = 23_000;
-    private static final int COUNT = 9_000;
+    /// Test JVMs that run side by side each set another `moldau.port.block`, from 1 up, and so
+    /// never take the port of a node that another one has killed and will restart.
+    private static final int BLOCK = Integer.getInteger("moldau.port.block", 0);
+
+    private static final int COUNT = BLOCK == 0 ? 9_000 : 2_500;
+    private static final int FROM = BLOCK == 0 ? 23_000 : 13_000 + (BLOCK - 1) % 4 * COUNT;
 
     /// Starts at a random value, so that two processes rarely choose the same port, and increments,
     /// so that one process does not.
@@ -21,7 +25,7 @@ public final class FreePorts {
     private FreePorts() {}
 
     /// Returns a port that is free on all local addresses. A port repeats only after the whole
-    /// range of 9,000 has been tried.
+    /// range has been tried.
     public static int next() {
         int port;
         do {

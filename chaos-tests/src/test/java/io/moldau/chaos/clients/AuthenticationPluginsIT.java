@@ -3,13 +3,14 @@ package io.moldau.chaos.clients;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import io.moldau.broker.security.TestTokens;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.BrokerProcess.Launch;
+import io.moldau.testing.Prerequisites;
+import io.moldau.testing.Tier;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -24,12 +25,14 @@ import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Loads two plugins into the executable: Strimzi's unmodified OAuth library, and a principal
 /// builder that is compiled against `kafka-clients` only.
+@Tag(Tier.FULL)
 class AuthenticationPluginsIT {
     private static final String STRIMZI = "io.strimzi.kafka.oauth.server.";
     private static final String OAUTH_MODULE =
@@ -69,7 +72,8 @@ class AuthenticationPluginsIT {
     @BeforeAll
     static void prepare() throws Exception {
         strimzi = AcceptanceSupport.client("strimzi-oauth");
-        assumeTrue(Files.isDirectory(strimzi), "Maven could not fetch Strimzi's OAuth library");
+        Prerequisites.require(
+                Files.isDirectory(strimzi), "Maven could not fetch Strimzi's OAuth library");
         tokens = new TestTokens(directory.resolve("tokens"));
         var keys = Files.readString(tokens.keys()).getBytes(UTF_8);
         jwks = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

@@ -1,6 +1,7 @@
 package io.moldau.chaos.clients;
 
 import io.moldau.chaos.run.AcceptanceSupport;
+import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -23,8 +24,13 @@ sealed interface ClientLibrary {
         return name();
     }
 
+    /// The default tier runs the current Java client and kcat; `moldau.only` narrows any tier.
     default boolean isSelected() {
-        return name().contains(System.getProperty("moldau.only", ""));
+        boolean inTier =
+                Tier.runsWholeMatrices()
+                        || this instanceof Kcat
+                        || (this instanceof Java java && java.version().equals("4.4.0"));
+        return inTier && name().contains(System.getProperty("moldau.only", ""));
     }
 
     /// Returns the reason if the client cannot run on this machine.

@@ -6,6 +6,7 @@ import io.moldau.chaos.clients.ClientProcess.Outcome;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.TopicFixtures;
+import io.moldau.testing.Prerequisites;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -241,7 +242,7 @@ class ClientMatrixIT {
                 .ifPresent(reason -> {
                     matrix.put(client.label(), "none", "unavailable");
                     matrix.note(client.label(), "not run", reason);
-                    Assumptions.abort(reason);
+                    Prerequisites.missing(reason);
                 });
     }
 

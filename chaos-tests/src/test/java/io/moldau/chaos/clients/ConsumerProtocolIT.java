@@ -8,6 +8,8 @@ import io.moldau.chaos.load.GroupChecker;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.TopicFixtures;
+import io.moldau.testing.Prerequisites;
+import io.moldau.testing.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -17,8 +19,8 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.GroupType;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Tests clients with `group.protocol=consumer` (KIP-848), which is a preview in 3.9 and generally
 /// available from 4.0.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag(Tier.FULL)
 class ConsumerProtocolIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int RECORDS = 1_000;
@@ -131,7 +134,7 @@ class ConsumerProtocolIT {
         librdkafka
                 .unavailableReason()
                 .or(Librdkafka::unavailableReason)
-                .ifPresent(Assumptions::abort);
+                .ifPresent(Prerequisites::missing);
         var topic = "c-and-java";
         var group = topic + ".group";
         TopicFixtures.create(broker.bootstrap(), topic, 4);

@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.ClusterProcess;
 import io.moldau.chaos.run.TopicFixtures;
+import io.moldau.testing.Prerequisites;
+import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,8 +24,8 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// System properties: `moldau.streams.records` (default 20000), the record count for all but
 /// Spring; `moldau.spring.records` (2000); `moldau.streams.kill.s` (4), the interval between kills.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag(Tier.FULL)
 class ExactlyOnceIT {
     private static final int RECORDS = Integer.getInteger("moldau.streams.records", 20_000);
 
@@ -113,7 +116,7 @@ class ExactlyOnceIT {
 
     @Test
     void librdkafkaForwardsEachRecordOnceWhileNodesAreKilled() throws Exception {
-        ClientLibrary.confluentPython().unavailableReason().ifPresent(Assumptions::abort);
+        ClientLibrary.confluentPython().unavailableReason().ifPresent(Prerequisites::missing);
         var script = ClientLibrary.extractScript("forwarding_confluent_kafka_python.py");
 
         var results =

@@ -10,6 +10,7 @@ import io.moldau.chaos.load.MigrationGroupMember;
 import io.moldau.chaos.load.MigrationGroupMember.OwnershipTracker;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.TopicFixtures;
+import io.moldau.testing.Tier;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -21,12 +22,14 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.KafkaFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Migrates a group from the classic protocol to the consumer protocol and back, one member at a
 /// time, while records are produced.
 ///
 /// System property: `moldau.migration.members` (default 20).
+@Tag(Tier.FULL)
 class GroupMigrationIT {
     private static final int MEMBERS = Integer.getInteger("moldau.migration.members", 20);
     private static final int PARTITIONS = 2 * MEMBERS;

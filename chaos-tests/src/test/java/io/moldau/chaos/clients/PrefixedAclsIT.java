@@ -10,6 +10,8 @@ import io.moldau.broker.security.TestUsers;
 import io.moldau.chaos.tools.KafkaTools;
 import io.moldau.chaos.tools.KafkaTools.Result;
 import io.moldau.env.Clock;
+import io.moldau.testing.Prerequisites;
+import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,10 +21,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Reproduces a common tutorial setup: a SCRAM-SHA-512 user with two prefixed ACLs, created with
 /// Kafka's own tools and used by the tutorial's clients.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag(Tier.FULL)
 class PrefixedAclsIT {
     private static final String MODULE =
             "org.apache.kafka.common.security.scram.ScramLoginModule required";
@@ -160,7 +163,7 @@ class PrefixedAclsIT {
                                 "sasl_mechanism=SCRAM-SHA-512",
                                 "sasl_plain_username=edu",
                                 "sasl_plain_password=edus-own"));
-        python.unavailableReason().ifPresent(Assumptions::abort);
+        python.unavailableReason().ifPresent(Prerequisites::missing);
         var spring =
                 new ClientLibrary.Spring(
                         List.of(

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.CliInvocation;
 import io.moldau.chaos.run.ClusterProcess;
+import io.moldau.testing.Tier;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -16,12 +17,14 @@ import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Triggers each common cause of a rebalance and checks that `moldau groups explain` reports it.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag(Tier.FULL)
 class RebalanceReasonsIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final String SESSION_MS = "5000";

@@ -8,6 +8,8 @@ import io.moldau.chaos.load.GroupChecker;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.TopicFixtures;
+import io.moldau.testing.Prerequisites;
+import io.moldau.testing.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,14 +19,15 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /// Checks the assignments of a group of Spring, Python and Java consumers as members join and
 /// leave.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag(Tier.FULL)
 class RebalanceScenarioIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int RECORDS = 300;
@@ -62,7 +65,7 @@ class RebalanceScenarioIT {
     @Test
     void assignsThreePartitionsToSpringAndPython() throws Exception {
         var python = ClientLibrary.kafkaPython();
-        python.unavailableReason().ifPresent(Assumptions::abort);
+        python.unavailableReason().ifPresent(Prerequisites::missing);
         var topic = "edu-topic01";
         var group = "edu-topic01-cg";
         TopicFixtures.create(broker.bootstrap(), topic, 3);
@@ -122,7 +125,7 @@ class RebalanceScenarioIT {
     @Test
     void consumerProtocolPausesOnlyReassignedPartitions() throws Exception {
         var python = ClientLibrary.kafkaPython();
-        python.unavailableReason().ifPresent(Assumptions::abort);
+        python.unavailableReason().ifPresent(Prerequisites::missing);
         var topic = "edu-topic02";
         var group = "edu-topic02-cg";
         var settings = List.of("group.protocol=consumer");

@@ -10,6 +10,8 @@ import io.moldau.broker.security.TestKerberosRealm;
 import io.moldau.broker.security.TestUsers;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.env.Clock;
+import io.moldau.testing.Prerequisites;
+import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
@@ -26,8 +28,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests each client library with every SASL mechanism that needs no HTTP server, with and without
 /// TLS.
+@Tag(Tier.FULL)
 class SaslMatrixIT {
     private static final List<String> PROTOCOLS = List.of("SASL_SSL", "SASL_PLAINTEXT");
     private static final List<String> PASSWORD_MECHANISMS =
@@ -160,10 +163,10 @@ class SaslMatrixIT {
 
     /// Requires the GSSAPI plugin that librdkafka loads, at its Debian or Fedora path.
     private static void assumeLibrdkafkaSupportsKerberos() throws IOException {
-        TestKerberosRealm.missing().ifPresent(Assumptions::abort);
+        TestKerberosRealm.missing().ifPresent(Prerequisites::missing);
         var plugin = Path.of("sasl2", "libgssapiv2.so");
         try (var directories = Files.list(Path.of("/usr/lib"))) {
-            Assumptions.assumeTrue(
+            Prerequisites.require(
                     Stream.concat(directories, Stream.of(Path.of("/usr/lib64")))
                             .anyMatch(directory -> Files.exists(directory.resolve(plugin))),
                     "libsasl2-modules-gssapi-mit is not installed");
@@ -171,7 +174,7 @@ class SaslMatrixIT {
     }
 
     private static void assertKcatAuthenticates(List<String> mechanisms) throws Exception {
-        new ClientLibrary.Kcat().unavailableReason().ifPresent(Assumptions::abort);
+        new ClientLibrary.Kcat().unavailableReason().ifPresent(Prerequisites::missing);
 
         for (var saslCase : saslCases(mechanisms)) {
             run(
@@ -196,10 +199,10 @@ class SaslMatrixIT {
 
     @Test
     void kafkaPythonAuthenticatesWithKerberos() throws Exception {
-        TestKerberosRealm.missing().ifPresent(Assumptions::abort);
+        TestKerberosRealm.missing().ifPresent(Prerequisites::missing);
         new ClientLibrary.Python("gssapi", "gssapi", "", "", List.of(), Map.of())
                 .unavailableReason()
-                .ifPresent(Assumptions::abort);
+                .ifPresent(Prerequisites::missing);
         assertAuthenticates(
                 ClientLibrary.kafkaPython(),
                 "/usr/bin/python3",
@@ -259,7 +262,7 @@ class SaslMatrixIT {
     private static void assertAuthenticates(
             ClientLibrary client, String runtime, String script, List<String> mechanisms)
             throws Exception {
-        client.unavailableReason().ifPresent(Assumptions::abort);
+        client.unavailableReason().ifPresent(Prerequisites::missing);
         try (var in = SaslMatrixIT.class.getResourceAsStream("/drivers/" + script)) {
             Files.copy(
                     Objects.requireNonNull(in),

@@ -6,6 +6,7 @@ import io.moldau.chaos.clients.ClientProcess.Outcome;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.TopicFixtures;
+import io.moldau.testing.Prerequisites;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +14,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +40,8 @@ class TransactionMatrixIT {
     static List<ClientLibrary> clients() {
         var clients = new ArrayList<>(ClientLibrary.all());
         clients.add(1, new ClientLibrary.Java("4.0.0", List.of()));
+        // These two have no transactional API.
+        clients.removeAll(List.of(new ClientLibrary.Kcat(), ClientLibrary.kafkaPython()));
         return clients.stream().filter(ClientLibrary::isSelected).toList();
     }
 
@@ -47,7 +49,7 @@ class TransactionMatrixIT {
     @MethodSource("clients")
     void onlyCommittedRecordsAndOffsetsAreVisible(ClientLibrary client) throws Exception {
         // given
-        client.unavailableReason().ifPresent(Assumptions::abort);
+        client.unavailableReason().ifPresent(Prerequisites::missing);
         var topic = "transactions." + client.name().replace(' ', '-');
         var group = "group." + topic;
         TopicFixtures.create(broker.bootstrap(), topic, 3);
@@ -59,7 +61,7 @@ class TransactionMatrixIT {
         }
 
         // then
-        Assumptions.assumeFalse(outcome instanceof Outcome.Unsupported, outcome::toString);
+
         assertThat(outcome).isEqualTo(new Outcome.Done());
         assertThat(KeyedTopicVerifier.readCommitted(broker.bootstrap(), topic, 10))
                 .extracting(ConsumerRecord::value)

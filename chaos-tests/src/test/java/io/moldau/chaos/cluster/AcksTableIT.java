@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
+import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 
@@ -32,6 +34,7 @@ import org.junit.jupiter.params.provider.CsvFileSource;
 /// The topics are on nodes 1, 2 and 3 of five, so that the metadata quorum keeps its majority when
 /// two of them are down. `-Dmoldau.golden.record=DIRECTORY` also writes the results to files;
 /// against Kafka itself, that produces the two files in `resources/cluster`.
+@Tag(Tier.FULL)
 class AcksTableIT {
     private static final int NODES = 5;
     private static final int REPLICAS = 3;

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.ClusterProcess;
+import io.moldau.testing.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -28,12 +29,14 @@ import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Checks that each of three nodes handles every admin request, and immediately reflects changes
 /// made through another node.
 ///
 /// System property: `moldau.anynode.topics` (default 30).
+@Tag(Tier.FULL)
 class AnyNodeIT {
     private static final int NODES = 3;
     private static final int TOPICS = Integer.getInteger("moldau.anynode.topics", 30);

@@ -11,6 +11,7 @@ import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.BrokerProcess.Launch;
 import io.moldau.chaos.run.TopicFixtures;
+import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -22,12 +23,14 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Nodes bootstrap a cluster or join an existing one, with no manual step to format, elect or
 /// register.
+@Tag(Tier.FULL)
 class BootstrapIT {
     private static final int EXIT_CLUSTER_ID_MISMATCH = 6;
     private static final int PARTITIONS = 3;

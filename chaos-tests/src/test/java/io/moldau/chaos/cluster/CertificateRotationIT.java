@@ -10,6 +10,7 @@ import io.moldau.chaos.load.ProducedRecordReader;
 import io.moldau.chaos.load.StableGroup;
 import io.moldau.chaos.run.OpenSslCertificateAuthority;
 import io.moldau.chaos.run.RootLocaleExtension;
+import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// System property: `moldau.certificates.minutes` (default 0.3).
 @ExtendWith(RootLocaleExtension.class)
+@Tag(Tier.FULL)
 class CertificateRotationIT {
     private static final double MINUTES =
             Double.parseDouble(System.getProperty("moldau.certificates.minutes", "0.3"));

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
+import io.moldau.testing.Tier;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// System properties: `moldau.start.rounds` (default 1) and `moldau.start.ms.max` (6000), the limit
 /// for the median. The documented target of 3000 ms assumes an idle machine and also depends on the
 /// CPU.
+@Tag(Tier.FULL)
 class ClusterStartIT {
     private static final int ROUNDS = Integer.getInteger("moldau.start.rounds", 1);
     private static final long MAX_MEDIAN_MS = Long.getLong("moldau.start.ms.max", 6_000);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.TopicFixtures;
+import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -17,10 +18,12 @@ import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Node;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs the three nodes of the Compose file without containers. Each has the same environment, its
 /// own directory, and a loopback address instead of its host name.
+@Tag(Tier.FULL)
 class ComposeIT {
     private static final Pattern SERVICE = Pattern.compile("^  (kafka\\d):$");
     private static final Pattern VARIABLE = Pattern.compile("^      ([A-Z_]+): (.*)$");

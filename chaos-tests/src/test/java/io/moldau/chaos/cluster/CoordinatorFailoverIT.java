@@ -8,13 +8,16 @@ import io.moldau.chaos.load.DeliveryChecker;
 import io.moldau.chaos.load.DeliveryEvent;
 import io.moldau.chaos.load.IdempotentProducers;
 import io.moldau.chaos.load.StableGroup;
+import io.moldau.testing.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Kills the coordinator of a group with four members.
 ///
 /// System property: `moldau.takeover.rounds` (default 2).
+@Tag(Tier.FULL)
 class CoordinatorFailoverIT {
     private static final int ROUNDS = Integer.getInteger("moldau.takeover.rounds", 2);
     private static final int PARTITIONS = 8;

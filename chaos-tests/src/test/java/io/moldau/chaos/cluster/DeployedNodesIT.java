@@ -8,6 +8,7 @@ import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.BrokerProcess.Launch;
 import io.moldau.chaos.run.OpenSslCertificateAuthority;
+import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
@@ -25,6 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Runs three nodes with a container-style configuration: underscores in host names, mutual TLS
 /// from Kafka's settings, and the StatefulSet's probes and preStop hook.
 @Timeout(400)
+@Tag(Tier.FULL)
 class DeployedNodesIT {
     private static final int NODES = 3;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);

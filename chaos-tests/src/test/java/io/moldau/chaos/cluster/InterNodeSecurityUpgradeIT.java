@@ -13,6 +13,7 @@ import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.BrokerProcess.Launch;
 import io.moldau.chaos.run.OpenSslCertificateAuthority;
+import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -26,6 +27,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// `cluster.secret`, then secures its inter-node port as `docs/security.md` describes. A client
 /// produces throughout.
 @Timeout(600)
+@Tag(Tier.FULL)
 class InterNodeSecurityUpgradeIT {
     private static final int NODES = 3;
     private static final String TOPIC = "orders";

@@ -9,6 +9,7 @@ import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.CliInvocation;
 import io.moldau.chaos.run.ClusterProcess;
 import io.moldau.chaos.tools.KafkaTools;
+import io.moldau.testing.Tier;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,9 +22,11 @@ import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests `moldau nodes` on a cluster of three voters and one observer.
+@Tag(Tier.FULL)
 class NodesCommandIT {
     private static final int NODES = 4;
     private static final String TOPIC = "orders";

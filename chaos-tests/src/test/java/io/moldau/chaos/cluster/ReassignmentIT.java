@@ -10,6 +10,7 @@ import io.moldau.chaos.load.IdempotentProducers;
 import io.moldau.chaos.load.ProducedRecordReader;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.tools.KafkaTools;
+import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +28,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Reassigns two topics from three nodes to two others with `kafka-reassign-partitions` and a
@@ -34,6 +36,7 @@ import org.junit.jupiter.api.Test;
 ///
 /// System properties: `moldau.reassign.mb` (default 64), the size of the large topic;
 /// `moldau.reassign.throttle.mb` (6), the MB per second that each node may send and receive.
+@Tag(Tier.FULL)
 class ReassignmentIT {
     private static final long MB = 1024 * 1024;
     private static final long BYTES = Long.getLong("moldau.reassign.mb", 64) * MB;

@@ -4,16 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.load.IdempotentProducers;
 import io.moldau.chaos.run.TopicFixtures;
+import io.moldau.testing.Tier;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Adds a `cluster.secret` to a running cluster with two rolling restarts while clients produce.
 @Timeout(180)
+@Tag(Tier.FULL)
 class RollingClusterSecretIT {
     private static final List<String> LISTENERS = List.of("PLAINTEXT");
     private static final Map<String, String> SECRET_OPTIONAL =

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.load.IdempotentProducers;
 import io.moldau.chaos.load.StableGroup;
+import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -14,9 +15,11 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Restarts the nodes one at a time, each when `/safe-to-stop` allows it.
+@Tag(Tier.FULL)
 class RollingRestartIT {
     private static final int PARTITIONS = 6;
     private static final int MEMBERS = 2;

@@ -14,6 +14,7 @@ import io.moldau.chaos.released.ReleasedVersion.Version;
 import io.moldau.chaos.run.OpenSslCertificateAuthority;
 import io.moldau.chaos.run.RootLocaleExtension;
 import io.moldau.chaos.run.TopicFixtures;
+import io.moldau.testing.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,6 +35,7 @@ import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -43,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// authentication and ACLs with rolling restarts, following `docs/security.md`.
 @Timeout(300)
 @ExtendWith(RootLocaleExtension.class)
+@Tag(Tier.FULL)
 class RollingSecurityEnablementIT {
     private static final String TOPIC = "orders";
     private static final int PARTITIONS = 3;

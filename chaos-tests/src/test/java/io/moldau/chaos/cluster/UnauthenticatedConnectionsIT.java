@@ -8,6 +8,7 @@ import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.OpenSslCertificateAuthority;
 import io.moldau.chaos.run.ProcessStats;
 import io.moldau.chaos.run.RootLocaleExtension;
+import io.moldau.testing.Tier;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -34,6 +35,7 @@ import javax.net.ssl.SSLSocket;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -44,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// unaffected.
 @Timeout(300)
 @ExtendWith(RootLocaleExtension.class)
+@Tag(Tier.FULL)
 class UnauthenticatedConnectionsIT {
     private static final int ATTEMPTS_PER_KIND = 500;
     private static final int MAX_CONCURRENT_ATTEMPTS = 1_000;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.chaos.run.AcceptanceSupport;
+import io.moldau.testing.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,10 +22,12 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// All in-sync replicas are offline and only a replica without the latest record is available.
 /// `unclean.leader.election.enable` determines whether it becomes the leader.
+@Tag(Tier.FULL)
 class UncleanElectionIT {
     private static final int BEHIND = 3;
     private static final int AHEAD = 2;

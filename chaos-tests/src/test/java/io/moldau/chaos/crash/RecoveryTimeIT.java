@@ -7,6 +7,7 @@ import io.moldau.chaos.load.BulkTopicData;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.TopicFixtures;
+import io.moldau.testing.Tier;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Measures how soon after `kill -9` a node serves all its partitions, which must not depend on the
@@ -29,6 +31,7 @@ import org.junit.jupiter.api.Test;
 /// - `moldau.recovery.partitions`: 4; 50
 /// - `moldau.recovery.segment.mb`: 8; 1024, the default segment size
 /// - `moldau.recovery.ms.max`: 10000; scaled up when the machine is busy
+@Tag(Tier.NIGHT)
 class RecoveryTimeIT {
     private static final long BYTES = Long.getLong("moldau.recovery.mb", 64) << 20;
     private static final int PARTITIONS = Integer.getInteger("moldau.recovery.partitions", 4);

@@ -8,12 +8,14 @@ import io.moldau.broker.config.SettingSources;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.RootLocaleExtension;
 import io.moldau.env.Clock;
+import io.moldau.testing.Prerequisites;
+import io.moldau.testing.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Checks that creating, renewing, describing and expiring delegation tokens, and authenticating
 /// with them, give the same results as on Apache Kafka.
 @ExtendWith(RootLocaleExtension.class)
+@Tag(Tier.FULL)
 class DelegationTokensIT {
     private static final String SCRAM =
             "org.apache.kafka.common.security.scram.ScramLoginModule required;";
@@ -44,7 +47,7 @@ class DelegationTokensIT {
 
     @Test
     void resultsMatchKafkaForEveryPrincipal(@TempDir Path directory) {
-        Assumptions.assumeTrue(
+        Prerequisites.require(
                 Files.isDirectory(AcceptanceSupport.client(KafkaNodes.JARS)),
                 "Maven could not download Apache Kafka, which the comparison requires");
         var home =

@@ -3,11 +3,11 @@ package io.moldau.chaos.differential;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.run.AcceptanceSupport;
+import io.moldau.testing.Prerequisites;
 import java.nio.file.Files;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -66,7 +66,7 @@ class DifferentialIT {
     }
 
     private static void compare(int nodeCount, int operations) {
-        Assumptions.assumeTrue(
+        Prerequisites.require(
                 Files.isDirectory(AcceptanceSupport.client(KafkaNodes.JARS)),
                 "Maven could not download Apache Kafka, which the comparison requires");
         var name = "differential-" + nodeCount;

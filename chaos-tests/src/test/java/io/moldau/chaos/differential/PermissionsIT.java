@@ -3,6 +3,8 @@ package io.moldau.chaos.differential;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.run.AcceptanceSupport;
+import io.moldau.testing.Prerequisites;
+import io.moldau.testing.Tier;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.condition.OS;
 @EnabledOnOs(
         value = OS.LINUX,
         disabledReason = "other systems do not configure 127.0.0.2 by default")
+@Tag(Tier.FULL)
 class PermissionsIT {
     /// The APIs that need no permission, because clients use them to authenticate.
     private static final Set<ApiKeys> UNAUTHENTICATED_APIS =
@@ -32,7 +35,7 @@ class PermissionsIT {
 
     @Test
     void missingPermissionsGiveTheSameResponsesAsKafka() {
-        Assumptions.assumeTrue(
+        Prerequisites.require(
                 Files.isDirectory(AcceptanceSupport.client(KafkaNodes.JARS)),
                 "Maven could not download Apache Kafka, which the comparison requires");
         var home =

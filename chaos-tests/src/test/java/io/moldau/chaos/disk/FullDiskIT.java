@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.SmallDisk;
+import io.moldau.testing.Prerequisites;
+import io.moldau.testing.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,11 +19,12 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
-import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Fills a node's disk, first with its own records and then, to the last byte, with another
 /// program's file. Deleting records lets producers resume.
+@Tag(Tier.FULL)
 class FullDiskIT {
     private static final int DISK_MB = 128;
     private static final int MIN_FREE_MB = 24;
@@ -44,7 +47,7 @@ class FullDiskIT {
         if (mounted.isEmpty()) {
             System.out.println("skipped: " + skipReasons.getFirst());
         }
-        Assumptions.assumeTrue(mounted.isPresent(), () -> skipReasons.getFirst());
+        Prerequisites.require(mounted.isPresent(), String.join("; ", skipReasons));
         try (var disk = mounted.get();
                 var broker = BrokerProcess.start(launch.withPrefix(disk.prefix()))) {
             run(disk, broker);

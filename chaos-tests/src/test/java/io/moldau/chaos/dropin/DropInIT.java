@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.dropin.DropInNodeProcess.Broker;
 import io.moldau.chaos.run.AcceptanceSupport;
+import io.moldau.testing.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,7 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -33,6 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// anonymous client and a node without credentials the same access as on Kafka.
 ///
 /// `-Dmoldau.dropin.broker=kafka` runs Apache Kafka on the same settings with the same assertions.
+@Tag(Tier.FULL)
 class DropInIT {
     private static final Broker BROKER =
             Broker.valueOf(

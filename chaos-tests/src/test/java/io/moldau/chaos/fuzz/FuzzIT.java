@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.CliInvocation;
+import io.moldau.testing.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs the `moldau chaos fuzz` command. It must find no failure, and must save a corpus for the
@@ -14,6 +16,7 @@ import org.junit.jupiter.api.Test;
 ///
 /// System properties: `moldau.fuzz.minutes` (0.1) is the duration; `moldau.fuzz.corpus` is a
 /// directory that persists between nightly runs.
+@Tag(Tier.NIGHT)
 class FuzzIT {
     private static final String MINUTES = System.getProperty("moldau.fuzz.minutes", "0.1");
 

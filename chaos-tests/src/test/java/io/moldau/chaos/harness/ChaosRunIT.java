@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.CliInvocation;
+import io.moldau.testing.Tier;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -17,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// System properties: `moldau.chaos.minutes` (2) is the duration of fault injection;
 /// `moldau.chaos.nodes` (3) is a comma-separated list of cluster sizes to test in sequence;
 /// `moldau.chaos.seed` selects the fault schedule.
+@Tag(Tier.FULL)
 class ChaosRunIT {
     private static final String MINUTES = System.getProperty("moldau.chaos.minutes", "2");
     private static final String SEED = System.getProperty("moldau.chaos.seed", "5");

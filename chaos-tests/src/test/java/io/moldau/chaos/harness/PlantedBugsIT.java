@@ -6,6 +6,7 @@ import io.moldau.chaos.fault.FaultKind;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.ManagedCluster;
 import io.moldau.chaos.workload.WorkloadKind;
+import io.moldau.testing.Tier;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,6 +16,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -25,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// `moldau.chaos.mutant` selects a single bug by index; `moldau.chaos.mutant.seconds` (40) is the
 /// duration of fault injection per attempt; `moldau.chaos.mutant.tries` (3) is the maximum number
 /// of attempts, each with a different seed.
+@Tag(Tier.NIGHT)
 class PlantedBugsIT {
     private static final int BUGS = Integer.getInteger("moldau.chaos.mutants", 1);
     private static final int SELECTED_BUG = Integer.getInteger("moldau.chaos.mutant", -1);

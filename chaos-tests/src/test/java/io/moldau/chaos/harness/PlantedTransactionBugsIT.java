@@ -2,9 +2,11 @@ package io.moldau.chaos.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.testing.Tier;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -13,6 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// The system property `moldau.chaos.mutants` (2) sets how many of the bugs are planted.
 @Execution(ExecutionMode.SAME_THREAD)
+@Tag(Tier.NIGHT)
 class PlantedTransactionBugsIT {
 
     static Stream<PlantedBug> bugs() {

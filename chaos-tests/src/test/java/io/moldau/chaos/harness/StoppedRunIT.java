@@ -5,16 +5,19 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.ManagedCluster;
+import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A run that receives a termination signal, as from Ctrl-C, shuts down cleanly: it reverts its
 /// faults, performs the final read, checks and reports the history, and leaves no process running.
+@Tag(Tier.FULL)
 class StoppedRunIT {
     /// Corresponds to several seconds of operations, in which some faults are injected.
     private static final long HISTORY_BYTES = 400_000;

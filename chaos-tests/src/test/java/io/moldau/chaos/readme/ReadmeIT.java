@@ -1,10 +1,10 @@
 package io.moldau.chaos.readme;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.moldau.chaos.proxy.FreePorts;
 import io.moldau.chaos.run.AcceptanceSupport;
+import io.moldau.testing.Prerequisites;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -59,7 +59,7 @@ class ReadmeIT {
 
     @Test
     void roundTripsTextWithKcat() throws Exception {
-        assumeTrue(isInstalled("kcat"), "kcat is not installed");
+        Prerequisites.require(isInstalled("kcat"), "kcat is not installed");
 
         assertThat(runCommands(blockWith("kcat -C"))).endsWith("same lines, same order\n");
     }

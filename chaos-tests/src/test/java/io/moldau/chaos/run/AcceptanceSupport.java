@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
@@ -29,6 +30,8 @@ import org.junit.jupiter.api.Assumptions;
 public final class AcceptanceSupport {
     private static final AtomicInteger NEXT_PORT =
             new AtomicInteger(Integer.getInteger("moldau.port.base", 0));
+
+    private static final Map<String, Integer> USES_BY_NAME = new ConcurrentHashMap<>();
 
     private AcceptanceSupport() {}
 
@@ -53,16 +56,12 @@ public final class AcceptanceSupport {
     public static ClusterProcess cluster(String name, int size, String... overrides) {
         requireOwnBrokers();
         return ClusterProcess.of(
-                executable(),
-                cleanDirectory(workDirectory().resolve(name)),
-                size,
-                AcceptanceSupport::freePort,
-                overrides);
+                executable(), freshHome(name), size, AcceptanceSupport::freePort, overrides);
     }
 
     public static Launch launch(String name) {
         requireOwnBrokers();
-        return Launch.of(executable(), cleanDirectory(workDirectory().resolve(name)), freePort());
+        return Launch.of(executable(), freshHome(name), freePort());
     }
 
     /// Creates a broker that is configured only by environment variables, without starting it.
@@ -70,8 +69,32 @@ public final class AcceptanceSupport {
     /// @param port the port on which it will listen
     public static BrokerProcess bare(String name, int port, Map<String, String> environment) {
         requireOwnBrokers();
-        var home = cleanDirectory(workDirectory().resolve(name));
+        var home = freshHome(name);
         return BrokerProcess.of(Launch.bare(executable(), home, port, environment));
+    }
+
+    /// Returns an empty directory. If an earlier test of this run used the same name, its logs are
+    /// kept beside it, because that test may have failed.
+    private static Path freshHome(String name) {
+        var home = workDirectory().resolve(name);
+        int use = USES_BY_NAME.merge(name, 1, Integer::sum);
+        if (use > 1 && Files.exists(home)) {
+            var kept = cleanDirectory(workDirectory().resolve(name + ".logs-" + (use - 1)));
+            try (var files =
+                    Files.find(
+                            home,
+                            2,
+                            (file, _) -> file.toString().matches(".*/broker-\\d+\\.log"))) {
+                for (var log : files.toList()) {
+                    var target = kept.resolve(home.relativize(log));
+                    Files.createDirectories(target.getParent());
+                    Files.move(log, target);
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException("cannot keep the logs of " + home, e);
+            }
+        }
+        return cleanDirectory(home);
     }
 
     private static void requireOwnBrokers() {

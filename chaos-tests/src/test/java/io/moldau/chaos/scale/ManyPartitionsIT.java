@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
+import io.moldau.testing.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,10 +24,12 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs thousands of partitions on one node, and hundreds under a low file descriptor limit. The
 /// default is a short run; use `-Dmoldau.partitions=10000` for the full measurement.
+@Tag(Tier.NIGHT)
 class ManyPartitionsIT {
     private static final int PARTITIONS = Integer.getInteger("moldau.partitions", 1_000);
     private static final int PARTITIONS_PER_TOPIC = 100;

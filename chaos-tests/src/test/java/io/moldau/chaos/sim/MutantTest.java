@@ -6,12 +6,15 @@ import io.moldau.broker.replication.ReplicationMutant;
 import io.moldau.chaos.sim.world.MutationHooks;
 import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.chaos.sim.world.SimFault;
+import io.moldau.testing.Tier;
 import java.util.EnumSet;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Verifies that the simulation detects each injected bug within a limited number of seeds.
+@Tag(Tier.NIGHT)
 class MutantTest {
     private static final int SEED_BUDGET = Integer.getInteger("moldau.mutant.seeds", 2000);
 

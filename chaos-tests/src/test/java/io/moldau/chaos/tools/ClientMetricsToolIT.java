@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
+import io.moldau.testing.Tier;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Manages a client metrics subscription with `kafka-client-metrics` and expects the same output as
 /// on Kafka 4.3.1.
+@Tag(Tier.FULL)
 class ClientMetricsToolIT {
     private static final String ALTER =
             "--alter --name slow --metrics org.apache.kafka. --interval 1000 --match client_id=a.*";

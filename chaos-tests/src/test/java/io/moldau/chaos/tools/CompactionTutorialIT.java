@@ -5,16 +5,19 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
+import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs a tutorial's compaction exercise with Kafka's tools and expects the same result as on Kafka
 /// 4.3.1: offsets 1 to 6 remain, and the old segment files are marked for deletion.
+@Tag(Tier.FULL)
 class CompactionTutorialIT {
     private static final KafkaTools TOOLS = new KafkaTools("4.3.1");
     private static final String TOPIC = "bank-account";

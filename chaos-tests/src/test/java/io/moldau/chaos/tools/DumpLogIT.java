@@ -9,6 +9,7 @@ import io.moldau.log.LogConfig;
 import io.moldau.log.LogDirectory;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.batch.TxnEndMarker;
+import io.moldau.testing.Tier;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,11 +21,13 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Checks that `kafka-dump-log` reads every type of file in a partition directory, so that users
 /// can take their data back to Kafka.
+@Tag(Tier.FULL)
 class DumpLogIT {
     private static final long NOW = System.currentTimeMillis();
     private static final int EPOCH = 2;

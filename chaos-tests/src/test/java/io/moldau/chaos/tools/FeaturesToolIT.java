@@ -6,11 +6,14 @@ import io.moldau.chaos.released.ReleasedData;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.testing.Tier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Finalizes an upgrade with `kafka-features`.
+@Tag(Tier.FULL)
 class FeaturesToolIT {
     private static final String TOOL = "kafka-features";
     private static final String FEATURE = "moldau.version";

@@ -2,7 +2,9 @@ package io.moldau.chaos.tools;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.tools.GoldenFiles.StepOutput;
+import io.moldau.testing.Tier;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// that of the same tools against Kafka 4.3.1. The releases run in parallel, each with its own
 /// broker, because tool startup dominates the run time.
 @Execution(ExecutionMode.CONCURRENT)
+@Tag(Tier.FULL)
 class KafkaToolsIT {
     private static final String SCRIPT = "/tools/tutorials.script";
 

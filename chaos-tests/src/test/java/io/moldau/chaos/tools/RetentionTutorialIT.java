@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
+import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,10 +15,12 @@ import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs a Kafka course's retention exercise with Kafka's tools. With a retention of ten seconds,
 /// records are deleted after ten seconds plus the check interval, even if nothing more is produced.
+@Tag(Tier.FULL)
 class RetentionTutorialIT {
     private static final int RETENTION_S = 10;
     private static final int CHECK_INTERVAL_S = 1;

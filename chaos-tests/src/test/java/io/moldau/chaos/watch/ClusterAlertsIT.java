@@ -7,6 +7,7 @@ import io.moldau.chaos.load.IdempotentProducers;
 import io.moldau.chaos.load.StableGroup;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.ClusterProcess;
+import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -15,10 +16,12 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests a three-node cluster that Prometheus scrapes. Under load, the dashboards have data and no
 /// alert fires. When two nodes are killed and restarted, each alert fires only for its cause.
+@Tag(Tier.FULL)
 class ClusterAlertsIT {
     private static final int NODES = 3;
     private static final int AHEAD = 2;

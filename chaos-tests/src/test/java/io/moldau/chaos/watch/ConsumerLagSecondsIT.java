@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.chaos.cluster.ClusterView;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.ClusterProcess;
+import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -22,10 +23,12 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Compares a group's lag in seconds, as the nodes report it, with the actual age of the next
 /// record that the group has to consume.
+@Tag(Tier.FULL)
 class ConsumerLagSecondsIT {
     private static final String GROUP = "readers";
     private static final TopicPartition PARTITION = new TopicPartition("orders", 0);

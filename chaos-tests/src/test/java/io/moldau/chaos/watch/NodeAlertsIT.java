@@ -3,6 +3,7 @@ package io.moldau.chaos.watch;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.TopicFixtures;
+import io.moldau.testing.Tier;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -19,11 +20,13 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Injects faults into a single node and checks that Prometheus fires the matching alert and no
 /// other.
+@Tag(Tier.FULL)
 class NodeAlertsIT {
     private static final String TOPIC = "archive";
     private static final TopicPartition PARTITION = new TopicPartition(TOPIC, 0);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.run.AcceptanceSupport;
+import io.moldau.testing.Prerequisites;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -25,7 +26,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
-import org.junit.jupiter.api.Assumptions;
 
 /// Runs the installed Prometheus with the configuration and alert rules of `deploy/monitoring`, but
 /// with shorter intervals and `for` durations.
@@ -106,7 +106,7 @@ final class PrometheusProcess implements AutoCloseable {
         if (!installed) {
             System.out.println("skipped: prometheus is not installed");
         }
-        Assumptions.assumeTrue(installed, "prometheus is not installed");
+        Prerequisites.require(installed, "prometheus is not installed");
     }
 
     /// Returns the current values of the query, excluding NaN.

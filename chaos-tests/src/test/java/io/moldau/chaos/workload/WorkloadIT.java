@@ -7,18 +7,21 @@ import io.moldau.chaos.check.HistoryFileChecker;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.timeline.FaultSpan;
 import io.moldau.chaos.timeline.RunClock;
+import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs the default workloads against three nodes, kills one node, and expects a history without
 /// anomalies.
 ///
 /// System properties: `moldau.workload.seconds` (20), `moldau.workload.rate` (500).
+@Tag(Tier.NIGHT)
 class WorkloadIT {
     private static final int SECONDS = Integer.getInteger("moldau.workload.seconds", 20);
     private static final int RATE = Integer.getInteger("moldau.workload.rate", 500);
