@@ -20,6 +20,12 @@ class FailoverIT {
     private static final int PRODUCERS = 3;
     private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(1);
 
+    /// The controller fences a hung node after `broker.session.timeout.ms` (2 s), but a producer
+    /// looks for the new leader only when its request times out. If its metadata request also goes
+    /// to the hung node, it waits twice, so two timeouts must fit into
+    /// [ReplicatedTopicCluster#GAP_MAX].
+    private static final int REQUEST_TIMEOUT_MS = 3000;
+
     /// A fault, and whether it targets the controller.
     private enum NodeFault {
         KILL_LEADER(false),
@@ -58,7 +64,7 @@ class FailoverIT {
                             cluster.bootstrap(),
                             ReplicatedTopicCluster.TOPIC,
                             PARTITIONS,
-                            Map.<String, Object>of("request.timeout.ms", 3000));
+                            Map.<String, Object>of("request.timeout.ms", REQUEST_TIMEOUT_MS));
             try (producers;
                     var group =
                             new CommittingGroup(
@@ -96,6 +102,9 @@ class FailoverIT {
                 fault,
                 gap.toMillis(),
                 Duration.ofNanos(System.nanoTime() - revertNanos).toMillis());
+        assertThat(gap)
+                .as("longest gap between acknowledgements after %s", fault)
+                .isLessThan(ReplicatedTopicCluster.GAP_MAX);
     }
 
     private static int targetNode(NodeFault fault, ClusterView view) {

@@ -1,6 +1,7 @@
 package io.moldau.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.testing.Tier;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 class NoMajorityIT {
     private static final String TOPIC = "here";
     private static final Duration POLL = Duration.ofMillis(200);
+    private static final Duration READ_TIMEOUT = Duration.ofMinutes(1);
 
     @Test
     void existingPartitionsAreServedAndANewGroupStartsWhenTheQuorumReturns() throws Exception {
@@ -44,21 +46,28 @@ class NoMajorityIT {
             try (var standalone = consumer(cluster.bootstrap(), Optional.empty());
                     var member = consumer(cluster.bootstrap(), Optional.of("new-group"))) {
                 standalone.assign(List.of(new TopicPartition(TOPIC, 0)));
-                while (read.size() < 2) {
-                    standalone.poll(POLL).forEach(record -> read.add(record.value()));
-                }
+                pollUntil(2, standalone, read);
 
                 // then: the errors that the first poll encounters are all retriable
                 member.subscribe(List.of(TOPIC, "to-be-created"));
                 assertThat(member.poll(POLL)).isEmpty();
                 cluster.node(2).start();
                 cluster.node(3).start();
-                while (read.size() < 4) {
-                    member.poll(POLL).forEach(record -> read.add(record.value()));
-                }
+                pollUntil(4, member, read);
             }
             assertThat(read).containsExactly("before", "during", "before", "during");
         }
+    }
+
+    /// Adds the values that the consumer receives to `values`, until it has `count` elements.
+    private static void pollUntil(
+            int count, KafkaConsumer<String, String> consumer, List<String> values) {
+        await().pollInSameThread()
+                .atMost(READ_TIMEOUT)
+                .untilAsserted(() -> {
+                    consumer.poll(POLL).forEach(record -> values.add(record.value()));
+                    assertThat(values).hasSizeGreaterThanOrEqualTo(count);
+                });
     }
 
     private static void send(String bootstrap, String value) throws Exception {

@@ -10,6 +10,7 @@ import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.ClusterProcess;
 import io.moldau.chaos.run.TopicFixtures;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -18,6 +19,12 @@ import org.apache.kafka.clients.admin.NewTopic;
 /// `min.insync.replicas=2`.
 final class ReplicatedTopicCluster implements AutoCloseable {
     static final String TOPIC = "ledger";
+
+    /// The longest time for which a partition may acknowledge nothing when one node fails or stops.
+    /// It is below Kafka's default `broker.session.timeout.ms` of 9 s, and leaves a margin for a
+    /// busy machine.
+    static final Duration GAP_MAX = Duration.ofSeconds(8);
+
     private static final int NODES = 3;
 
     private final ClusterProcess cluster;

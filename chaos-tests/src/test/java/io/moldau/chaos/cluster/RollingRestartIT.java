@@ -86,8 +86,11 @@ class RollingRestartIT {
         producers.resetGaps();
         assertThat(cluster.node(id).stop()).isZero();
         awaitProgress(producers, group);
-        System.out.printf(
-                "node %s stopped: longest gap %s ms%n", id, producers.longestGap().toMillis());
+        var gap = producers.longestGap();
+        System.out.printf("node %s stopped: longest gap %s ms%n", id, gap.toMillis());
+        assertThat(gap)
+                .as("longest gap between acknowledgements while node %s stops", id)
+                .isLessThan(ReplicatedTopicCluster.GAP_MAX);
         cluster.node(id).start();
     }
 

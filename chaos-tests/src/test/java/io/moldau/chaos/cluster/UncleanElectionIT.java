@@ -2,6 +2,7 @@ package io.moldau.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.testing.Tier;
@@ -34,6 +35,7 @@ class UncleanElectionIT {
     private static final String CLEAN_TOPIC = "safe";
     private static final String UNCLEAN_TOPIC = "bold";
     private static final Duration POLL = Duration.ofMillis(100);
+    private static final Duration READ_TIMEOUT = Duration.ofMinutes(1);
 
     @Test
     void outOfSyncReplicaLeadsOnlyIfUncleanElectionIsEnabled() throws Exception {
@@ -147,9 +149,12 @@ class UncleanElectionIT {
             var partition = List.of(new TopicPartition(topic, 0));
             consumer.assign(partition);
             consumer.seekToBeginning(partition);
-            while (values.size() < count) {
-                consumer.poll(POLL).forEach(record -> values.add(record.value()));
-            }
+            await().pollInSameThread()
+                    .atMost(READ_TIMEOUT)
+                    .untilAsserted(() -> {
+                        consumer.poll(POLL).forEach(record -> values.add(record.value()));
+                        assertThat(values).hasSizeGreaterThanOrEqualTo(count);
+                    });
             return values;
         }
     }

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import java.net.InetAddress;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -40,6 +41,7 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.apache.kafka.common.requests.ResponseHeader;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
+import org.awaitility.core.ConditionFactory;
 
 /// The connections to one node with an authorizer: an operator on `127.0.0.1` that is authorized
 /// for everything, and a client on `127.0.0.2` whose ACLs change for each request.
@@ -64,6 +66,8 @@ final class AuthorizerTestCluster implements AutoCloseable {
     private static final String OPERATOR = "127.0.0.1";
     private static final String CLIENT = "127.0.0.2";
     private static final int TIMEOUT_MS = 20_000;
+    private static final Duration RETRY_BACKOFF = Duration.ofMillis(2);
+    private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(1);
 
     /// The fields whose values depend on permissions. Of all other fields, only the presence of
     /// their array element is compared.
@@ -127,17 +131,19 @@ final class AuthorizerTestCluster implements AutoCloseable {
                                         .setReplicationFactor((short) 1)));
         operator.sendAndReceive(ApiKeys.CREATE_TOPICS, topics, (short) 7);
         var all = new MetadataRequestData().setTopics(null);
-        while (ids.size() < NAMES.size()) {
-            var known =
-                    (MetadataResponseData)
-                            operator.sendAndReceive(ApiKeys.METADATA, all, (short) 12);
-            for (var topic : known.topics()) {
-                if (!topic.isInternal() && topic.partitions().getFirst().leaderId() >= 0) {
-                    ids.put(topic.name(), topic.topicId());
-                    names.register(topic.topicId(), topic.name());
-                }
-            }
-        }
+        retry("the topics have leaders")
+                .until(() -> {
+                    var known =
+                            (MetadataResponseData)
+                                    operator.sendAndReceive(ApiKeys.METADATA, all, (short) 12);
+                    for (var topic : known.topics()) {
+                        if (!topic.isInternal() && topic.partitions().getFirst().leaderId() >= 0) {
+                            ids.put(topic.name(), topic.topicId());
+                            names.register(topic.topicId(), topic.name());
+                        }
+                    }
+                    return ids.size() >= NAMES.size();
+                });
     }
 
     private void findCoordinator(CoordinatorType type) {
@@ -182,10 +188,13 @@ final class AuthorizerTestCluster implements AutoCloseable {
     Map<String, String> responseTo(PermissionCase permissionCase, List<AclGrant> grants) {
         createAcls(grants.stream().map(grant -> grant.forHost(CLIENT)).toList());
         try {
-            var response = responseTo(permissionCase);
-            while (response.containsValue(Errors.COORDINATOR_LOAD_IN_PROGRESS.name())) {
-                response = responseTo(permissionCase); // Retry, as clients do.
-            }
+            var response =
+                    retry("the coordinator has loaded")
+                            .until(
+                                    () -> responseTo(permissionCase),
+                                    fields ->
+                                            !fields.containsValue(
+                                                    Errors.COORDINATOR_LOAD_IN_PROGRESS.name()));
             return authorizationFields(response);
         } finally {
             grants.forEach(this::deleteAcl);
@@ -230,13 +239,27 @@ final class AuthorizerTestCluster implements AutoCloseable {
                         .setResourceNameFilter(null)
                         .setPrincipalFilter(null)
                         .setHostFilter(null);
-        long seen;
-        do {
-            var acls =
-                    (DescribeAclsResponseData)
-                            operator.sendAndReceive(ApiKeys.DESCRIBE_ACLS, all, (short) 3);
-            seen = acls.resources().stream().mapToLong(each -> each.acls().size()).sum();
-        } while (seen != count);
+        retry("the number of ACLs is " + count)
+                .until(
+                        () -> {
+                            var acls =
+                                    (DescribeAclsResponseData)
+                                            operator.sendAndReceive(
+                                                    ApiKeys.DESCRIBE_ACLS, all, (short) 3);
+                            return acls.resources().stream()
+                                    .mapToLong(each -> each.acls().size())
+                                    .sum();
+                        },
+                        seen -> seen == count);
+    }
+
+    /// Evaluates a condition at once, and then with a short backoff until it holds or times out.
+    private static ConditionFactory retry(String description) {
+        return await(description)
+                .pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(RETRY_BACKOFF)
+                .atMost(RETRY_TIMEOUT);
     }
 
     private Map<String, String> responseTo(PermissionCase permissionCase) {
