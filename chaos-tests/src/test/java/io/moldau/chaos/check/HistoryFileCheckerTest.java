@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// Each invalid history is a fixed test resource that contains exactly one kind of anomaly.
 class HistoryFileCheckerTest {
@@ -40,6 +41,7 @@ class HistoryFileCheckerTest {
         "aborted-read, aborted-read, 3",
         "aborted-read-before-the-failure, aborted-read, 3",
         "precommitted-read, precommitted-read, 1",
+        "torn-transaction, torn-transaction, 1",
         "G1c, G1c, 3",
         "inconsistent-offsets, inconsistent-offsets, 5",
         "nonmonotonic-send, nonmonotonic-send, 1",
@@ -59,6 +61,27 @@ class HistoryFileCheckerTest {
         assertThat(result.counts().keySet()).containsExactly(label);
         assertThat(result.anomalies().getFirst().kind().label()).isEqualTo(label);
         assertThat(result.anomalies().getFirst().index()).isEqualTo(index);
+    }
+
+    /// `UNOWNED_POLL` is not found in history files. `GroupChecker` reports it, and
+    /// `GroupCheckerTest` has its history.
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "UNOWNED_POLL")
+    void everyKindOfAnomalyHasAHistory(Anomaly.Kind kind) throws IOException {
+        // given
+        assertThat(HistoryFileCheckerTest.class.getResource(kind.label() + ".edn"))
+                .as("test resource %s.edn", kind.label())
+                .isNotNull();
+        var file = history(kind.label());
+
+        // when
+        var result =
+                kind == Anomaly.Kind.NOT_LINEARIZABLE
+                        ? HistoryFileChecker.check(writeHistory(""), file, List.of())
+                        : HistoryFileChecker.check(file);
+
+        // then
+        assertThat(result.counts()).containsOnlyKeys(kind.label());
     }
 
     @Test
