@@ -20,12 +20,11 @@ import java.util.zip.ZipOutputStream;
 ///
 /// Classes compiled for old Java releases (picocli targets Java 5) are converted to a format with
 /// stack maps. The AOT cache accepts only such classes, and loading them from the jar would take a
-/// third of the startup time. Type switches are also rewritten for the cache; see [TypeSwitches].
+/// third of the startup time. All other entries, including Moldau's classes, are copied unchanged.
 ///
 ///     java Assemble.java SCRIPT JAR EXECUTABLE COMPRESSION
 class Assemble {
     private static final int OLDEST_WITH_STACK_MAPS = ClassFile.JAVA_6_VERSION;
-    private static final int OLDEST_WITH_TYPE_SWITCHES = ClassFile.JAVA_21_VERSION;
     private static final int FORMAT = ClassFile.JAVA_8_VERSION;
 
     static void main(String[] args) throws IOException {
@@ -66,9 +65,6 @@ class Assemble {
 
     private static byte[] prepareForAot(ClassFile classes, byte[] bytes) {
         int major = (bytes[6] & 0xff) << 8 | bytes[7] & 0xff;
-        if (major >= OLDEST_WITH_TYPE_SWITCHES) {
-            return TypeSwitches.writtenOut(classes, bytes);
-        }
         return major >= OLDEST_WITH_STACK_MAPS ? bytes : addStackMaps(classes, bytes);
     }
 

@@ -3,43 +3,59 @@ package io.moldau.chaos.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.run.AcceptanceSupport;
-import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.CliInvocation;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/// Tests the build step that rewrites type switches in the executable's bytecode into explicit type
-/// checks.
+/// Checks that the executable contains the same bytecode that the unit tests ran.
 class AssembledClassesIT {
     private static final List<String> SIMULATION =
             List.of("chaos", "sim", "--from", "1", "--seeds", "60");
 
     @Test
-    void nodeGeneratesNoTypeSwitchClassForMoldauCode(@TempDir Path directory) throws Exception {
-        // given
-        var classLoadLog = directory.resolve("loaded");
-        var launch =
-                AcceptanceSupport.launch("assembled")
-                        .withEnvironment(
-                                Map.of("MOLDAU_JVM_OPTS", "-Xlog:class+load:" + classLoadLog));
+    void everyMoldauClassIsIdenticalToTheCompiledClass() throws IOException {
+        try (var executable = new ZipFile(AcceptanceSupport.executable().toFile())) {
+            // given
+            var entries =
+                    executable.stream()
+                            .filter(entry -> entry.getName().startsWith("io/moldau/"))
+                            .filter(entry -> entry.getName().endsWith(".class"))
+                            .toList();
 
-        // when
-        try (var broker = BrokerProcess.start(launch)) {
-            broker.stop();
+            // when
+            var modified = new ArrayList<String>();
+            for (var entry : entries) {
+                if (!isOnClassPath(
+                        entry.getName(), executable.getInputStream(entry).readAllBytes())) {
+                    modified.add(entry.getName());
+                }
+            }
+
+            // then
+            assertThat(entries).extracting(ZipEntry::getName).contains("io/moldau/cli/Main.class");
+            assertThat(modified).isEmpty();
         }
+    }
 
-        // then
-        assertThat(Files.readAllLines(classLoadLog))
-                .filteredOn(line -> line.contains(" io.moldau."))
-                .isNotEmpty()
-                .filteredOn(line -> line.contains("$$TypeSwitch"))
-                .isEmpty();
+    /// The class path has the output of each module. A name can occur twice, because main and test
+    /// code may both have a `package-info` for a package.
+    private static boolean isOnClassPath(String name, byte[] bytes) throws IOException {
+        for (var url :
+                Collections.list(AssembledClassesIT.class.getClassLoader().getResources(name))) {
+            try (var compiled = url.openStream()) {
+                if (Arrays.equals(compiled.readAllBytes(), bytes)) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     @Test
