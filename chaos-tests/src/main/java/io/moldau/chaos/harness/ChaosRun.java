@@ -12,6 +12,7 @@ import io.moldau.chaos.report.RunReport;
 import io.moldau.chaos.run.ClusterControl;
 import io.moldau.chaos.run.ClusterMonitor;
 import io.moldau.chaos.run.ManagedCluster;
+import io.moldau.chaos.timeline.ClusterSample;
 import io.moldau.chaos.timeline.FaultSpan;
 import io.moldau.chaos.timeline.RunClock;
 import io.moldau.chaos.timeline.Stall;
@@ -104,9 +105,12 @@ public final class ChaosRun {
                         Map.of("min.insync.replicas", "2"),
                         config.workloads(),
                         cluster.security().map(RunSecurity::clientSettings).orElse(Map.of()));
+        ProgressReporter progress;
+        WorkloadResult result;
+        List<ClusterSample> samples;
         try (var workload = Workload.start(workloadConfig, clock);
                 var monitor = newMonitor(cluster, workload)) {
-            var progress = new ProgressReporter(clock, out, workload::recordFault);
+            progress = new ProgressReporter(clock, out, workload::recordFault);
             progress.print(
                     "%s nodes, %s, seed %s: workload started"
                             .formatted(
@@ -116,12 +120,15 @@ public final class ChaosRun {
                         new FaultContext(cluster.nodes(), monitor, clock, workload::crashOne);
                 injectFaults(cluster.nodes(), monitor, progress);
                 progress.print("all faults reverted; reading all records back");
-                var result = workload.finish(FINAL_READ_TIMEOUT);
+                result = workload.finish(FINAL_READ_TIMEOUT);
                 checkStalls(
                         result, workloadConfig.stallAllowance().plus(config.overriddenTimeouts()));
-                return checkAndReport(cluster, progress, sampler, result);
+                samples = sampler.samples();
             }
         }
+        // Stop the nodes first, so that the report lists a node that hangs at shutdown.
+        cluster.stopManagedNodes();
+        return checkAndReport(cluster, progress, samples, result);
     }
 
     private ClusterMonitor newMonitor(ClusterUnderTest cluster, Workload workload) {
@@ -232,7 +239,7 @@ public final class ChaosRun {
     private Result checkAndReport(
             ClusterUnderTest cluster,
             ProgressReporter progress,
-            ClusterSampler sampler,
+            List<ClusterSample> samples,
             WorkloadResult result)
             throws IOException {
         var spans = progress.spans();
@@ -265,7 +272,7 @@ public final class ChaosRun {
                 new RunReport(
                         runInfo(cluster, progress, result),
                         spans,
-                        sampler.samples(),
+                        samples,
                         result.samples(),
                         checkResult,
                         problems);

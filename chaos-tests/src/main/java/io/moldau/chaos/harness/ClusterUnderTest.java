@@ -166,6 +166,13 @@ final class ClusterUnderTest implements AutoCloseable {
         return messages;
     }
 
+    /// Stops the nodes if the harness started them.
+    void stopManagedNodes() {
+        if (nodes instanceof ManagedCluster managed) {
+            managed.stopAll();
+        }
+    }
+
     /// Deletes the data of a cluster that the harness started. The history and the report are kept.
     void deleteData() {
         if (nodes instanceof ManagedCluster managed) {

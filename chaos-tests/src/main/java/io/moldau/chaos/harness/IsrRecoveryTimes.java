@@ -15,10 +15,6 @@ final class IsrRecoveryTimes {
         durations.add(duration);
     }
 
-    int count() {
-        return durations.size();
-    }
-
     double percentileSeconds(double quantile) {
         if (durations.isEmpty()) {
             return 0;

@@ -109,11 +109,6 @@ public final class HistoryWriter implements AutoCloseable {
         return now;
     }
 
-    /// Returns the number of operations written.
-    public synchronized long size() {
-        return nextIndex;
-    }
-
     @Override
     public synchronized void close() {
         closed = true;

@@ -215,6 +215,9 @@ final class OperationParser {
     }
 
     private static String error(Object edn) {
+        if (edn == null) {
+            return "";
+        }
         if (edn instanceof String text) {
             return text;
         }

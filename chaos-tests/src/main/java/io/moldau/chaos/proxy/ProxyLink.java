@@ -83,10 +83,6 @@ public final class ProxyLink implements AutoCloseable {
         return snapshot.size();
     }
 
-    public int connections() {
-        return connections.size();
-    }
-
     boolean isBlackhole() {
         return shaper.current().blackhole();
     }

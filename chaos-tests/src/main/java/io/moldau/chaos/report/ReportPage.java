@@ -252,7 +252,7 @@ public final class ReportPage {
                         + " every");
         out.append(" partition had acknowledged a record that was sent after it.</p>\n");
         out.append("<div class=\"card\"><table>\n<tr><th>kind</th><th>targets</th>");
-        out.append("<th class=\"number\">times</th><th class=\"number\">recovery p50</th>");
+        out.append("<th class=\"number\">count</th><th class=\"number\">recovery p50</th>");
         out.append("<th class=\"number\">longest</th></tr>\n");
         FaultTable.of(report)
                 .forEach(row -> {
@@ -281,7 +281,7 @@ public final class ReportPage {
     }
 
     private void operations() {
-        out.append("<h2>Operations</h2>\n<div class=\"card\"><table>\n<tr><th>what</th>");
+        out.append("<h2>Operations</h2>\n<div class=\"card\"><table>\n<tr><th>operation</th>");
         out.append("<th class=\"number\">ok</th><th class=\"number\">failed</th>");
         out.append("<th class=\"number\">unknown</th></tr>\n");
         report.checkResult()
@@ -305,8 +305,7 @@ public final class ReportPage {
                         + "<div class=\"card\"><table>\n"
                         + "<tr><th>partition</th>");
         out.append(
-                "<th class=\"number\">from</th><th class=\"number\">took no record"
-                        + " for</th></tr>\n");
+                "<th class=\"number\">from</th><th class=\"number\">unavailable for</th></tr>\n");
         report.checkResult().unavailableIntervals().stream()
                 .limit(INTERVALS_SHOWN)
                 .forEach(interval -> {

@@ -1,6 +1,5 @@
 package io.moldau.chaos.run;
 
-import io.moldau.chaos.proxy.FreePorts;
 import io.moldau.chaos.proxy.ProxyNetwork;
 import io.moldau.chaos.run.BrokerProcess.Launch;
 import java.io.IOException;
@@ -23,12 +22,6 @@ import java.util.stream.Stream;
 ///
 /// The last node may have its data on a [SmallDisk] for disk-full faults.
 public final class ManagedCluster implements ClusterControl {
-    private static final int PORTS_FROM = 22_000;
-    private static final int PORTS_TO = 29_000;
-    private static final int PORT_BLOCK_SIZE = 40;
-    private static final int PEER_PORT_OFFSET = 10;
-    private static final int ADMIN_PORT_OFFSET = 20;
-    private static final int SECURE_PORT_OFFSET = 30;
     private static final String JVM_OPTIONS = "MOLDAU_JVM_OPTS";
     private static final String HEAP_OPTIONS = "KAFKA_HEAP_OPTS";
 
@@ -68,16 +61,12 @@ public final class ManagedCluster implements ClusterControl {
     }
 
     private ManagedCluster(Setup setup) {
-        int base = freePorts();
+        var ports = NodePorts.findFree(setup.count());
         var ids = IntStream.rangeClosed(1, setup.count()).boxed().toList();
         network =
-                ProxyNetwork.between(
-                        ids.stream()
-                                .collect(
-                                        Collectors.toMap(
-                                                id -> id, id -> base + PEER_PORT_OFFSET + id)));
+                ProxyNetwork.between(ids.stream().collect(Collectors.toMap(id -> id, ports::peer)));
         smallDisk = setup.smallDiskMb() > 0 ? smallDisk(setup, ids.getLast()) : Optional.empty();
-        ids.forEach(id -> nodes.put(id, BrokerProcess.of(launch(setup, id, base))));
+        ids.forEach(id -> nodes.put(id, BrokerProcess.of(launch(setup, id, ports))));
     }
 
     /// Starts all nodes and waits until they serve requests.
@@ -97,19 +86,6 @@ public final class ManagedCluster implements ClusterControl {
         }
     }
 
-    /// Finds a block of free ports below the ephemeral range, so that no connection takes the port
-    /// of a stopped node.
-    private static int freePorts() {
-        for (int base = PORTS_FROM; base < PORTS_TO; base += PORT_BLOCK_SIZE) {
-            if (IntStream.range(base, base + PORT_BLOCK_SIZE).allMatch(FreePorts::isFree)) {
-                return base;
-            }
-        }
-        throw new IllegalStateException(
-                "no %s free ports between %s and %s"
-                        .formatted(PORT_BLOCK_SIZE, PORTS_FROM, PORTS_TO));
-    }
-
     private Optional<SmallDisk> smallDisk(Setup setup, int id) {
         var data = home(setup, id).resolve("data");
         return SmallDisk.mount(data, setup.smallDiskMb(), skipped);
@@ -119,7 +95,7 @@ public final class ManagedCluster implements ClusterControl {
         return setup.home().resolve("node-" + id).toAbsolutePath();
     }
 
-    private Launch launch(Setup setup, int id, int base) {
+    private Launch launch(Setup setup, int id, NodePorts ports) {
         var home = home(setup, id);
         network.writeHosts(id, hostsDirectory.resolve("node-" + id));
         var all =
@@ -131,12 +107,12 @@ public final class ManagedCluster implements ClusterControl {
             prefix.add(SETSID.toString());
         }
         onSmallDisk(id, setup.count()).ifPresent(disk -> prefix.addAll(List.of(disk.prefix())));
-        return launchWithListeners(setup, home, base + id)
+        return launchWithListeners(setup, home, id, ports)
                 .withArguments("--join", all)
                 .withOverrides(
                         "node.id=" + id,
                         "cluster.listen=" + network.address(id),
-                        "admin.listen=127.0.0.1:" + (base + ADMIN_PORT_OFFSET + id))
+                        "admin.listen=127.0.0.1:" + ports.admin(id))
                 .withOverrides(setup.overrides().toArray(String[]::new))
                 .withEnvironment(
                         Map.of(
@@ -145,12 +121,13 @@ public final class ManagedCluster implements ClusterControl {
                 .withPrefix(prefix.toArray(String[]::new));
     }
 
-    private Launch launchWithListeners(Setup setup, Path home, int port) {
+    private Launch launchWithListeners(Setup setup, Path home, int id, NodePorts ports) {
+        int port = ports.client(id);
         var executable = setup.executable().toAbsolutePath();
         if (setup.securityArguments().isEmpty()) {
             return Launch.of(executable, home, port);
         }
-        var secure = "127.0.0.1:" + (port + SECURE_PORT_OFFSET);
+        var secure = "127.0.0.1:" + ports.secure(id);
         secureAddresses.add(secure);
         return Launch.bare(executable, home, port, Map.of())
                 .withArguments("--data", home.resolve("data").toString())
@@ -289,8 +266,9 @@ public final class ManagedCluster implements ClusterControl {
         return messages;
     }
 
-    @Override
-    public void close() {
+    /// Stops all running nodes. A node that does not stop in time is killed and listed in
+    /// [#skipped()].
+    public void stopAll() {
         for (int id : ids()) {
             try {
                 nodes.get(id).close();
@@ -299,6 +277,11 @@ public final class ManagedCluster implements ClusterControl {
                         "node %s did not stop at the end of the run and was killed".formatted(id));
             }
         }
+    }
+
+    @Override
+    public void close() {
+        stopAll();
         smallDisk.ifPresent(SmallDisk::close);
         network.close();
         delete(hostsDirectory);

@@ -25,6 +25,10 @@ public record SeedResult(
         long virtualMs,
         Map<SimFault, Long> faultCounts,
         String trace) {
+    static SeedResult ofFailedSetup(Scenario scenario, String failure) {
+        return new SeedResult(scenario, failure, 0, 0, 0, 0, 0, 0, 0, Map.of(), "");
+    }
+
     public boolean failed() {
         return failure != null;
     }

@@ -7,6 +7,7 @@ import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /// Formats the result of one seed or of a range of seeds as text or JSON.
@@ -156,14 +157,27 @@ final class SimReport {
 
     /// Returns the command that replays the shrunk failure.
     private static String replayCommand(SeedResult shrunk) {
-        var drawn = Scenario.of(shrunk.scenario().seed(), EnumSet.noneOf(SimFault.class)).faults();
         var dropped =
-                drawn.stream()
-                        .filter(fault -> !shrunk.scenario().has(fault))
+                faultsToExclude(shrunk.scenario()).stream()
                         .map(SimFault::name)
                         .collect(Collectors.joining(","));
         return "moldau chaos sim --seed %s%s --trace"
                 .formatted(
                         shrunk.scenario().seed(), dropped.isEmpty() ? "" : " --without " + dropped);
+    }
+
+    /// Returns the faults to exclude so that the seed yields this scenario. Excluding a fault can
+    /// enable others that it suppressed, so those are excluded too.
+    static Set<SimFault> faultsToExclude(Scenario scenario) {
+        var excluded = EnumSet.noneOf(SimFault.class);
+        while (true) {
+            var surplus =
+                    Scenario.of(scenario.seed(), excluded).faults().stream()
+                            .filter(fault -> !scenario.has(fault))
+                            .toList();
+            if (!excluded.addAll(surplus)) {
+                return excluded;
+            }
+        }
     }
 }

@@ -92,12 +92,17 @@ public final class Simulation {
         }
     }
 
-    /// Runs one seed. Any exception or error after the setup, including `OutOfMemoryError`, is
-    /// reported in the result.
+    /// Runs one seed. Any exception or error, including `OutOfMemoryError`, is reported in the
+    /// result.
     @SuppressWarnings("CatchingUnchecked") // Any throwable is a failure of the seed.
     public static SeedResult run(Scenario scenario, MutationHooks hooks, boolean tracing) {
         INVARIANT_ERROR.remove();
-        var simulation = new Simulation(scenario, hooks, tracing);
+        Simulation simulation;
+        try {
+            simulation = new Simulation(scenario, hooks, tracing);
+        } catch (RuntimeException | Error e) {
+            return SeedResult.ofFailedSetup(scenario, "setup failed: " + describe(e));
+        }
         String failure = null;
         try {
             simulation.runPhases();

@@ -234,7 +234,11 @@ final class TransactionalClient extends ClientThread {
             producer.commitTransaction();
         } catch (KafkaException failure) {
             var type = fenced ? Stage.FAIL : Stage.INFO;
-            context.meter().onUnknown();
+            if (fenced) {
+                context.meter().onFailed();
+            } else {
+                context.meter().onUnknown();
+            }
             context.history()
                     .complete(
                             process,

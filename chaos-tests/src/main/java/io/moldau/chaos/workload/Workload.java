@@ -36,7 +36,7 @@ public final class Workload implements AutoCloseable {
     private static final String TOPIC_PREFIX = "chaos-";
 
     private final WorkloadConfig config;
-    private final RunClock clock;
+
     private final List<LoadTopic> topics;
     private final Path historyFile;
     private final Path metadataFile;
@@ -50,7 +50,7 @@ public final class Workload implements AutoCloseable {
 
     private Workload(WorkloadConfig config, RunClock clock) {
         this.config = config;
-        this.clock = clock;
+
         random = new Random(config.seed());
         topics =
                 IntStream.range(0, config.topics())
@@ -221,10 +221,5 @@ public final class Workload implements AutoCloseable {
         context.meter().close();
         history.close();
         metadataHistory.close();
-    }
-
-    /// Returns the clock that all parts of the run share.
-    public RunClock clock() {
-        return clock;
     }
 }

@@ -117,4 +117,11 @@ class HistoryTest {
         HistoryReader.read(file, read::add);
         return read;
     }
+
+    @Test
+    void nilErrorIsNoError() {
+        var operation = HistoryReader.parse("{:type :ok, :f :poll, :error nil}");
+
+        assertThat(operation.annotations().error()).isEmpty();
+    }
 }

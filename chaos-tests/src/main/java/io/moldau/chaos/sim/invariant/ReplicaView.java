@@ -83,11 +83,6 @@ public final class ReplicaView {
         return topicImage != null && topicImage.id().equals(topicId());
     }
 
-    /// Returns whether the log is open. Its contents are known only then.
-    public boolean isOpen() {
-        return log != null;
-    }
-
     /// Returns the log, or null if it is not open.
     public @Nullable PartitionLog log() {
         return log;
