@@ -2,6 +2,15 @@ package io.moldau.broker.group;
 
 import io.moldau.broker.coordinator.CoordinatorOwnership;
 import io.moldau.broker.coordinator.SerialExecutor;
+import io.moldau.broker.group.classic.Caller;
+import io.moldau.broker.group.classic.ClassicGroupType;
+import io.moldau.broker.group.classic.FutureCaller;
+import io.moldau.broker.group.classic.GroupEvent;
+import io.moldau.broker.group.classic.GroupResponse;
+import io.moldau.broker.group.common.GroupTypes;
+import io.moldau.broker.group.common.GroupView;
+import io.moldau.broker.group.consumer.ConsumerGroupProcessor;
+import io.moldau.broker.group.consumer.ConsumerGroupType;
 import io.moldau.broker.group.consumer.ConsumerGroupView;
 import io.moldau.broker.group.consumer.ConsumerHeartbeat;
 import io.moldau.broker.group.consumer.ConsumerHeartbeatResult;
@@ -18,7 +27,6 @@ import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.MetadataCommand.TopicPartitions;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,9 +37,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +63,8 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
     private final Clock clock;
     private final CoordinatorOwnership ownership;
     private final OffsetExpiryWarnings expiryWarnings = new OffsetExpiryWarnings();
+    private final ConsumerGroupType consumerType;
+    private final GroupTypes types;
     private final List<GroupCoordinatorShard> groupShards;
     private volatile TopicsSnapshot topics;
     private volatile boolean closing;
@@ -73,6 +83,10 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
         this.clock = clock;
         this.ownership = CoordinatorOwnership.ofGroups(nodeId, store);
         this.topics = TopicsSnapshot.of(store.image());
+        var classicType = new ClassicGroupType(() -> this.settings.classic());
+        this.consumerType =
+                new ConsumerGroupType(() -> this.settings.consumers(), () -> topics, classicType);
+        this.types = new GroupTypes(List.of(classicType, consumerType), classicType);
         var monotonicClockMs = monotonicClockMs(clock);
         this.groupShards =
                 shards.all().stream()
@@ -81,8 +95,8 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
                                         new SerialExecutor(shard),
                                         ownership,
                                         store,
-                                        settings,
-                                        () -> topics,
+                                        types,
+                                        () -> this.settings.offsetsRetentionMs(),
                                         monotonicClockMs))
                         .toList();
     }
@@ -101,20 +115,17 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
         topics = TopicsSnapshot.of(store.image());
         ownership.open();
         updateOwnership();
-        for (var groupShard : groupShards) {
-            groupShard
-                    .executor()
-                    .repeat(
-                            settings::offsetsRetentionCheckIntervalMs,
-                            () -> checkOffsetExpiry(groupShard));
-        }
+        groupShards
+                .getFirst()
+                .executor()
+                .repeat(settings::offsetsRetentionCheckIntervalMs, this::expireOffsets);
     }
 
     /// Applies new settings to existing and future groups.
     public void reconfigure(GroupCoordinatorSettings changed) {
         settings = changed;
-        groupShards.forEach(groupShard ->
-                groupShard.executor().executeLater(() -> groupShard.reconfigure(changed)));
+        groupShards.forEach(
+                groupShard -> groupShard.executor().executeLater(groupShard::onSettingsChanged));
     }
 
     /// Must be called for every image. Loads and unloads groups when the leadership of
@@ -128,24 +139,10 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
     }
 
     private void updateOwnership() {
-        var image = store.image();
-        var byGroupShard = new HashMap<GroupCoordinatorShard, List<String>>();
-        Consumer<String> add =
-                groupId ->
-                        byGroupShard
-                                .computeIfAbsent(groupShardOf(groupId), _ -> new ArrayList<>())
-                                .add(groupId);
-        for (var groupId : image.groupIds()) {
-            var group = image.group(groupId);
-            if (group != null && !group.members().isEmpty() && ownership.owns(groupId)) {
-                add.accept(groupId);
-            }
-        }
-        for (var group : image.consumerGroups().values()) {
-            if (!group.members().isEmpty() && ownership.owns(group.groupId())) {
-                add.accept(group.groupId());
-            }
-        }
+        var byGroupShard =
+                types.idsWithMembers(store.image())
+                        .filter(ownership::owns)
+                        .collect(Collectors.groupingBy(this::groupShardOf));
         for (var groupShard : groupShards) {
             var withMembers = byGroupShard.getOrDefault(groupShard, List.of());
             groupShard
@@ -183,11 +180,16 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
         long retentionMs = settings.offsetsRetentionMs();
         var upcoming =
                 ownership.owns(groupId)
-                        ? groupShard.read(
-                                groupId,
-                                entry ->
-                                        OffsetExpiry.upcoming(
-                                                entry.group, committed, retentionMs, wallMs))
+                        ? groupShard
+                                .context()
+                                .read(
+                                        groupId,
+                                        entry ->
+                                                OffsetExpiry.upcoming(
+                                                        entry.group(),
+                                                        committed,
+                                                        retentionMs,
+                                                        wallMs))
                         : Optional.<UpcomingOffsetExpiry>empty();
         upcoming.ifPresentOrElse(expiryWarnings::add, () -> expiryWarnings.remove(groupId));
         return upcoming;
@@ -211,7 +213,7 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
                         _ -> futures.stream().flatMap(future -> future.join().stream()).toList());
     }
 
-    /// Starts an offset expiry check immediately.
+    /// The periodic task that starts an offset expiry check on every shard.
     void expireOffsets() {
         groupShards.forEach(groupShard ->
                 groupShard.executor().executeLater(() -> checkOffsetExpiry(groupShard)));
@@ -227,7 +229,7 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
         return runForGroup(
                 groupId,
                 groupShard -> {
-                    groupShard.step(groupId, event.apply(caller));
+                    groupShard.onClassicRequest(groupId, event.apply(caller));
                     return caller.response();
                 });
     }
@@ -254,15 +256,22 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
         return runForGroup(
                 groupId,
                 groupShard ->
-                        groupShard
-                                .consumerGroups()
-                                .regexQuery(groupId, heartbeat, authorizer)
+                        consumerGroups(groupShard)
+                                .regexQuery(
+                                        groupId, heartbeat, regex -> regexQuery(regex, authorizer))
                                 .map(query ->
                                         resolveAndHeartbeat(groupId, heartbeat, query, authorizer))
                                 .orElseGet(() ->
-                                        groupShard
-                                                .consumerGroups()
+                                        consumerGroups(groupShard)
                                                 .heartbeat(groupId, heartbeat, null)));
+    }
+
+    private ConsumerGroupProcessor consumerGroups(GroupCoordinatorShard groupShard) {
+        return new ConsumerGroupProcessor(groupShard.context(), consumerType);
+    }
+
+    private RegexQuery regexQuery(String regex, TopicAuthorizer authorizer) {
+        return new RegexQuery(regex, topics, authorizer.principal(), authorizer.aclVersion());
     }
 
     private CompletableFuture<ConsumerHeartbeatResult> resolveAndHeartbeat(
@@ -278,18 +287,17 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
                         runForGroup(
                                 groupId,
                                 groupShard ->
-                                        groupShard
-                                                .consumerGroups()
+                                        consumerGroups(groupShard)
                                                 .heartbeat(groupId, heartbeat, resolved)));
     }
 
-    /// @return empty if the group does not exist or is a classic group
+    /// @return empty if the group does not exist or has another type
     public CompletableFuture<Optional<ConsumerGroupView>> describeConsumerGroup(String groupId) {
         return runForGroup(
                 groupId,
                 groupShard ->
                         CompletableFuture.completedFuture(
-                                groupShard.consumerGroups().describe(groupId)));
+                                consumerGroups(groupShard).describe(groupId)));
     }
 
     /// Validates the member id and epoch of an OffsetFetch request.
@@ -300,8 +308,13 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
                 groupShard ->
                         CompletableFuture.completedFuture(
                                 groupShard
-                                        .consumerGroups()
-                                        .validateOffsetFetch(groupId, memberId, memberEpoch)));
+                                        .context()
+                                        .read(
+                                                groupId,
+                                                entry ->
+                                                        entry.group()
+                                                                .validateOffsetFetch(
+                                                                        memberId, memberEpoch))));
     }
 
     /// Commits offsets for a member, or with generation -1 for a client that is not a member.
@@ -383,7 +396,10 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
         return CompletableFuture.allOf(perShard.toArray(CompletableFuture[]::new))
                 .thenApply(_ -> {
                     var views = new HashMap<String, GroupView>();
-                    storedGroups().forEach(id -> views.put(id, storedView(id)));
+                    var storedIds = storedGroups();
+                    var image = store.image();
+                    storedIds.forEach(
+                            id -> views.put(id, types.of(id, image).describeStored(id, image)));
                     perShard.stream()
                             .flatMap(loaded -> loaded.join().stream())
                             .forEach(view -> views.put(view.groupId(), view));
@@ -401,31 +417,18 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
         for (var groupShard : groupShards) {
             var part =
                     CompletableFuture.supplyAsync(
-                            () -> GroupUsage.of(groupShard.runtime().all(), store.image()),
-                            groupShard.executor());
+                            () -> GroupUsage.of(groupShard.runtime().all()), groupShard.executor());
             total = total.thenCombine(part, GroupUsage::plus);
         }
         return total;
     }
 
     private Set<String> storedGroups() {
-        var ids = new HashSet<>(store.image().groupIds());
-        ids.addAll(store.image().consumerGroups().keySet());
+        var ids = types.storedIds(store.image()).collect(Collectors.toCollection(HashSet::new));
         ids.addAll(store.image().transactions().groupsWithPendingOffsets());
         ids.addAll(store.offsets().groups());
         ids.removeIf(id -> !ownership.owns(id));
         return ids;
-    }
-
-    /// Describes a group that is not loaded, and therefore has no members.
-    private GroupView storedView(String groupId) {
-        if (store.image().consumerGroup(groupId) != null) {
-            return GroupView.stored(
-                    groupId, ConsumerGroupAdapter.TYPE, ClassicSubscriptions.CONSUMER);
-        }
-        var saved = store.image().group(groupId);
-        return GroupView.stored(
-                groupId, ClassicGroup.TYPE, saved == null ? "" : saved.protocolType());
     }
 
     private GroupCoordinatorShard groupShardOf(String groupId) {

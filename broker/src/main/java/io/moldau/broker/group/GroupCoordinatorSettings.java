@@ -1,5 +1,6 @@
 package io.moldau.broker.group;
 
+import io.moldau.broker.group.classic.ClassicGroupSettings;
 import io.moldau.broker.group.consumer.Assignors;
 import io.moldau.broker.group.consumer.ConsumerGroupSettings;
 import io.moldau.broker.group.consumer.MigrationPolicy;
@@ -24,18 +25,7 @@ public record GroupCoordinatorSettings(
         ConsumerGroupSettings consumers,
         int maxBytes) {
 
-    /// The maximum number of issued but unused member ids per group. Above it a joining client gets
-    /// a retriable error. An unused id expires after the session timeout.
-    static final int PENDING_MEMBERS_MAX = 10_000;
-
     private static final int DEFAULT_MAX_BYTES = 1_048_588;
-
-    /// A group is saved in one metadata command, which also holds its members' ids and hosts.
-    private static final int LARGEST_MAX_BYTES = 7 << 20;
-
-    /// A new member cannot heartbeat before its first generation, so its failure would not be
-    /// detected during a long rebalance. After this timeout it is removed and must join again.
-    static final int NEW_MEMBER_JOIN_TIMEOUT_MS = (int) TimeUnit.MINUTES.toMillis(5);
 
     /// Settings with the default `maxBytes`.
     public GroupCoordinatorSettings(
@@ -133,13 +123,7 @@ public record GroupCoordinatorSettings(
                 offsetsRetentionMs,
                 offsetsRetentionCheckIntervalMs,
                 consumers,
-                Math.clamp(bytes, DEFAULT_MAX_BYTES, LARGEST_MAX_BYTES));
-    }
-
-    /// Describes a size above [#maxBytes] and the remedy.
-    public String sizeExceeded(long bytes) {
-        return "%s bytes exceed the limit of %s; max.message.bytes of __consumer_offsets raises it up to %s"
-                .formatted(bytes, maxBytes, LARGEST_MAX_BYTES);
+                Math.clamp(bytes, DEFAULT_MAX_BYTES, ClassicGroupSettings.LARGEST_MAX_BYTES));
     }
 
     public GroupCoordinatorSettings withMaxSize(int members) {
@@ -153,5 +137,19 @@ public record GroupCoordinatorSettings(
                 offsetsRetentionCheckIntervalMs,
                 consumers,
                 maxBytes);
+    }
+
+    public ClassicGroupSettings classic() {
+        return new ClassicGroupSettings(
+                minSessionTimeoutMs,
+                maxSessionTimeoutMs,
+                initialRebalanceDelayMs,
+                maxSize,
+                maxBytes);
+    }
+
+    /// Describes a size above [#maxBytes] and the remedy.
+    public String sizeExceeded(long bytes) {
+        return classic().sizeExceeded(bytes);
     }
 }

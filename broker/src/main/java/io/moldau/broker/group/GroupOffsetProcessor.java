@@ -3,6 +3,9 @@ package io.moldau.broker.group;
 import io.moldau.broker.coordinator.CommandWriter;
 import io.moldau.broker.coordinator.CoordinatorOwnership;
 import io.moldau.broker.coordinator.CoordinatorRuntime;
+import io.moldau.broker.group.common.Group;
+import io.moldau.broker.group.common.GroupContext;
+import io.moldau.broker.group.common.GroupEntry;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.MetadataCommand.DeleteOffsets;
@@ -17,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,23 +30,21 @@ import org.slf4j.LoggerFactory;
 final class GroupOffsetProcessor {
     private static final Logger LOGGER = LoggerFactory.getLogger(GroupOffsetProcessor.class);
 
-    private final GroupCoordinatorShard groupShard;
+    private final GroupContext context;
     private final CoordinatorRuntime<GroupEntry> runtime;
     private final CommandWriter<GroupEntry> commandWriter;
     private final CoordinatorOwnership ownership;
     private final MetadataStore store;
+    private final LongSupplier retentionMs;
 
     GroupOffsetProcessor(
-            GroupCoordinatorShard groupShard,
-            CoordinatorRuntime<GroupEntry> runtime,
-            CommandWriter<GroupEntry> commandWriter,
-            CoordinatorOwnership ownership,
-            MetadataStore store) {
-        this.groupShard = groupShard;
-        this.runtime = runtime;
-        this.commandWriter = commandWriter;
+            GroupContext context, CoordinatorOwnership ownership, LongSupplier retentionMs) {
+        this.context = context;
+        this.runtime = context.runtime();
+        this.commandWriter = context.commandWriter();
         this.ownership = ownership;
-        this.store = store;
+        this.store = context.store();
+        this.retentionMs = retentionMs;
     }
 
     /// Validates and submits an offset commit.
@@ -56,16 +58,15 @@ final class GroupOffsetProcessor {
             boolean supportsMemberEpochs) {
         var entry = runtime.get(commit.group());
         Errors error;
-        if (generation >= 0 && !groupShard.exists(entry)) {
+        if (generation >= 0 && !context.exists(entry)) {
             error = supportsMemberEpochs ? Errors.GROUP_ID_NOT_FOUND : Errors.ILLEGAL_GENERATION;
-        } else if (!supportsMemberEpochs
-                && entry.group instanceof ConsumerGroupAdapter adapter
-                && adapter.group.offsetFencing().usesMemberEpochs(memberId)) {
+        } else if (!supportsMemberEpochs && entry.group().usesMemberEpochs(memberId)) {
             error = Errors.UNSUPPORTED_VERSION;
         } else {
             error =
-                    entry.group.validateCommit(
-                            commit, memberId, instanceId, generation, groupShard.nowMs());
+                    entry.group()
+                            .validateCommit(
+                                    commit, memberId, instanceId, generation, context.nowMs());
         }
         if (error != Errors.NONE) {
             runtime.unloadOrSchedule(entry);
@@ -86,10 +87,15 @@ final class GroupOffsetProcessor {
         var error = Errors.NONE;
         if (!hasNoMember) {
             error =
-                    generation >= 0 && !groupShard.exists(entry)
+                    generation >= 0 && !context.exists(entry)
                             ? Errors.GROUP_ID_NOT_FOUND
-                            : entry.group.validateTransactionalCommit(
-                                    commit, memberId, instanceId, generation, groupShard.nowMs());
+                            : entry.group()
+                                    .validateTransactionalCommit(
+                                            commit,
+                                            memberId,
+                                            instanceId,
+                                            generation,
+                                            context.nowMs());
         }
         if (error != Errors.NONE) {
             runtime.unloadOrSchedule(entry);
@@ -114,8 +120,8 @@ final class GroupOffsetProcessor {
     CompletableFuture<Map<String, Errors>> delete(String groupId, List<TopicPartitions> topics) {
         var entry = runtime.get(groupId);
         var error =
-                groupShard.exists(entry)
-                        ? entry.group.validateOffsetDelete()
+                context.exists(entry)
+                        ? entry.group().validateOffsetDelete()
                         : Errors.GROUP_ID_NOT_FOUND;
         if (error != Errors.NONE) {
             runtime.unloadOrSchedule(entry);
@@ -124,7 +130,7 @@ final class GroupOffsetProcessor {
         var errors = new HashMap<String, Errors>();
         var allowed = new ArrayList<TopicPartitions>();
         for (var topic : topics) {
-            if (entry.group.isSubscribedTo(topic.topic())) {
+            if (entry.group().isSubscribedTo(topic.topic())) {
                 errors.put(topic.topic(), Errors.GROUP_SUBSCRIBED_TO_TOPIC);
             } else {
                 errors.put(topic.topic(), Errors.NONE);
@@ -164,15 +170,13 @@ final class GroupOffsetProcessor {
                         pending.contains(
                                 new PartitionId(
                                         offset.getValue().topicId(), offset.getKey().partition())));
-        var expired =
-                OffsetExpiry.expired(
-                        entry.group, stable, groupShard.settings().offsetsRetentionMs(), wallMs);
+        var expired = OffsetExpiry.expired(entry.group(), stable, retentionMs.getAsLong(), wallMs);
         int count = expired.stream().mapToInt(topic -> topic.partitions().size()).sum();
         if (count == committed.size()
                 && pending.isEmpty()
-                && entry.group.isIdle()
-                && groupShard.exists(entry)) {
-            CommandWriter.logFailure(entry, groupShard.delete(entry));
+                && entry.group().isIdle()
+                && context.exists(entry)) {
+            CommandWriter.logFailure(entry, context.stateWriter().delete(entry));
             LOGGER.atInfo()
                     .addKeyValue("group", groupId)
                     .addKeyValue("offsets", count)
@@ -193,7 +197,7 @@ final class GroupOffsetProcessor {
     /// Rejects a commit without submitting it. An error that fences the member requires an
     /// ownership check first.
     private CompletableFuture<Outcome> reject(GroupEntry entry, Errors error) {
-        return GroupResponse.fencesMember(error) || error == Errors.GROUP_ID_NOT_FOUND
+        return Group.fencesMember(error) || error == Errors.GROUP_ID_NOT_FOUND
                 ? runtime.ifStillCoordinator(entry, rejection(error))
                         .exceptionally(_ -> rejection(Errors.NOT_COORDINATOR))
                 : CompletableFuture.completedFuture(rejection(error));

@@ -1,5 +1,6 @@
 package io.moldau.broker.group;
 
+import io.moldau.broker.group.common.Group;
 import io.moldau.metadata.MetadataCommand.TopicPartitions;
 import io.moldau.metadata.OffsetAndMetadata;
 import java.util.ArrayList;

@@ -1,16 +1,17 @@
 package io.moldau.broker.group;
 
 import com.google.protobuf.ByteString;
-import io.moldau.broker.group.GroupEvent.Heartbeat;
-import io.moldau.broker.group.GroupEvent.Join;
-import io.moldau.broker.group.GroupEvent.Leave;
-import io.moldau.broker.group.GroupEvent.LeavingMember;
-import io.moldau.broker.group.GroupEvent.Protocol;
-import io.moldau.broker.group.GroupEvent.Sync;
-import io.moldau.broker.group.GroupResponse.HeartbeatResult;
-import io.moldau.broker.group.GroupResponse.JoinGroupResult;
-import io.moldau.broker.group.GroupResponse.LeaveGroupResult;
-import io.moldau.broker.group.GroupResponse.SyncGroupResult;
+import io.moldau.broker.group.classic.ClassicGroupFixture;
+import io.moldau.broker.group.classic.GroupEvent.Heartbeat;
+import io.moldau.broker.group.classic.GroupEvent.Join;
+import io.moldau.broker.group.classic.GroupEvent.Leave;
+import io.moldau.broker.group.classic.GroupEvent.LeavingMember;
+import io.moldau.broker.group.classic.GroupEvent.Protocol;
+import io.moldau.broker.group.classic.GroupEvent.Sync;
+import io.moldau.broker.group.classic.GroupResponse.HeartbeatResult;
+import io.moldau.broker.group.classic.GroupResponse.JoinGroupResult;
+import io.moldau.broker.group.classic.GroupResponse.LeaveGroupResult;
+import io.moldau.broker.group.classic.GroupResponse.SyncGroupResult;
 import io.moldau.env.Clock;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.MetadataCommand.PartitionCommit;

@@ -5,10 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.broker.group.GroupResponse.HeartbeatResult;
-import io.moldau.broker.group.GroupResponse.JoinGroupResult;
-import io.moldau.broker.group.GroupResponse.LeaveGroupResult;
-import io.moldau.broker.group.GroupResponse.SyncGroupResult;
+import io.moldau.broker.group.classic.GroupResponse.HeartbeatResult;
+import io.moldau.broker.group.classic.GroupResponse.JoinGroupResult;
+import io.moldau.broker.group.classic.GroupResponse.LeaveGroupResult;
+import io.moldau.broker.group.classic.GroupResponse.SyncGroupResult;
+import io.moldau.broker.group.common.GroupView;
 import io.moldau.broker.group.consumer.ConsumerGroupSettings;
 import io.moldau.broker.shard.Shards;
 import io.moldau.env.Clock;

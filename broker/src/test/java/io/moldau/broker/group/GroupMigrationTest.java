@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
-import io.moldau.broker.group.GroupResponse.HeartbeatResult;
-import io.moldau.broker.group.GroupResponse.JoinGroupResult;
-import io.moldau.broker.group.GroupResponse.LeaveGroupResult;
-import io.moldau.broker.group.GroupResponse.SyncGroupResult;
+import io.moldau.broker.group.classic.ClassicAssignments;
+import io.moldau.broker.group.classic.GroupEvent;
+import io.moldau.broker.group.classic.GroupResponse.HeartbeatResult;
+import io.moldau.broker.group.classic.GroupResponse.JoinGroupResult;
+import io.moldau.broker.group.classic.GroupResponse.LeaveGroupResult;
+import io.moldau.broker.group.classic.GroupResponse.SyncGroupResult;
 import io.moldau.broker.group.consumer.Assignors;
 import io.moldau.broker.group.consumer.ConsumerGroupSettings;
 import io.moldau.broker.group.consumer.ConsumerHeartbeat;

@@ -1,8 +1,8 @@
 package io.moldau.chaos.sim;
 
 import com.google.protobuf.ByteString;
-import io.moldau.broker.group.GroupEvent.Join;
-import io.moldau.broker.group.GroupEvent.Protocol;
+import io.moldau.broker.group.classic.GroupEvent.Join;
+import io.moldau.broker.group.classic.GroupEvent.Protocol;
 import io.moldau.chaos.sim.world.MutationHooks;
 import io.moldau.metadata.ConsumerGroupImage.Member;
 import io.moldau.metadata.MetadataCommand;

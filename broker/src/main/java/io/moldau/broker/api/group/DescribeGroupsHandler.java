@@ -5,7 +5,7 @@ import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestFailure;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.group.GroupCoordinator;
-import io.moldau.broker.group.GroupView;
+import io.moldau.broker.group.common.GroupView;
 import io.moldau.metadata.GroupImage;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -3,7 +3,7 @@ package io.moldau.broker.api.group;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.group.GroupCoordinator;
-import io.moldau.broker.group.GroupView;
+import io.moldau.broker.group.common.GroupView;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;

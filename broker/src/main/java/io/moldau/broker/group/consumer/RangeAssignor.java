@@ -1,5 +1,6 @@
 package io.moldau.broker.group.consumer;
 
+import io.moldau.broker.group.consumer.Assignor.Subscriber;
 import io.moldau.metadata.PartitionId;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,10 +1,9 @@
-/// Consumer groups (KIP-848), in which the coordinator computes the assignment.
+/// Consumer groups (KIP-848), in which the coordinator computes the assignment and each member
+/// reconciles through its heartbeats.
 ///
-/// [ConsumerGroup] is a pure state machine: it takes a heartbeat and the time, and produces the
-/// response and the changes to save. The package also contains the server-side assignors. It does
-/// no I/O and never blocks; `broker.group` runs the groups.
-///
-/// See KIP-848 (the protocol), KIP-1082 (member ids) and KIP-345 (static members).
+/// [ConsumerGroup] is a pure state machine that does no I/O and never blocks. [ConsumerGroupEntry]
+/// saves its changes and holds the responses until then. This package also converts groups from and
+/// to `broker.group.classic`, and serves classic protocol members during an online migration.
 @NullMarked
 package io.moldau.broker.group.consumer;
 

@@ -1,6 +1,6 @@
 package io.moldau.chaos.sim.group;
 
-import io.moldau.broker.group.GroupResponse;
+import io.moldau.broker.group.classic.GroupResponse;
 
 /// Describes an in-flight request of a classic protocol member.
 ///

@@ -1,14 +1,14 @@
 package io.moldau.chaos.sim.group;
 
 import com.google.protobuf.ByteString;
-import io.moldau.broker.group.Caller;
-import io.moldau.broker.group.GroupEvent;
-import io.moldau.broker.group.GroupEvent.LeavingMember;
-import io.moldau.broker.group.GroupResponse;
-import io.moldau.broker.group.GroupResponse.HeartbeatResult;
-import io.moldau.broker.group.GroupResponse.JoinGroupResult;
-import io.moldau.broker.group.GroupResponse.LeaveGroupResult;
-import io.moldau.broker.group.GroupResponse.SyncGroupResult;
+import io.moldau.broker.group.classic.Caller;
+import io.moldau.broker.group.classic.GroupEvent;
+import io.moldau.broker.group.classic.GroupEvent.LeavingMember;
+import io.moldau.broker.group.classic.GroupResponse;
+import io.moldau.broker.group.classic.GroupResponse.HeartbeatResult;
+import io.moldau.broker.group.classic.GroupResponse.JoinGroupResult;
+import io.moldau.broker.group.classic.GroupResponse.LeaveGroupResult;
+import io.moldau.broker.group.classic.GroupResponse.SyncGroupResult;
 import io.moldau.chaos.sim.group.SimGroupCoordinator.EpochState;
 import io.moldau.chaos.sim.world.InvariantViolation;
 import java.util.List;

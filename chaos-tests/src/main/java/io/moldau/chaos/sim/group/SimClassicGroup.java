@@ -1,10 +1,10 @@
 package io.moldau.chaos.sim.group;
 
-import io.moldau.broker.group.GroupResponse;
-import io.moldau.broker.group.GroupResponse.HeartbeatResult;
-import io.moldau.broker.group.GroupResponse.JoinGroupResult;
-import io.moldau.broker.group.GroupResponse.LeaveGroupResult;
-import io.moldau.broker.group.GroupResponse.SyncGroupResult;
+import io.moldau.broker.group.classic.GroupResponse;
+import io.moldau.broker.group.classic.GroupResponse.HeartbeatResult;
+import io.moldau.broker.group.classic.GroupResponse.JoinGroupResult;
+import io.moldau.broker.group.classic.GroupResponse.LeaveGroupResult;
+import io.moldau.broker.group.classic.GroupResponse.SyncGroupResult;
 import io.moldau.chaos.sim.group.SimGroupCoordinator.EpochState;
 import io.moldau.chaos.sim.world.MutationHooks.Committer;
 import io.moldau.chaos.sim.world.SimRandom;

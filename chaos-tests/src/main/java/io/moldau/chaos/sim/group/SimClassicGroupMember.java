@@ -1,10 +1,10 @@
 package io.moldau.chaos.sim.group;
 
 import com.google.protobuf.ByteString;
-import io.moldau.broker.group.GroupEvent.Protocol;
-import io.moldau.broker.group.GroupResponse.JoinGroupResult;
-import io.moldau.broker.group.GroupResponse.JoinedMember;
-import io.moldau.broker.group.GroupResponse.SyncGroupResult;
+import io.moldau.broker.group.classic.GroupEvent.Protocol;
+import io.moldau.broker.group.classic.GroupResponse.JoinGroupResult;
+import io.moldau.broker.group.classic.GroupResponse.JoinedMember;
+import io.moldau.broker.group.classic.GroupResponse.SyncGroupResult;
 import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.chaos.sim.world.SimRandom;
 import java.util.Arrays;

@@ -1,8 +1,8 @@
 package io.moldau.chaos.sim.group;
 
-import io.moldau.broker.group.GroupResponse.JoinGroupResult;
-import io.moldau.broker.group.GroupResponse.JoinedMember;
-import io.moldau.broker.group.GroupResponse.SyncGroupResult;
+import io.moldau.broker.group.classic.GroupResponse.JoinGroupResult;
+import io.moldau.broker.group.classic.GroupResponse.JoinedMember;
+import io.moldau.broker.group.classic.GroupResponse.SyncGroupResult;
 import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.metadata.PartitionId;
 import java.util.List;

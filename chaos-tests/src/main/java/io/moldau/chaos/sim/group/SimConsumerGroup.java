@@ -1,7 +1,7 @@
 package io.moldau.chaos.sim.group;
 
-import io.moldau.broker.group.GroupResponse;
-import io.moldau.broker.group.GroupResponse.HeartbeatResult;
+import io.moldau.broker.group.classic.GroupResponse;
+import io.moldau.broker.group.classic.GroupResponse.HeartbeatResult;
 import io.moldau.chaos.sim.group.SimGroupCoordinator.EpochState;
 import io.moldau.chaos.sim.world.MutationHooks.Committer;
 import io.moldau.chaos.sim.world.SimRandom;

@@ -1,8 +1,8 @@
 package io.moldau.chaos.sim.group;
 
 import com.google.protobuf.ByteString;
-import io.moldau.broker.group.GroupEvent.Protocol;
-import io.moldau.broker.group.GroupResponse.JoinedMember;
+import io.moldau.broker.group.classic.GroupEvent.Protocol;
+import io.moldau.broker.group.classic.GroupResponse.JoinedMember;
 import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.metadata.ClusterImage;

@@ -1,6 +1,6 @@
 package io.moldau.chaos.sim.group;
 
-import io.moldau.broker.group.GroupResponse;
+import io.moldau.broker.group.classic.GroupResponse;
 import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.cluster.SimNode;
 import io.moldau.chaos.sim.group.SimGroupCoordinator.EpochState;

@@ -3,7 +3,7 @@ package io.moldau.chaos.sim.world;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.api.records.FetchHandler;
 import io.moldau.broker.config.ConfigService;
-import io.moldau.broker.group.GroupEvent;
+import io.moldau.broker.group.classic.GroupEvent;
 import io.moldau.broker.group.consumer.ConsumerHeartbeat;
 import io.moldau.broker.replication.ReplicaStateMachineFactory;
 import io.moldau.env.Disk;

@@ -1,0 +1,62 @@
+package io.moldau.broker.group.common;
+
+import io.moldau.broker.coordinator.CommandWriter;
+import io.moldau.broker.coordinator.CoordinatorRuntime;
+import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.MetadataCommand.DeleteGroup;
+import io.moldau.metadata.Outcome;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Saves and deletes groups, and retries commands whose outcome is unknown. Futures complete on the
+/// coordinator shard's serial executor.
+public final class GroupStateWriter {
+    private final CoordinatorRuntime<GroupEntry> runtime;
+    private final CommandWriter<GroupEntry> commandWriter;
+
+    public GroupStateWriter(
+            CoordinatorRuntime<GroupEntry> runtime, CommandWriter<GroupEntry> commandWriter) {
+        this.runtime = runtime;
+        this.commandWriter = commandWriter;
+    }
+
+    /// Submits a command that contains the complete state of a group.
+    ///
+    /// @param retry saves the then current state if the outcome is unknown
+    public CompletableFuture<Outcome> save(
+            GroupEntry entry, MetadataCommand command, Runnable retry) {
+        return commandWriter.save(
+                entry,
+                command,
+                () -> {
+                    if (entry.group().isDead()) {
+                        retryDelete(entry);
+                    } else {
+                        retry.run();
+                    }
+                });
+    }
+
+    /// Deletes the group and its offsets, unless it has members.
+    public CompletableFuture<Errors> delete(GroupEntry entry) {
+        var error = entry.group().delete();
+        if (error != Errors.NONE) {
+            runtime.unloadOrSchedule(entry);
+            return CompletableFuture.completedFuture(error);
+        }
+        return submitDelete(entry)
+                .thenApply(outcome ->
+                        outcome instanceof Outcome.Rejected(var rejection, _)
+                                ? rejection
+                                : Errors.NONE);
+    }
+
+    private CompletableFuture<Outcome> submitDelete(GroupEntry entry) {
+        var command = new DeleteGroup(entry.id(), entry.coordinatorEpoch());
+        return commandWriter.save(entry, command, () -> retryDelete(entry));
+    }
+
+    private void retryDelete(GroupEntry entry) {
+        CommandWriter.logFailure(entry, submitDelete(entry));
+    }
+}

@@ -1,0 +1,63 @@
+package io.moldau.broker.group.common;
+
+import io.moldau.broker.group.history.MovedPartitions;
+import io.moldau.broker.group.history.RebalanceEvent;
+import io.moldau.broker.group.history.RebalanceHistory;
+import io.moldau.broker.group.history.RebalanceReason;
+import io.moldau.broker.group.history.RebalanceReason.Kind;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Logs the rebalances of one coordinator shard's groups and adds them to the rebalance history.
+public final class RebalanceRecorder {
+    private static final Logger LOGGER = LoggerFactory.getLogger(RebalanceRecorder.class);
+
+    private final RebalanceHistory history = new RebalanceHistory();
+
+    public List<RebalanceEvent> rebalanceHistory(String groupId) {
+        return history.of(groupId);
+    }
+
+    /// Adds a rebalance that the caller has already logged.
+    public void add(String groupId, RebalanceEvent event) {
+        history.add(groupId, event);
+    }
+
+    /// Records the rebalances of a group whose assignment the coordinator computes.
+    public void onReassigned(String groupId, List<RebalanceEvent> events) {
+        for (var event : events) {
+            LOGGER.atInfo()
+                    .addKeyValue("group", groupId)
+                    .addKeyValue("epoch", event.epoch())
+                    .addKeyValue("members", event.memberCount())
+                    .addKeyValue("partitionsMoved", event.moved().count())
+                    .addKeyValue("why", describeReasons(event.reasons(), event.omittedReasons()))
+                    .log(event.memberCount() == 0 ? "group is empty" : "group reassigned");
+            history.add(groupId, event);
+        }
+    }
+
+    /// Records that this node has loaded a group with members, after a coordinator failover or its
+    /// own restart. A coordinator never unloads such a group. An empty group is ignored.
+    public void onLoaded(String groupId, int epoch, int memberCount, long nowMs) {
+        if (memberCount == 0) {
+            return;
+        }
+        var reason =
+                RebalanceReason.of(
+                        Kind.COORDINATOR,
+                        "this node became the coordinator and restored the group's members");
+        history.add(
+                groupId,
+                new RebalanceEvent(
+                        nowMs, epoch, memberCount, 0, MovedPartitions.NONE, List.of(reason), 0));
+    }
+
+    /// Formats the reasons for a log message.
+    public static String describeReasons(List<RebalanceReason> reasons, int omitted) {
+        var text = reasons.stream().map(RebalanceReason::text).collect(Collectors.joining("; "));
+        return omitted == 0 ? text : "%s; and %s more".formatted(text, omitted);
+    }
+}
