@@ -17,6 +17,14 @@ import java.util.zip.ZipInputStream;
 ///   offset for group `pending`. Then `clerk` adds offset 10 for group `ledger` to a transaction,
 ///   offset 20 is committed outside it, and `clerk` commits. `cashier` commits `paid 1` and starts
 ///   a second transaction, with a timeout of 2 s, that is recorded only in the partition's log.
+/// - `level-5` (commit b2e6d894, killed) has a metadata snapshot with:
+///   - two committed transactions of `cashier`, and between them one whose producer was fenced;
+///   - an open transaction of `gone` with a record and an offset for group `pending`;
+///   - pending offsets 10 and 11 of `clerk` for group `ledger`, the first superseded by a commit of
+///     offset 20; `clerk` commits in the metadata log after the snapshot;
+///   - the consumer group (KIP-848) `readers`, and the classic group `large` with 3 MiB of
+///     metadata, each with one member;
+///   - a SCRAM credential, an ACL and a quota of user `kim`.
 public final class ReleasedData {
     private ReleasedData() {}
 

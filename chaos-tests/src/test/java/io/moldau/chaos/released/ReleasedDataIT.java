@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,8 +20,12 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
@@ -40,8 +45,7 @@ class ReleasedDataIT {
     @ValueSource(strings = {"stopped", "killed"})
     void opensAFormat1DirectoryWithoutLoss(String fixture) throws Exception {
         // given
-        var launch = AcceptanceSupport.launch("released-" + fixture);
-        ReleasedData.unpack(fixture, launch.home().resolve("data"));
+        var launch = launchOn(fixture);
 
         // when
         try (var broker = BrokerProcess.start(launch);
@@ -80,8 +84,7 @@ class ReleasedDataIT {
     @Test
     void keepsTransactionOutcomesOfAnEarlierReleaseAndAbortsAnOpenOne() throws Exception {
         // given
-        var launch = AcceptanceSupport.launch("released-transactions");
-        ReleasedData.unpack("transactions", launch.home().resolve("data"));
+        var launch = launchOn("transactions");
 
         // when
         try (var broker = BrokerProcess.start(launch);
@@ -99,8 +102,7 @@ class ReleasedDataIT {
     @Test
     void aTransactionThatLevel4StartedWithoutACommandTimesOut() throws Exception {
         // given
-        var launch = AcceptanceSupport.launch("released-level-4");
-        ReleasedData.unpack("level-4", launch.home().resolve("data"));
+        var launch = launchOn("level-4");
 
         // when
         try (var broker = BrokerProcess.start(launch);
@@ -117,6 +119,71 @@ class ReleasedDataIT {
             assertThat(offsets(admin, "ledger"))
                     .containsExactly(Map.entry(PAYMENTS_0, new OffsetAndMetadata(10)));
         }
+    }
+
+    @Test
+    void opensALevel5DirectoryWithoutLoss() throws Exception {
+        // given
+        var launch =
+                launchOn("level-5")
+                        .withOverrides(
+                                "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                                "allow.everyone.if.no.acl.found=true");
+
+        // when
+        try (var broker = BrokerProcess.start(launch);
+                var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
+            // then
+            assertLevel5Groups(admin);
+            assertLevel5User(admin);
+            assertThat(offsets(admin, "ledger"))
+                    .containsOnly(
+                            Map.entry(PAYMENTS_0, new OffsetAndMetadata(20)),
+                            Map.entry(PAYMENTS_1, new OffsetAndMetadata(11)));
+            assertThat(stateOf("clerk", admin))
+                    .isIn(TransactionState.PREPARE_COMMIT, TransactionState.COMPLETE_COMMIT);
+            commitOnePayment(broker);
+            assertThat(readCommitted(broker, "paid 4"))
+                    .containsExactlyInAnyOrder("paid 1", "paid 2", "paid 4");
+            assertThat(offsets(admin, "pending")).isEmpty();
+        }
+    }
+
+    private static void assertLevel5Groups(Admin admin) throws Exception {
+        var readers = admin.describeConsumerGroups(List.of("readers")).all().get().get("readers");
+        assertThat(readers.type()).isEqualTo(GroupType.CONSUMER);
+        assertThat(readers.members())
+                .singleElement()
+                .satisfies(member ->
+                        assertThat(member.assignment().topicPartitions())
+                                .containsOnly(PAYMENTS_0, PAYMENTS_1));
+        assertThat(offsets(admin, "readers"))
+                .containsExactly(Map.entry(PAYMENTS_0, new OffsetAndMetadata(1, "one")));
+        var large = admin.describeClassicGroups(List.of("large")).all().get().get("large");
+        assertThat(large.members()).hasSize(1);
+    }
+
+    private static void assertLevel5User(Admin admin) throws Exception {
+        assertThat(admin.describeUserScramCredentials().users().get()).containsExactly("kim");
+        assertThat(admin.describeAcls(AclBindingFilter.ANY).values().get())
+                .extracting(acl -> acl.entry().principal() + " " + acl.pattern().name())
+                .containsExactly("User:kim reports");
+        assertThat(admin.describeClientQuotas(ClientQuotaFilter.all()).entities().get())
+                .containsExactly(
+                        Map.entry(
+                                new ClientQuotaEntity(Map.of("user", "kim")),
+                                Map.of("consumer_byte_rate", 100_000.0)));
+    }
+
+    /// Unpacks a data directory. Retention is disabled, because the stored timestamps keep aging.
+    private static BrokerProcess.Launch launchOn(String fixture) throws IOException {
+        var launch =
+                AcceptanceSupport.launch("released-" + fixture)
+                        .withOverrides(
+                                "log.retention.ms=-1",
+                                "offsets.retention.minutes=" + Integer.MAX_VALUE);
+        ReleasedData.unpack(fixture, launch.home().resolve("data"));
+        return launch;
     }
 
     private static TransactionState stateOf(String id, Admin admin) throws Exception {
