@@ -106,7 +106,7 @@ class InterNodeSecurityUpgradeIT {
         // the other nodes
         authority = new OpenSslCertificateAuthority(directory.resolve("certificates"));
         Files.writeString(directory.resolve("node.pem"), authority.issue());
-        var version = ReleasedVersion.install("open-port", Release.WITH_USERS);
+        var version = ReleasedVersion.install("open-port", Release.LEVEL_4);
         version.select(Version.RELEASED);
         for (int i = 0; i < NODES; i++) {
             var file = configure(i, i == 0 ? "" : INTER_BROKER);

@@ -90,7 +90,7 @@ class RollingSecurityEnablementIT {
                         "User:admin");
         var shop = authority.scramClientConfig("shop", "shops-own");
         var admin = authority.scramClientConfig("admin", "admins-own");
-        var version = ReleasedVersion.install("closed", Release.LAST);
+        var version = ReleasedVersion.install("closed", Release.LEVEL_2);
         version.select(Version.RELEASED);
         try (var nodes = new InProcessCluster(directory)) {
             nodes.startReleased(version.executable(), PLAINTEXT);

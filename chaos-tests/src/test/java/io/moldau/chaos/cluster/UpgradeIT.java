@@ -53,7 +53,7 @@ class UpgradeIT {
                                     ReplicatedTopicCluster.TOPIC,
                                     MEMBERS)) {
                 producers.start(2);
-                if (release != Release.FIRST) {
+                if (release != Release.LEVEL_1) {
                     transactionalProducer.start();
                 }
                 await().atMost(RECOVERY_TIMEOUT)

@@ -7,6 +7,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 import java.util.Locale;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -22,17 +25,68 @@ public final class ReleasedVersion {
 
     private final Path directory;
 
-    /// The releases whose classes are stored.
+    /// The releases whose classes are stored, each named after the highest feature level that it
+    /// supports. `chaos-tests/scripts/rebuild-released-jar` rebuilds a jar from its commit.
     public enum Release {
-        /// Commit e2bd9eb: feature level 1, no transactions.
-        FIRST,
-        /// The last version without users and without `cluster.secret`.
-        LAST,
-        /// Commit 45460381, which ignores Kafka's inter-broker security settings.
-        WITH_USERS;
+        /// The first release. It has no transactions.
+        LEVEL_1(
+                "e2bd9eb00e7bae10395040b85154844470868557",
+                "ef611a8b83ece8aee38cf251427afac70f7a75c36f086084eecc87610904cf07"),
+        /// Has transactions, but no users and no `cluster.secret`.
+        LEVEL_2(
+                "77afbc70479c4ddfeafe19692ef4bb6e1e0e6633",
+                "bba8a513b0def1ed4d07ec829370ca35272cf21fc8252de01c31b81c5f0822a9"),
+        /// Has users and ACLs, but ignores Kafka's inter-broker security settings.
+        LEVEL_4(
+                "4546038135859b328b5a373e7a52e4769d9f5437",
+                "0fc9995a1006634b4c57bc86906b573e87608d365dc1b1b8bbbaf7fda905c5a0");
+
+        private final String commit;
+
+        /// The SHA-256 of the uncompressed jar.
+        private final String sha256;
+
+        Release(String commit, String sha256) {
+            this.commit = commit;
+            this.sha256 = sha256;
+        }
 
         private String resource() {
-            return "/released/%s.jar.zst".formatted(name().toLowerCase(Locale.ROOT));
+            return "/released/%s.jar.zst"
+                    .formatted(name().toLowerCase(Locale.ROOT).replace('_', '-'));
+        }
+
+        /// Returns the uncompressed jar, after verifying its checksum.
+        byte[] readJar() throws IOException {
+            try (var packed = Release.class.getResourceAsStream(resource());
+                    var in =
+                            Compression.zstd()
+                                    .build()
+                                    .wrapForInput(
+                                            ByteBuffer.wrap(packed.readAllBytes()),
+                                            RecordBatch.CURRENT_MAGIC_VALUE,
+                                            BufferSupplier.NO_CACHING)) {
+                byte[] jar = in.readAllBytes();
+                verify(jar);
+                return jar;
+            }
+        }
+
+        void verify(byte[] jar) throws IOException {
+            var actual = sha256Of(jar);
+            if (!actual.equals(sha256)) {
+                throw new IOException(
+                        "%s is not the jar of commit %s: its SHA-256 is %s, expected %s"
+                                .formatted(resource(), commit, actual, sha256));
+            }
+        }
+
+        private static String sha256Of(byte[] bytes) {
+            try {
+                return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
+            } catch (NoSuchAlgorithmException e) {
+                throw new IllegalStateException(e);
+            }
         }
     }
 
@@ -51,18 +105,7 @@ public final class ReleasedVersion {
         var directory =
                 Files.createDirectories(
                         AcceptanceSupport.workDirectory().resolve(name + "-versions"));
-        var classes = directory.resolve(CLASSES);
-        try (var packed = ReleasedVersion.class.getResourceAsStream(release.resource());
-                var jar =
-                        Compression.zstd()
-                                .build()
-                                .wrapForInput(
-                                        ByteBuffer.wrap(packed.readAllBytes()),
-                                        RecordBatch.CURRENT_MAGIC_VALUE,
-                                        BufferSupplier.NO_CACHING);
-                var out = Files.newOutputStream(classes)) {
-            jar.transferTo(out);
-        }
+        Files.write(directory.resolve(CLASSES), release.readJar());
         var script = directory.resolve("moldau");
         Files.writeString(
                 script,
