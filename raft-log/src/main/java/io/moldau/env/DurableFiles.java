@@ -1,6 +1,7 @@
 package io.moldau.env;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -27,20 +28,12 @@ public final class DurableFiles {
 
     /// Replaces a file atomically: a crash leaves the old content or the new.
     public static void write(Path file, String text) throws IOException {
-        var temporary = file.resolveSibling(file.getFileName() + ".tmp");
-        try (var channel =
-                FileChannel.open(
-                        temporary,
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.WRITE,
-                        StandardOpenOption.TRUNCATE_EXISTING)) {
-            var bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
-            channel.force(true);
+        var content = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
+        try {
+            AtomicFile.replace(Disk.system(), file.toAbsolutePath(), content, true);
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
         }
-        rename(temporary, file);
     }
 
     /// Renames a file that is already synced, and syncs the directory.

@@ -1,5 +1,6 @@
 package io.moldau.log;
 
+import io.moldau.env.AtomicFile;
 import io.moldau.env.DiskErrorType;
 import io.moldau.env.Invariant;
 import io.moldau.log.segment.PooledFile;

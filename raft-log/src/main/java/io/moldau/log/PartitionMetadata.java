@@ -1,5 +1,6 @@
 package io.moldau.log;
 
+import io.moldau.env.AtomicFile;
 import io.moldau.env.Disk;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

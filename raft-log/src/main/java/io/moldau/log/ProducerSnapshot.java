@@ -1,5 +1,6 @@
 package io.moldau.log;
 
+import io.moldau.env.AtomicFile;
 import io.moldau.env.Disk;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;

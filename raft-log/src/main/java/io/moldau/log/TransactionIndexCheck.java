@@ -1,5 +1,6 @@
 package io.moldau.log;
 
+import io.moldau.env.AtomicFile;
 import io.moldau.env.Disk;
 import io.moldau.log.batch.BatchLayout;
 import io.moldau.log.segment.AbortedTransaction;

@@ -1,16 +1,12 @@
 package io.moldau.quorum.bootstrap;
 
+import io.moldau.env.DurableFiles;
 import io.moldau.peer.PeerAddress;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
@@ -96,24 +92,8 @@ public record StoredMembership(Uuid directoryId, Optional<NodeMembership> member
     /// Writes the file atomically and durably.
     public void write(Path directory) {
         try {
-            Files.createDirectories(directory);
-            var temporary = directory.resolve(FILE + ".tmp");
-            try (var channel =
-                    FileChannel.open(
-                            temporary,
-                            StandardOpenOption.CREATE,
-                            StandardOpenOption.WRITE,
-                            StandardOpenOption.TRUNCATE_EXISTING)) {
-                var bytes = ByteBuffer.wrap(text().getBytes(StandardCharsets.UTF_8));
-                while (bytes.hasRemaining()) {
-                    channel.write(bytes);
-                }
-                channel.force(true);
-            }
-            Files.move(temporary, directory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
-            try (var directoryChannel = FileChannel.open(directory, StandardOpenOption.READ)) {
-                directoryChannel.force(true);
-            }
+            DurableFiles.createDirectories(directory);
+            DurableFiles.write(directory.resolve(FILE), text());
         } catch (IOException failed) {
             throw new UncheckedIOException(
                     "cannot write the cluster membership to " + directory, failed);

@@ -1,6 +1,5 @@
-package io.moldau.log;
+package io.moldau.env;
 
-import io.moldau.env.Disk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -8,16 +7,17 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
 /// Reads and atomically replaces small files.
-final class AtomicFile {
+public final class AtomicFile {
     private static final int SIZE_MAX = 1 << 30;
 
     private AtomicFile() {}
 
     /// Replaces the content of the file with `content`.
     ///
-    /// @param durable whether to fsync. If false, a machine crash may leave the old content, the
-    ///   new content or an empty file, and the reader must handle all three.
-    static void replace(Disk disk, Path file, ByteBuffer content, boolean durable) {
+    /// @param durable whether to fsync the file and its directory. If false, a machine crash may
+    ///   leave the old content, the new content or an empty file, and the reader must handle all
+    ///   three.
+    public static void replace(Disk disk, Path file, ByteBuffer content, boolean durable) {
         var temporary = file.resolveSibling(file.getFileName() + ".tmp");
         disk.delete(temporary);
         try (FileChannel channel = disk.create(temporary)) {
@@ -38,7 +38,7 @@ final class AtomicFile {
     }
 
     /// Fsyncs the content of the file, but not its directory entry.
-    static void force(Disk disk, Path file) {
+    public static void force(Disk disk, Path file) {
         try (FileChannel channel = disk.open(file)) {
             channel.force(true);
         } catch (IOException e) {
@@ -47,7 +47,7 @@ final class AtomicFile {
     }
 
     /// Returns the content of the file, or an empty buffer if the file does not exist.
-    static ByteBuffer read(Disk disk, Path file) {
+    public static ByteBuffer read(Disk disk, Path file) {
         if (!disk.exists(file)) {
             return ByteBuffer.allocate(0);
         }
