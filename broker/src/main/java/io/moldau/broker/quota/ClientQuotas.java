@@ -1,6 +1,7 @@
 package io.moldau.broker.quota;
 
 import io.moldau.env.Clock;
+import io.moldau.env.RateLimit;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.ImageListener;
 import io.moldau.metadata.QuotaKey;

@@ -1,5 +1,6 @@
 package io.moldau.broker.quota;
 
+import io.moldau.env.RateLimit;
 import org.jspecify.annotations.Nullable;
 
 /// The rate limits that apply to one user and client id under one version of the quota

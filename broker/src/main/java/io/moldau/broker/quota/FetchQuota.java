@@ -1,6 +1,7 @@
 package io.moldau.broker.quota;
 
 import io.moldau.env.Clock;
+import io.moldau.env.RateLimit;
 import org.jspecify.annotations.Nullable;
 
 /// Applies a client's `consumer_byte_rate` to the fetches of one connection. Thread-safe.

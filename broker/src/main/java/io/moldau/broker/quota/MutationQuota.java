@@ -1,6 +1,7 @@
 package io.moldau.broker.quota;
 
 import io.moldau.env.Clock;
+import io.moldau.env.RateLimit;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;

@@ -1,5 +1,6 @@
 package io.moldau.broker.quota;
 
+import io.moldau.env.RateLimit;
 import io.moldau.metadata.QuotaEntity;
 import io.moldau.metadata.QuotaEntity.Name;
 import io.moldau.metadata.QuotaKey;

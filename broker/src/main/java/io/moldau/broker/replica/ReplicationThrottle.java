@@ -1,32 +1,36 @@
 package io.moldau.broker.replica;
 
+import io.moldau.env.RateLimit;
 import java.util.function.LongSupplier;
 
-/// A token bucket that limits replication traffic. A transfer is never split: it may overdraw the
-/// bucket, and later transfers wait until the deficit is refilled. Thread-safe.
+/// Limits replication traffic to a configured rate, with a burst of one second. A transfer is never
+/// split: it may exceed the limit, and later transfers wait until the deficit is repaid.
+/// Thread-safe.
 public final class ReplicationThrottle {
     private static final int CHUNK_BYTES_MIN = 16 * 1024;
     private static final int CHUNK_BYTES_MAX = 1024 * 1024;
-    private static final long NANOS_PER_SECOND = 1_000_000_000L;
+    private static final long BURST_MS = 1_000;
+
+    /// Limits the delay, so that a change of the rate takes effect within a second.
+    private static final long DELAY_MS_MAX = 1_000;
 
     private final LongSupplier bytesPerSecond;
-    private double tokens;
-    private long lastRefillNanos;
+    private long rate;
+    private RateLimit limit;
+    private long lastUsedNanos;
 
     /// @param bytesPerSecond the rate limit, which may change at any time
     public ReplicationThrottle(LongSupplier bytesPerSecond, long nowNanos) {
         this.bytesPerSecond = bytesPerSecond;
-        this.lastRefillNanos = nowNanos;
-        this.tokens = bytesPerSecond.getAsLong();
+        this.rate = bytesPerSecond.getAsLong();
+        this.limit = RateLimit.uncapped((double) Math.max(1, rate), BURST_MS, nowNanos);
+        this.lastUsedNanos = nowNanos;
     }
 
     /// Returns the time to wait before the next transfer, or 0 if it may start now.
     synchronized long delayMs(long nowNanos) {
-        double rate = refill(nowNanos);
-        if (tokens > 0) {
-            return 0;
-        }
-        return rate < 1 ? 1_000 : Math.clamp((long) (-tokens / rate * 1_000) + 1, 1, 1_000);
+        updateRate(nowNanos);
+        return rate < 1 ? DELAY_MS_MAX : Math.min(limit.throttleMs(nowNanos), DELAY_MS_MAX);
     }
 
     /// Returns the transfer size that keeps the rate even over short intervals.
@@ -35,15 +39,17 @@ public final class ReplicationThrottle {
     }
 
     synchronized void consume(long bytes, long nowNanos) {
-        refill(nowNanos);
-        tokens -= bytes;
+        updateRate(nowNanos);
+        limit.record((double) bytes, nowNanos);
     }
 
-    /// Adds tokens for the elapsed time, up to one second's worth, and returns the current rate.
-    private double refill(long nowNanos) {
-        double rate = bytesPerSecond.getAsLong();
-        tokens = Math.min(rate, tokens + rate * (nowNanos - lastRefillNanos) / NANOS_PER_SECOND);
-        lastRefillNanos = nowNanos;
-        return rate;
+    /// Applies a changed rate from the previous use on.
+    private void updateRate(long nowNanos) {
+        long configured = bytesPerSecond.getAsLong();
+        if (configured != rate) {
+            rate = configured;
+            limit = limit.withRate((double) Math.max(1, rate), lastUsedNanos);
+        }
+        lastUsedNanos = nowNanos;
     }
 }

@@ -1,6 +1,7 @@
 package io.moldau.broker.storage;
 
 import io.moldau.env.Clock;
+import io.moldau.env.RateLimit;
 import io.moldau.log.clean.CleaningStoppedException;
 import io.moldau.log.clean.IoThrottler;
 import java.util.concurrent.locks.LockSupport;
@@ -12,13 +13,17 @@ final class CleanerThrottler implements IoThrottler {
 
     private final Clock clock;
     private final DoubleSupplier bytesPerSecond;
-    private long throttledUntilNanos;
+
+    /// Counts seconds of I/O at the configured rate, because that rate may change. Idle time does
+    /// not accumulate as credit.
+    private final RateLimit ioSeconds;
+
     private volatile boolean stopped;
 
     CleanerThrottler(Clock clock, DoubleSupplier bytesPerSecond) {
         this.clock = clock;
         this.bytesPerSecond = bytesPerSecond;
-        this.throttledUntilNanos = clock.monotonicNanos();
+        this.ioSeconds = RateLimit.uncapped(1, 0, clock.monotonicNanos());
     }
 
     void stop() {
@@ -27,21 +32,13 @@ final class CleanerThrottler implements IoThrottler {
 
     @Override
     public void maybeThrottle(int bytes) {
-        long until = reserve(bytes);
+        long until =
+                ioSeconds.reserve(bytes / bytesPerSecond.getAsDouble(), clock.monotonicNanos());
         while (!stopped && clock.monotonicNanos() < until) {
             LockSupport.parkNanos(this, Math.min(until - clock.monotonicNanos(), PARK_NANOS_MAX));
         }
         if (stopped) {
             throw new CleaningStoppedException("the node is shutting down");
         }
-    }
-
-    /// Accounts for the bytes and returns the time until which the caller must wait.
-    private synchronized long reserve(int bytes) {
-        double nanos = bytes / bytesPerSecond.getAsDouble() * 1e9;
-        // Idle time does not accumulate as credit.
-        long from = Math.max(throttledUntilNanos, clock.monotonicNanos());
-        throttledUntilNanos = from + (long) Math.min(nanos, 1e15);
-        return throttledUntilNanos;
     }
 }

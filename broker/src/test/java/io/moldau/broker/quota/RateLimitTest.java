@@ -3,6 +3,7 @@ package io.moldau.broker.quota;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.moldau.env.RateLimit;
 import java.util.List;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;

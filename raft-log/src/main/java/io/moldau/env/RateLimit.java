@@ -1,4 +1,4 @@
-package io.moldau.broker.quota;
+package io.moldau.env;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -7,33 +7,65 @@ import java.util.concurrent.atomic.AtomicLong;
 ///
 /// Its only state is the time up to which the quota has been consumed, which is in the future while
 /// the limit is exceeded. The long-term rate is exact regardless of the size of individual amounts.
-/// Thread-safe and lock-free.
+/// All times are values of [Clock#monotonicNanos()]. Thread-safe and lock-free.
 public final class RateLimit {
     /// Caps the throttle time, so that no client is throttled indefinitely.
     private static final long THROTTLE_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
+
+    /// More than 70 years, and low enough that adding it to a time preserves the order of times.
+    private static final long UNCAPPED_NANOS = Long.MAX_VALUE / 4;
 
     private static final double NANOS_PER_SECOND = 1e9;
 
     private final double nanosPerUnit;
     private final long burstNanos;
+    private final long throttleNanosMax;
     private final AtomicLong consumedUntilNanos;
 
+    /// Creates a full bucket whose throttle time is at most one hour.
+    ///
     /// @param burstMs the longest time for which unused quota accumulates
-    RateLimit(double perSecond, long burstMs, long nowNanos) {
+    public RateLimit(double perSecond, long burstMs, long nowNanos) {
+        this(perSecond, TimeUnit.MILLISECONDS.toNanos(burstMs), THROTTLE_NANOS_MAX, nowNanos);
+    }
+
+    private RateLimit(double perSecond, long burstNanos, long throttleNanosMax, long nowNanos) {
         this.nanosPerUnit = NANOS_PER_SECOND / perSecond;
-        this.burstNanos = TimeUnit.MILLISECONDS.toNanos(burstMs);
+        this.burstNanos = burstNanos;
+        this.throttleNanosMax = throttleNanosMax;
         this.consumedUntilNanos = new AtomicLong(nowNanos - burstNanos);
+    }
+
+    /// Creates a full bucket with no limit on the throttle time.
+    public static RateLimit uncapped(double perSecond, long burstMs, long nowNanos) {
+        return new RateLimit(
+                perSecond, TimeUnit.MILLISECONDS.toNanos(burstMs), UNCAPPED_NANOS, nowNanos);
+    }
+
+    /// Returns a bucket with another rate and the same [available][#available] amount, up to its
+    /// burst size. A deficit is therefore repaid at the new rate.
+    public RateLimit withRate(double perSecond, long nowNanos) {
+        var changed = new RateLimit(perSecond, burstNanos, throttleNanosMax, nowNanos);
+        double carried = Math.min(available(nowNanos), changed.available(nowNanos));
+        changed.consumedUntilNanos.set(changed.advance(nowNanos, -carried, nowNanos));
+        return changed;
     }
 
     /// Records usage, even if it exceeds the limit.
     ///
     /// @return the throttle time in milliseconds, or 0 if the usage is within the limit
-    long record(double amount, long nowNanos) {
+    public long record(double amount, long nowNanos) {
+        return toThrottleMs(reserve(amount, nowNanos) - nowNanos);
+    }
+
+    /// Like [#record], but returns the time in nanoseconds from which the usage is within the
+    /// limit.
+    public long reserve(double amount, long nowNanos) {
         while (true) {
             long before = consumedUntilNanos.get();
             long after = advance(before, amount, nowNanos);
             if (consumedUntilNanos.compareAndSet(before, after)) {
-                return toThrottleMs(after - nowNanos);
+                return after;
             }
         }
     }
@@ -41,7 +73,7 @@ public final class RateLimit {
     /// Records usage only if the limit is not already exceeded.
     ///
     /// @return 0 if the usage was recorded; otherwise the throttle time in milliseconds
-    long tryRecord(double amount, long nowNanos) {
+    public long tryRecord(double amount, long nowNanos) {
         while (true) {
             long before = consumedUntilNanos.get();
             if (before - nowNanos > 0) {
@@ -54,29 +86,29 @@ public final class RateLimit {
     }
 
     /// Returns the remaining throttle time in milliseconds.
-    long throttleMs(long nowNanos) {
+    public long throttleMs(long nowNanos) {
         return toThrottleMs(consumedUntilNanos.get() - nowNanos);
     }
 
     /// Returns the amount that may be used now without throttling; negative if the limit is
     /// exceeded.
-    double available(long nowNanos) {
+    public double available(long nowNanos) {
         return Math.min(nowNanos - consumedUntilNanos.get(), burstNanos) / nanosPerUnit;
     }
 
     /// Returns the amount that the rate allows in the given time.
-    double amountIn(long ms) {
+    public double amountIn(long ms) {
         return TimeUnit.MILLISECONDS.toNanos(ms) / nanosPerUnit;
     }
 
     /// Returns true if the bucket is full, which makes it equivalent to a new one.
-    boolean isFull(long nowNanos) {
+    public boolean isFull(long nowNanos) {
         return nowNanos - consumedUntilNanos.get() >= burstNanos;
     }
 
     private long advance(long before, double amount, long nowNanos) {
         long from = Math.max(before - nowNanos, -burstNanos);
-        double throttleNanos = Math.min(from + amount * nanosPerUnit, (double) THROTTLE_NANOS_MAX);
+        double throttleNanos = Math.min(from + amount * nanosPerUnit, (double) throttleNanosMax);
         return nowNanos + (long) throttleNanos;
     }
 
