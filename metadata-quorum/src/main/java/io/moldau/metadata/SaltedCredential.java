@@ -11,6 +11,10 @@ public record SaltedCredential(
 
     public static final int ITERATIONS_MAX = 16_384;
 
+    /// The iteration count of the users that Moldau creates. Delegation tokens and the equivalents
+    /// of Kafka's tools use [#ITERATIONS_MIN], as Kafka does.
+    public static final int ITERATIONS_DEFAULT = 8192;
+
     @Override
     public String toString() {
         return "SaltedCredential[%s iterations]".formatted(iterations);

@@ -29,8 +29,6 @@ final class InitialUserCreator implements ImageListener {
     /// A new cluster reaches that feature level shortly after its first node has registered.
     private static final long TIMEOUT_MS = 10_000;
 
-    private static final int ITERATIONS = 8192;
-
     private final MetadataQuorum quorum;
     private final List<UserImage> users;
     private final AtomicBoolean submitted = new AtomicBoolean();
@@ -71,7 +69,10 @@ final class InitialUserCreator implements ImageListener {
             var password = user.password().value().getBytes(StandardCharsets.UTF_8);
             credentials
                     .computeIfAbsent(user.name(), _ -> new HashMap<>())
-                    .put(mechanism, SaltedPasswords.credential(mechanism, ITERATIONS, password));
+                    .put(
+                            mechanism,
+                            SaltedPasswords.credential(
+                                    mechanism, SaltedCredential.ITERATIONS_DEFAULT, password));
         }
         ensure(
                 quorum,

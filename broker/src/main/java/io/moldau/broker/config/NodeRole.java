@@ -1,6 +1,9 @@
 package io.moldau.broker.config;
 
-import java.util.List;
+import java.util.Collection;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The role of a node in its cluster, as selected by `process.roles`.
 public enum NodeRole {
@@ -11,7 +14,7 @@ public enum NodeRole {
     /// Votes in the metadata quorum. It hosts no partitions and has no client listener.
     CONTROLLER("controller only");
 
-    static final String SETTING = "process.roles";
+    public static final String SETTING = "process.roles";
 
     private final String description;
 
@@ -19,7 +22,7 @@ public enum NodeRole {
         this.description = description;
     }
 
-    static NodeRole of(List<String> roles) {
+    static NodeRole of(Collection<String> roles) {
         boolean broker = roles.contains("broker");
         boolean controller = roles.contains("controller");
         return broker == controller ? COMBINED : broker ? BROKER : CONTROLLER;
@@ -27,7 +30,12 @@ public enum NodeRole {
 
     /// @param roles the unparsed value of `process.roles`
     static NodeRole of(String roles) {
-        return of(List.of(roles.strip().split("\\s*,\\s*", -1)));
+        return of(parse(roles));
+    }
+
+    /// Returns the role names in a value of `process.roles`.
+    public static Set<String> parse(String roles) {
+        return Stream.of(roles.split(",", -1)).map(String::strip).collect(Collectors.toSet());
     }
 
     public String description() {

@@ -3,12 +3,11 @@ package io.moldau.broker.internode;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ClusterConfig;
 import io.moldau.broker.config.NodeListener;
+import io.moldau.broker.config.NodeRole;
 import io.moldau.broker.config.definition.HostPort;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// The inputs that determine how the port between nodes is protected.
 ///
@@ -39,10 +38,7 @@ public record PeerProtectionInputs(
             BrokerConfig config, PeerProtectionHistory history, boolean loopback) {
         var cluster = config.cluster();
         var listener = NodeListener.protecting(config);
-        var roles =
-                Stream.of(config.originals().getOrDefault("process.roles", "").split(",", -1))
-                        .map(String::strip)
-                        .collect(Collectors.toSet());
+        var roles = NodeRole.parse(config.originals().getOrDefault(NodeRole.SETTING, ""));
         return new PeerProtectionInputs(
                 cluster,
                 Mode.valueOf(config.getString("cluster.protection").toUpperCase(Locale.ROOT)),

@@ -2,6 +2,7 @@ package io.moldau.broker.security;
 
 import io.moldau.env.Clock;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.SaltedCredential;
 import io.moldau.metadata.TokenImage;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -29,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 /// Source: KIP-48.
 public final class DelegationTokens {
     private static final String HMAC_ALGORITHM = "HmacSHA512";
-    private static final int ITERATIONS = 4096;
 
     private final Optional<SecretKeySpec> secret;
     private final Supplier<ClusterImage> image;
@@ -98,7 +98,7 @@ public final class DelegationTokens {
     private static ScramCredential deriveCredential(String mechanism, String password) {
         try {
             return new ScramFormatter(ScramMechanism.forMechanismName(mechanism))
-                    .generateCredential(password, ITERATIONS);
+                    .generateCredential(password, SaltedCredential.ITERATIONS_MIN);
         } catch (GeneralSecurityException impossible) {
             throw new IllegalStateException(
                     "the JDK does not provide an algorithm that SCRAM requires", impossible);

@@ -6,6 +6,7 @@ import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CommandGroup;
 import io.moldau.cli.common.PasswordSource;
 import io.moldau.cli.text.Table;
+import io.moldau.metadata.SaltedCredential;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -33,7 +34,6 @@ import picocli.CommandLine.Parameters;
             UsersCommand.RemoveUsers.class
         })
 public final class UsersCommand extends CommandGroup {
-    private static final int ITERATIONS = 8192;
 
     /// A new user gets both mechanisms, so that any SCRAM client can authenticate.
     private static final List<ScramMechanism> ALL_MECHANISMS =
@@ -63,7 +63,7 @@ public final class UsersCommand extends CommandGroup {
             throws Exception {
         var alterations = new ArrayList<UserScramCredentialAlteration>();
         for (var mechanism : mechanisms) {
-            var info = new ScramCredentialInfo(mechanism, ITERATIONS);
+            var info = new ScramCredentialInfo(mechanism, SaltedCredential.ITERATIONS_DEFAULT);
             alterations.add(new UserScramCredentialUpsertion(name, info, password));
         }
         admin.alterUserScramCredentials(alterations).all().get();

@@ -2,6 +2,7 @@ package io.moldau.cli.compat;
 
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.text.TextOutput;
+import io.moldau.metadata.SaltedCredential;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,7 +27,6 @@ import org.apache.kafka.common.quota.ClientQuotaFilterComponent;
 final class KafkaQuotaConfigs {
     private static final Pattern CREDENTIAL =
             Pattern.compile("(?:iterations=(\\d{1,9}),)?password=(.*)");
-    private static final int DEFAULT_ITERATIONS = 4096;
 
     private final Admin admin;
     private final List<ConfigEntity> entities;
@@ -179,7 +179,9 @@ final class KafkaQuotaConfigs {
                     "%s takes [password=…] or [iterations=…,password=…].".formatted(mechanism));
         }
         int iterations =
-                parts.group(1) == null ? DEFAULT_ITERATIONS : Integer.parseInt(parts.group(1));
+                parts.group(1) == null
+                        ? SaltedCredential.ITERATIONS_MIN
+                        : Integer.parseInt(parts.group(1));
         return new UserScramCredentialUpsertion(
                 user,
                 new ScramCredentialInfo(ScramMechanism.fromMechanismName(mechanism), iterations),

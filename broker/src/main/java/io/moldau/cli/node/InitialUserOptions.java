@@ -20,7 +20,6 @@ import picocli.CommandLine.Option;
 public final class InitialUserOptions {
     private static final String PASSWORD_FILE = "--admin-password-file";
     private static final String PASSWORD_VARIABLE = "MOLDAU_ADMIN_PASSWORD";
-    private static final int ITERATIONS = 8192;
     private static final Pattern SCRAM =
             Pattern.compile("(SCRAM-SHA-(?:256|512))=\\[?(.*?)]?", Pattern.DOTALL);
 
@@ -59,7 +58,9 @@ public final class InitialUserOptions {
             var credentials = new HashMap<ScramMechanism, SaltedCredential>();
             for (var mechanism :
                     List.of(ScramMechanism.SCRAM_SHA_256, ScramMechanism.SCRAM_SHA_512)) {
-                credentials.put(mechanism, credential(mechanism, ITERATIONS, password));
+                credentials.put(
+                        mechanism,
+                        credential(mechanism, SaltedCredential.ITERATIONS_DEFAULT, password));
             }
             users.add(new UserImage(admin, Map.copyOf(credentials), true));
         }
@@ -80,7 +81,9 @@ public final class InitialUserOptions {
         }
         var name = fields.remove("name");
         var password = fields.remove("password");
-        var iterations = fields.getOrDefault("iterations", Integer.toString(ITERATIONS));
+        var iterations =
+                fields.getOrDefault(
+                        "iterations", Integer.toString(SaltedCredential.ITERATIONS_DEFAULT));
         fields.remove("iterations");
         if (name == null
                 || password == null
@@ -96,7 +99,7 @@ public final class InitialUserOptions {
     private static CliException invalidScramOption() {
         return CliException.usage(
                 "--add-scram takes 'SCRAM-SHA-256=[name=alice,password=…,iterations=%s]', or SCRAM-SHA-512."
-                        .formatted(ITERATIONS));
+                        .formatted(SaltedCredential.ITERATIONS_DEFAULT));
     }
 
     private static SaltedCredential credential(
