@@ -4,7 +4,6 @@ import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.MetadataCommand.PartitionCommit;
 import io.moldau.metadata.MetadataCommand.TopicCommits;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -141,14 +140,7 @@ public final class OffsetHistory {
     }
 
     private static OffsetHistoryEntry read(OffsetBlock entry) {
-        var offsets = new HashMap<PartitionId, Long>();
-        entry.read((topicId, rows) -> {
-            for (int row = 0; row < rows.count(); row++) {
-                int partition = rows.partition(row);
-                offsets.put(new PartitionId(topicId, partition), rows.get(partition).offset());
-            }
-        });
-        return new OffsetHistoryEntry(entry.commitTimestampMs(), Map.copyOf(offsets));
+        return new OffsetHistoryEntry(entry.commitTimestampMs(), Map.copyOf(entry.offsets()));
     }
 
     /// Returns all entries by group for a snapshot, least recently updated group first.

@@ -54,7 +54,6 @@ final class QuorumStateMachine extends BaseStateMachine {
     private final StateMachineContext context;
     private final RaftStorageSync storageSync;
     private final SnapshotStorage storage = new SnapshotStorage();
-    private final CompletableFuture<Void> leaderReady = new CompletableFuture<>();
     private final ClientId snapshotClient = ClientId.randomId();
     private MetadataState state;
     private AppliedBatches appliedBatches;
@@ -68,11 +67,6 @@ final class QuorumStateMachine extends BaseStateMachine {
         this.appliedBatches = restored.content().appliedBatches();
         this.restoredFrom = restored.snapshot();
         this.context = context;
-    }
-
-    /// Completes when this node first becomes the leader and is ready to accept commands.
-    CompletableFuture<Void> leaderReady() {
-        return leaderReady;
     }
 
     @Override
@@ -274,7 +268,6 @@ final class QuorumStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyLeaderReady() {
-        leaderReady.complete(null);
         int self = PeerIds.nodeId(getServer().join().getId());
         context.leadership().update(term(), self, true);
     }

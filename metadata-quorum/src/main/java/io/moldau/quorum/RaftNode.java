@@ -19,19 +19,13 @@ final class RaftNode {
 
     private final RaftServer server;
     private final RaftServer.Division division;
-    private final QuorumStateMachine machine;
     private final RaftLink link;
     private final EntryAppender log;
 
-    private RaftNode(
-            RaftServer server,
-            RaftServer.Division division,
-            QuorumStateMachine machine,
-            RaftLink link) {
+    private RaftNode(RaftServer server, RaftServer.Division division, RaftLink link) {
         this.link = link;
         this.server = server;
         this.division = division;
-        this.machine = machine;
         this.log =
                 new BatchingAppender(
                         new LocalAppender(division),
@@ -66,7 +60,7 @@ final class RaftNode {
                         .build();
         try {
             server.start();
-            return new RaftNode(server, server.getDivision(groupId), machine, link);
+            return new RaftNode(server, server.getDivision(groupId), link);
         } catch (IOException | RuntimeException failed) {
             try {
                 server.close();
@@ -87,10 +81,6 @@ final class RaftNode {
 
     RaftServer.Division division() {
         return division;
-    }
-
-    QuorumStateMachine machine() {
-        return machine;
     }
 
     EntryAppender log() {

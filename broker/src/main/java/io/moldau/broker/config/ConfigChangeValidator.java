@@ -304,10 +304,4 @@ public final class ConfigChangeValidator {
         }
         return change;
     }
-
-    /// Returns the error message for an invalid topic setting, or empty if it is valid.
-    public static Optional<String> checkTopic(String name, String value) {
-        return unknownTopicSetting(name)
-                .or(() -> check(SettingTable.topic(name).orElseThrow().setting(), value));
-    }
 }

@@ -56,7 +56,6 @@ public class FollowerReplica {
 
     private long leaderHighWatermark;
     private long leaderLogStart;
-    private long leaderEndOffset = -1;
     private long acknowledgedOffset;
     private long highWatermark;
 
@@ -138,7 +137,6 @@ public class FollowerReplica {
         // Offsets from a previous leader do not apply to a log that may have been truncated since.
         leaderHighWatermark = 0;
         leaderLogStart = 0;
-        leaderEndOffset = -1;
         if (fromOffset <= log.logEndOffset()) {
             acknowledgedOffset = ackableEndOffset();
             return List.of(new Acknowledge(session, acknowledgedOffset));
@@ -200,7 +198,6 @@ public class FollowerReplica {
         }
         leaderHighWatermark = event.highWatermark();
         leaderLogStart = event.logStartOffset();
-        leaderEndOffset = event.leaderEndOffset();
         return event.records().hasRemaining()
                 ? List.of(new Append(event.records()))
                 : advanceOffsets(log.logEndOffset());
@@ -280,13 +277,5 @@ public class FollowerReplica {
 
     public long highWatermark() {
         return highWatermark;
-    }
-
-    /// Returns the lag in offsets behind the leader's last reported log end offset, or -1 if that
-    /// is unknown.
-    public long lag() {
-        return state == State.FOLLOWING && leaderEndOffset >= 0
-                ? Math.max(0, leaderEndOffset - log.logEndOffset())
-                : -1;
     }
 }

@@ -407,14 +407,4 @@ public class LeaderReplica {
     public long epochStartOffset() {
         return epochStartOffset;
     }
-
-    /// Returns true once the metadata has a different leader or a newer leader epoch.
-    public boolean hasResigned() {
-        return resigned;
-    }
-
-    /// Returns true if the ISR is large enough for `acks=all`.
-    public boolean canCommit() {
-        return isrTracker.hasMinIsr();
-    }
 }

@@ -55,10 +55,6 @@ public enum ReplicationMutant implements MutationHooks {
             ReplicationMutant::leaderAckingUnflushed, ReplicationMutant::followerAckingUnflushed),
     /// Reports a sync as complete before the data is durable.
     LIES_ABOUT_SYNCS(null, null) {
-        @Override
-        public boolean completesFlushBeforeSync() {
-            return true;
-        }
 
         @Override
         public Disk disk(SimDisk disk) {
@@ -272,11 +268,6 @@ public enum ReplicationMutant implements MutationHooks {
         return new CorrectLeader(args) {
             @Override
             boolean hasMinIsr() {
-                return true;
-            }
-
-            @Override
-            public boolean canCommit() {
                 return true;
             }
         };

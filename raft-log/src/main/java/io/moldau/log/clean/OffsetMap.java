@@ -1,7 +1,5 @@
 package io.moldau.log.clean;
 
-import java.util.Arrays;
-
 /// A fixed-size map from the [KeyHash] of a key to its last offset, without an object per entry.
 ///
 /// ```
@@ -101,11 +99,5 @@ final class OffsetMap {
 
     long sizeBytes() {
         return (long) slotCount * SLOT_BYTES;
-    }
-
-    void clear() {
-        Arrays.fill(slots, 0);
-        entries = 0;
-        lastOffset = -1;
     }
 }

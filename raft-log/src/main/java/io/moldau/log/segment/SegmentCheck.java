@@ -137,10 +137,6 @@ public final class SegmentCheck implements AutoCloseable {
         return nextOffset;
     }
 
-    public long positionBytes() {
-        return position;
-    }
-
     public long sizeBytes() {
         return sizeBytes;
     }

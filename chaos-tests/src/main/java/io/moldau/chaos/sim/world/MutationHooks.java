@@ -22,11 +22,6 @@ import org.apache.kafka.common.message.FetchResponseData;
 public interface MutationHooks extends ReplicaStateMachineFactory {
     MutationHooks PRODUCTION = new MutationHooks() {};
 
-    /// Returns whether a flush completes before the disk has synced.
-    default boolean completesFlushBeforeSync() {
-        return false;
-    }
-
     /// Returns whether a node acts on images that are older than its own registration.
     default boolean actsBeforeRegistration() {
         return false;
