@@ -33,8 +33,6 @@ public final class LogDirectory implements AutoCloseable {
     private static final int CLOSING_THREADS = 8;
     private static final int LOCK_STRIPES = 1024;
     private static final String LOCK = ".lock";
-    private static final String CLEAN_SHUTDOWN = ".kafka_cleanshutdown";
-    private static final String CLEAN_SHUTDOWN_CONTENT = "{\"version\":0,\"brokerEpoch\":-1}";
 
     private final Path root;
     private final Disk disk;
@@ -66,7 +64,7 @@ public final class LogDirectory implements AutoCloseable {
         this.lock = lock;
         this.files = new FilePool(maxOpenFiles);
         this.fileDeleter = new AsyncFileDeleter(disk);
-        this.cleanShutdown = disk.exists(root.resolve(CLEAN_SHUTDOWN));
+        this.cleanShutdown = CleanShutdown.hasMarker(disk, root);
         this.checkpoints = new DirectoryCheckpoints(disk, root);
         this.scrubPosition = ScrubPosition.read(disk, root);
         this.partitionDirectories =
@@ -117,8 +115,7 @@ public final class LogDirectory implements AutoCloseable {
     /// Deletes the clean shutdown marker, so that a crash from now on is detected, and queues the
     /// deletions that earlier processes did not finish for the first [#sweep()].
     private void removeLeftovers() {
-        disk.delete(root.resolve(CLEAN_SHUTDOWN));
-        disk.syncDirectory(root);
+        CleanShutdown.deleteMarker(disk, root);
         for (var name : disk.list(root)) {
             if (PartitionDirectoryName.isDeleted(name)) {
                 fileDeleter.add(root.resolve(name), clock.wallMs());
@@ -465,29 +462,18 @@ public final class LogDirectory implements AutoCloseable {
         boolean clean =
                 abandoned.isEmpty() && (cleanShutdown || logs.size() == partitions().size());
         try {
-            clean &= closeLogs(closers);
+            clean &= CleanShutdown.closeLogs(logs.values(), closers);
             syncFailures
                     .keySet()
                     .forEach(name -> SyncFailure.mark(disk, partitionDirectories.of(name)));
             checkpoint();
             if (clean) {
-                var marker = StandardCharsets.UTF_8.encode(CLEAN_SHUTDOWN_CONTENT);
-                AtomicFile.replace(disk, root.resolve(CLEAN_SHUTDOWN), marker, true);
+                CleanShutdown.writeMarker(disk, root);
             }
         } finally {
             files.close();
             lock.close();
         }
-    }
-
-    private boolean closeLogs(Executor closers) {
-        var clean = new AtomicBoolean(true);
-        var closings =
-                logs.values().stream()
-                        .map(log -> CompletableFuture.runAsync(() -> closeLog(log, clean), closers))
-                        .toArray(CompletableFuture[]::new);
-        CompletableFuture.allOf(closings).join();
-        return clean.get();
     }
 
     /// Releases all resources without flushing, like a killed process. The logs are recovered at
@@ -498,18 +484,5 @@ public final class LogDirectory implements AutoCloseable {
         logs.values().forEach(PartitionLog::release);
         files.close();
         lock.close();
-    }
-
-    @SuppressWarnings("CatchingUnchecked") // Any failure must prevent the clean shutdown marker.
-    private static void closeLog(PartitionLog log, AtomicBoolean clean) {
-        try {
-            log.close();
-        } catch (RuntimeException | Error e) {
-            LOGGER.atError()
-                    .addKeyValue("partition", log.partition())
-                    .setCause(e)
-                    .log("failed to close log; it will be recovered at the next start");
-            clean.set(false);
-        }
     }
 }

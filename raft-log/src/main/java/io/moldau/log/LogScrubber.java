@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Detects corruption in the files of one log, during background scrubs and on reads. Confined to
 /// the partition's shard thread.
-final class LogScrubber {
+public final class LogScrubber {
     private final LogContext context;
     private final LogBounds bounds;
     private final LogCleaning cleaning;
@@ -19,13 +19,16 @@ final class LogScrubber {
     private final EpochCache epochs;
     private final ProducerStore producers;
     private final FlushState flushes;
+    private final Runnable checkWritable;
 
+    /// @param checkWritable throws if the log is closed or has failed to flush
     LogScrubber(
             LogContext context,
             LoadedLog loaded,
             LogBounds bounds,
             FlushState flushes,
-            LogCleaning cleaning) {
+            LogCleaning cleaning,
+            Runnable checkWritable) {
         this.context = context;
         this.bounds = bounds;
         this.cleaning = cleaning;
@@ -33,10 +36,13 @@ final class LogScrubber {
         this.epochs = loaded.epochs();
         this.producers = loaded.producers();
         this.flushes = flushes;
+        this.checkWritable = checkWritable;
     }
 
-    /// See [PartitionLog#beginScrub].
-    @Nullable ScrubTicket begin(long offset) {
+    /// Begins a scrub of the first closed and flushed segment that ends after `offset`. Returns
+    /// null if there is none.
+    public @Nullable ScrubTicket begin(long offset) {
+        checkWritable.run();
         for (int i = Math.max(0, segments.floor(offset)); i + 1 < segments.count(); i++) {
             long end = segments.endOffset(i, bounds.endOffset());
             if (end > offset && end <= flushes.recoveryPoint()) {
@@ -56,8 +62,10 @@ final class LogScrubber {
                 segment, withGapPolicy(check), txnIndexCheck, flushes.truncations(), end);
     }
 
-    /// See [PartitionLog#beginTailScrub].
-    @Nullable ScrubTicket beginTail(long offset) {
+    /// Begins a scrub of the flushed part of the active segment. Returns null if there is none, or
+    /// if `offset` shows that it was already scrubbed.
+    public @Nullable ScrubTicket beginTail(long offset) {
+        checkWritable.run();
         int last = segments.count() - 1;
         if (last < 0 || offset > Math.max(segments.get(last).baseOffset(), bounds.startOffset())) {
             return null;
@@ -90,8 +98,9 @@ final class LogScrubber {
         }
     }
 
-    /// See [PartitionLog#validEndBefore].
-    long validEndBefore(LogCorruption corruption) {
+    /// Returns the offset to truncate to in order to remove `corruption`. Reads the batch headers
+    /// of the affected segment.
+    public long validEndBefore(LogCorruption corruption) {
         for (var segment : segments.all()) {
             if (segment.file().path().equals(corruption.file())) {
                 return segment.search().validEndBefore(corruption);
@@ -100,8 +109,13 @@ final class LogScrubber {
         return corruption.fromOffset();
     }
 
-    /// See [PartitionLog#validateRead].
-    void validateRead(ByteBuffer read, WholeBatches batches, long offset) {
+    /// Validates the header fields that the CRC does not cover, before batches are sent to a
+    /// follower.
+    ///
+    /// @param read the bytes of `batches`, from position to limit
+    /// @param offset the requested offset
+    /// @throws CorruptLogException if the batches are corrupt
+    public void validateRead(ByteBuffer read, WholeBatches batches, long offset) {
         var leaderEpochs = epochs.rebuildIfCorrupt(segments);
         var error =
                 OutboundBatchValidator.validate(
@@ -128,7 +142,7 @@ final class LogScrubber {
     ///   is always validated, because a corrupt header can end the search for any later offset.
     /// @return how many of the `length` bytes may be returned, at least one batch; the next read
     ///   reports any corruption after them
-    /// @throws DamagedLogException if the first batch is corrupt
+    /// @throws CorruptLogException if the first batch is corrupt
     int validBytes(int index, int position, int length, long offset, boolean isSearched) {
         boolean isFlushed = offset < flushes.recoveryPoint();
         if (!isFlushed && !isSearched) {
@@ -172,7 +186,7 @@ final class LogScrubber {
 
     /// Handles a read that found no records at `offset`, although it is within the log.
     ///
-    /// @throws DamagedLogException unless compaction may have removed the records
+    /// @throws CorruptLogException unless compaction may have removed the records
     void onMissing(long offset) {
         if (!cleaning.mayHaveGaps()) {
             var segment = segments.get(segments.floor(offset));
@@ -187,8 +201,9 @@ final class LogScrubber {
         return cleaning.mayHaveGaps() ? check : check.rejectingGaps();
     }
 
-    /// See [PartitionLog#completeScrub].
-    @Nullable LogCorruption complete(ScrubTicket ticket) {
+    /// Completes a scrub. Returns the corruption that it found and could not repair, or null if
+    /// there is none or the scrubbed data is no longer part of the log.
+    public @Nullable LogCorruption complete(ScrubTicket ticket) {
         boolean current =
                 ticket.truncations() == flushes.truncations()
                         && segments.all().contains(ticket.segment());

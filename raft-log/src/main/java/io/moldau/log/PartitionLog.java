@@ -69,7 +69,8 @@ public final class PartitionLog {
                         nowMs,
                         loaded.clean());
         this.cleaning = new LogCleaning(context, loaded, bounds, flushes, positions);
-        this.scrubber = new LogScrubber(context, loaded, bounds, flushes, cleaning);
+        this.scrubber =
+                new LogScrubber(context, loaded, bounds, flushes, cleaning, this::checkWritable);
         this.appender = new LogAppender(bounds, loaded, flushes, positions, cleaning, nowMs);
         this.truncation = new LogTruncation(context, loaded, bounds, flushes, positions, cleaning);
         this.maintenance = new LogMaintenance(bounds, loaded, appender);
@@ -340,12 +341,6 @@ public final class PartitionLog {
         return maintenance.summary(nowMs, stableEnd, cleaning, recoveryPoint());
     }
 
-    /// Returns the offset to truncate to in order to remove `corruption`. Reads the batch headers
-    /// of the affected segment.
-    public long validEndBefore(LogCorruption corruption) {
-        return scrubber.validEndBefore(corruption);
-    }
-
     /// Removes the records at and after `offset`.
     public void truncateTo(long offset) {
         checkWritable();
@@ -420,24 +415,9 @@ public final class PartitionLog {
         completeFlush(ticket);
     }
 
-    /// Begins a scrub of the first closed and flushed segment that ends after `offset`. Returns
-    /// null if there is none.
-    public @Nullable ScrubTicket beginScrub(long offset) {
-        checkWritable();
-        return scrubber.begin(offset);
-    }
-
-    /// Begins a scrub of the flushed part of the active segment. Returns null if there is none, or
-    /// if `offset` shows that it was already scrubbed.
-    public @Nullable ScrubTicket beginTailScrub(long offset) {
-        checkWritable();
-        return scrubber.beginTail(offset);
-    }
-
-    /// Completes a scrub. Returns the corruption that it found and could not repair, or null if
-    /// there is none or the scrubbed data is no longer part of the log.
-    public @Nullable LogCorruption completeScrub(ScrubTicket ticket) {
-        return scrubber.complete(ticket);
+    /// Returns the scrubber, which detects and locates corruption in this log.
+    public LogScrubber scrubber() {
+        return scrubber;
     }
 
     /// Checks the records at `offset` after a reader failed to process them. Synchronously reads
@@ -446,16 +426,6 @@ public final class PartitionLog {
     public @Nullable LogCorruption findCorruptionNear(long offset, int maxBytes) {
         checkWritable();
         return isBeforeFirstBatch(offset) ? null : scrubber.findCorruptionNear(offset, maxBytes);
-    }
-
-    /// Validates the header fields that the CRC does not cover, before batches are sent to a
-    /// follower.
-    ///
-    /// @param read the bytes of `batches`, from position to limit
-    /// @param offset the requested offset
-    /// @throws DamagedLogException if the batches are corrupt
-    public void validateRead(ByteBuffer read, WholeBatches batches, long offset) {
-        scrubber.validateRead(read, batches, offset);
     }
 
     /// Returns a reader for replicating this log when it is corrupt and no other replica has the

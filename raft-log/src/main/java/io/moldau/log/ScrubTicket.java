@@ -5,9 +5,9 @@ import io.moldau.log.segment.Segment;
 import io.moldau.log.segment.SegmentCheck;
 import org.jspecify.annotations.Nullable;
 
-/// A scrub of one segment in progress. The shard thread obtains it from [PartitionLog#beginScrub],
-/// any thread calls [#read] until it returns false, and the shard thread passes it to
-/// [PartitionLog#completeScrub]. The log remains in use meanwhile.
+/// A scrub of one segment in progress. The shard thread obtains it from [LogScrubber#begin], any
+/// thread calls [#read] until it returns false, and the shard thread passes it to
+/// [LogScrubber#complete]. The log remains in use meanwhile.
 public final class ScrubTicket implements AutoCloseable {
     private final Segment segment;
     private final SegmentCheck check;

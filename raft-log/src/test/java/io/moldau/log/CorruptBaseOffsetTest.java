@@ -265,8 +265,10 @@ class CorruptBaseOffsetTest {
 
         // when
         long end =
-                fixture.log.validEndBefore(
-                        corruptionAt(CORRUPT_BATCH + 1, 3 * (CORRUPT_BATCH + 1) + 64));
+                fixture.log
+                        .scrubber()
+                        .validEndBefore(
+                                corruptionAt(CORRUPT_BATCH + 1, 3 * (CORRUPT_BATCH + 1) + 64));
 
         // then
         assertThat(end).isEqualTo(3 * CORRUPT_BATCH);
@@ -278,7 +280,10 @@ class CorruptBaseOffsetTest {
         flipOffsetBit(6);
 
         // when
-        long end = fixture.log.validEndBefore(corruptionAt(CORRUPT_BATCH, 3 * CORRUPT_BATCH));
+        long end =
+                fixture.log
+                        .scrubber()
+                        .validEndBefore(corruptionAt(CORRUPT_BATCH, 3 * CORRUPT_BATCH));
 
         // then
         assertThat(end).isEqualTo(3 * CORRUPT_BATCH);

@@ -55,7 +55,7 @@ class CorruptLeaderLogTest {
             var bytes = ByteBuffer.allocate(batches.sizeBytes());
             batches.slice().readFully(bytes);
             batches.slice().release();
-            leader.log.validateRead(bytes.flip(), batches, next);
+            leader.log.scrubber().validateRead(bytes.flip(), batches, next);
             last = follower.log.append(bytes, AppendMode.REPLICA, LogFixture.EPOCH, 1);
             next = batches.nextOffset();
         }

@@ -37,7 +37,7 @@ final class CorruptionInjector {
             history.ticket = null;
             append(8);
             history.log.flush();
-            var closed = history.log.beginScrub(model.start);
+            var closed = history.log.scrubber().begin(model.start);
             if (closed != null) {
                 closed.close();
             }
@@ -56,14 +56,14 @@ final class CorruptionInjector {
     private List<LogCorruption> scrub() {
         var found = new ArrayList<LogCorruption>();
         long next = 0;
-        for (var ticket = history.log.beginScrub(next);
+        for (var ticket = history.log.scrubber().begin(next);
                 ticket != null;
-                ticket = history.log.beginScrub(next)) {
+                ticket = history.log.scrubber().begin(next)) {
             while (ticket.read(300)) {
                 // Read in small steps.
             }
             ticket.close();
-            var corruption = history.log.completeScrub(ticket);
+            var corruption = history.log.scrubber().complete(ticket);
             if (corruption != null) {
                 found.add(corruption);
             }

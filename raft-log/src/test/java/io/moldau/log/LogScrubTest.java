@@ -48,12 +48,12 @@ class LogScrubTest {
         var found = new ArrayList<LogCorruption>();
         long next = 0;
         while (true) {
-            var ticket = fixture.log.beginScrub(next);
+            var ticket = fixture.log.scrubber().begin(next);
             if (ticket == null) {
                 break;
             }
             readAll(ticket);
-            var corruption = fixture.log.completeScrub(ticket);
+            var corruption = fixture.log.scrubber().complete(ticket);
             if (corruption != null) {
                 found.add(corruption);
             }
@@ -153,7 +153,7 @@ class LogScrubTest {
         fixture.append(2, 3); // Rolls the segment at offset 12.
 
         // when
-        var ticket = fixture.log.beginScrub(12);
+        var ticket = fixture.log.scrubber().begin(12);
 
         // then
         assertThat(ticket).isNull();
@@ -169,21 +169,21 @@ class LogScrubTest {
         flip(segment(12), 70);
 
         // when
-        var ticket = fixture.log.beginTailScrub(12);
+        var ticket = fixture.log.scrubber().beginTail(12);
         readAll(ticket);
 
         // then
         assertThat(ticket.endOffset()).isEqualTo(durable);
-        assertThat(fixture.log.completeScrub(ticket))
+        assertThat(fixture.log.scrubber().complete(ticket))
                 .isEqualTo(new LogCorruption(segment(12), 0, 12, 15, "CRC mismatch"));
-        assertThat(fixture.log.beginTailScrub(ticket.endOffset())).isNull();
+        assertThat(fixture.log.scrubber().beginTail(ticket.endOffset())).isNull();
     }
 
     @Test
     void ignoresSegmentTruncatedDuringScrub() throws Exception {
         // given
         flip(segment(6), BATCH_BYTES + 70);
-        var ticket = fixture.log.beginScrub(6);
+        var ticket = fixture.log.scrubber().begin(6);
         fixture.log.truncateTo(9);
 
         // when
@@ -191,7 +191,7 @@ class LogScrubTest {
         ticket.close();
 
         // then
-        assertThat(fixture.log.completeScrub(ticket)).isNull();
+        assertThat(fixture.log.scrubber().complete(ticket)).isNull();
     }
 
     @Test

@@ -258,11 +258,11 @@ class TornEpochTest {
     }
 
     private static LogCorruption scrub(PartitionLog log) {
-        try (var ticket = log.beginScrub(6)) {
+        try (var ticket = log.scrubber().begin(6)) {
             while (ticket.read(1 << 20)) {
                 // Read to the end.
             }
-            return log.completeScrub(ticket);
+            return log.scrubber().complete(ticket);
         }
     }
 

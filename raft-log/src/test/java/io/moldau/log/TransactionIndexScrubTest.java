@@ -77,14 +77,14 @@ class TransactionIndexScrubTest {
     private List<LogCorruption> scrub() {
         var found = new ArrayList<LogCorruption>();
         long next = 0;
-        for (var ticket = fixture.log.beginScrub(next);
+        for (var ticket = fixture.log.scrubber().begin(next);
                 ticket != null;
-                ticket = fixture.log.beginScrub(next)) {
+                ticket = fixture.log.scrubber().begin(next)) {
             try (var reading = ticket) {
                 while (reading.read(100)) {
                     // Read in small steps.
                 }
-                var corruption = fixture.log.completeScrub(reading);
+                var corruption = fixture.log.scrubber().complete(reading);
                 if (corruption != null) {
                     found.add(corruption);
                 }

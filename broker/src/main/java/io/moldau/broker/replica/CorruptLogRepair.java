@@ -41,7 +41,7 @@ final class CorruptLogRepair {
     /// corruption that appears at the log end means that the length of the last batch is wrong.
     private static long firstCorruptOffset(PartitionLog log, LogCorruption corruption) {
         long end = log.logEndOffset();
-        long from = log.validEndBefore(corruption);
+        long from = log.scrubber().validEndBefore(corruption);
         return from < end || end == log.logStartOffset() ? from : log.batchStart(end - 1);
     }
 }

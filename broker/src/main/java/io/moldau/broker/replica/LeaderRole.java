@@ -346,7 +346,7 @@ final class LeaderRole implements ReplicaRole {
             return false;
         }
         var update = updateWithRecords(follower, log, batches.nextOffset());
-        frame.add(update, batches, read -> log.validateRead(read, batches, from));
+        frame.add(update, batches, read -> log.scrubber().validateRead(read, batches, from));
         onFilled(follower, log, batches.nextOffset(), batches.sizeBytes());
         return true;
     }

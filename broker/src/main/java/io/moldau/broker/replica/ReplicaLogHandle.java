@@ -5,8 +5,6 @@ import io.moldau.broker.disk.DiskSpaceLevel;
 import io.moldau.broker.shard.Shard;
 import io.moldau.env.Clock;
 import io.moldau.env.DiskErrorType;
-import io.moldau.env.Tasks;
-import io.moldau.log.FlushTicket;
 import io.moldau.log.LogConfig;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.segment.CorruptLogException;
@@ -21,14 +19,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Owns the log of one replica. It opens the log on first use, schedules flushes, and closes the
-/// log when the disk fails. Confined to the partition's shard thread.
+/// Owns the log of one replica. It opens the log on first use and closes it when the disk fails;
+/// [ReplicaLogFlusher] flushes it. Confined to the partition's shard thread.
 public final class ReplicaLogHandle {
     private static final Logger LOGGER = LoggerFactory.getLogger(ReplicaLogHandle.class);
     private static final long REOPEN_BACKOFF_MS_MIN = 1_000;
     private static final long REOPEN_BACKOFF_MS_MAX = 60_000;
     private static final long RETRY_BACKOFF_MS = 500;
-    private static final long FLUSH_TIMER_MS_MAX = 86_400_000;
 
     /// Receives the events of the log.
     interface Listener {
@@ -65,13 +62,10 @@ public final class ReplicaLogHandle {
     private final Supplier<LogConfig> config;
     private final Listener listener;
     private final AsyncLogOpener asyncOpener;
+    private final ReplicaLogFlusher flusher;
 
     private @Nullable PartitionLog log;
     private DataDir directory;
-    private long ackableEndOffset;
-    private boolean flushing;
-    private boolean flushTimerSet;
-    private boolean flushOverdue;
     private boolean deleted;
     private boolean storingLogStart;
     private long openedAtMs;
@@ -94,6 +88,13 @@ public final class ReplicaLogHandle {
         this.listener = listener;
         this.asyncOpener =
                 new AsyncLogOpener(context, logProvider, config, listener::onAsyncOpenFinished);
+        this.flusher =
+                new ReplicaLogFlusher(
+                        context,
+                        logProvider,
+                        () -> log,
+                        listener::onFlushed,
+                        error -> markFailed(error, true));
     }
 
     /// Returns true while the log is being opened on another thread. The first call starts the
@@ -141,23 +142,13 @@ public final class ReplicaLogHandle {
             throw new KafkaStorageException(
                     "failed to open the log of %s: %s".formatted(name, e.getMessage()), e);
         }
-        initAckableEndOffset();
+        flusher.onOpened();
         listener.onOpened(log);
         if (log.corruptionAtLoad() != null) {
             onCorruption(log.corruptionAtLoad(), true);
         }
         if (log.unreadableAtLoad() != null) {
             onCorruption(log.unreadableAtLoad(), false);
-        }
-    }
-
-    /// Initializes the ackable end offset. Records that an earlier process wrote but did not flush
-    /// are not durable just because recovery found them.
-    private void initAckableEndOffset() {
-        ackableEndOffset = log.logEndOffset();
-        if (log.unflushedRecords() >= log.config().flushMessages()) {
-            ackableEndOffset = log.recoveryPoint();
-            startFlush();
         }
     }
 
@@ -291,49 +282,23 @@ public final class ReplicaLogHandle {
     /// Returns the offset below which records are as durable as `flush.messages` requires. This
     /// replica may acknowledge records up to this offset.
     public long ackableEndOffset() {
-        return ackableEndOffset;
+        return flusher.ackableEndOffset();
     }
 
     /// Handles an append. The new records become ackable either immediately or after a flush.
     public void onAppended(int bytes) {
         directory.onWritten(bytes);
-        if (log.unflushedRecords() >= log.config().flushMessages()) {
-            startFlush();
-            return;
-        }
-        ackableEndOffset = log.logEndOffset();
-        if (!flushing && log.flushDue(clock.wallMs())) {
-            startFlush(); // A segment was rolled. Flushing it bounds the work of recovery.
-        } else {
-            setFlushTimer();
-        }
-    }
-
-    /// Ensures that records are flushed within `flush.ms`, even if no further append follows.
-    private void setFlushTimer() {
-        long delayMs = log.config().flushMs();
-        if (delayMs <= FLUSH_TIMER_MS_MAX && !flushTimerSet) {
-            flushTimerSet = true;
-            shard.schedule(delayMs, this::onFlushTimer);
-        }
-    }
-
-    private void onFlushTimer() {
-        flushTimerSet = false;
-        if (log != null && log.unflushedRecords() > 0) {
-            flushOverdue = flushing; // The flush in progress may not cover the latest records.
-            startFlush();
-        }
+        flusher.onAppended();
     }
 
     void truncateTo(long offset) {
         log().truncateTo(offset);
-        ackableEndOffset = Math.min(ackableEndOffset, log.logEndOffset());
+        flusher.onTruncated();
     }
 
     void truncateFullyAndStartAt(long offset) {
         log().truncateFullyAndStartAt(offset);
-        ackableEndOffset = offset;
+        flusher.onTruncatedFully(offset);
     }
 
     /// Continues with an empty log that starts at `offset`, and keeps the files of this one.
@@ -345,71 +310,14 @@ public final class ReplicaLogHandle {
 
     /// Starts a flush unless one is in progress. When a flush completes, it starts the next one if
     /// more records need it.
-    @SuppressWarnings("CatchingUnchecked") // Every failure must reach the delayed requests.
     public void startFlush() {
-        if (flushing || log == null) {
-            return;
-        }
-        FlushTicket ticket;
-        try {
-            ticket = log.beginFlush();
-        } catch (UncheckedIOException error) { // Starting a flush writes to disk.
-            logProvider.onDiskError(name, error);
-            shard.schedule(RETRY_BACKOFF_MS, this::startFlush);
-            return;
-        }
-        flushing = true;
-        var flushedLog = log;
-        logProvider
-                .flusher(name)
-                .execute(() -> {
-                    RuntimeException error = null;
-                    try {
-                        ticket.sync();
-                    } catch (RuntimeException | Error e) {
-                        error = Tasks.asException(e);
-                    }
-                    var outcome = error;
-                    shard.execute(() -> onFlushed(flushedLog, ticket, outcome));
-                });
-    }
-
-    private void onFlushed(PartitionLog flushedLog, FlushTicket ticket, RuntimeException error) {
-        flushing = false;
-        if (!flushedLog.equals(log)) {
-            return; // The log failed or was deleted during the flush.
-        }
-        if (error != null) {
-            onFlushFailed(ticket, error);
-            return;
-        }
-        long durableEnd = log.completeFlush(ticket);
-        logProvider.onFlushed(name);
-        ackableEndOffset = Math.min(Math.max(ackableEndOffset, durableEnd), log.logEndOffset());
-        if (ackableEndOffset < log.logEndOffset() || flushOverdue) {
-            flushOverdue = false;
-            startFlush();
-        }
-        listener.onFlushed();
-    }
-
-    private void onFlushFailed(FlushTicket ticket, RuntimeException error) {
-        if (DiskErrorType.of(error) == DiskErrorType.TOO_MANY_FILES) {
-            log.cancelFlush(ticket);
-            shard.schedule(RETRY_BACKOFF_MS, this::startFlush);
-        } else {
-            logProvider.onDiskError(name, error);
-            markFailed(error, true);
-        }
+        flusher.start();
     }
 
     public void reconfigure() {
         if (log != null) {
             log.reconfigure(config.get());
-            if (log.unflushedRecords() > 0) {
-                flushTimerSet = false;
-                setFlushTimer();
-            }
+            flusher.onReconfigured();
         }
     }
 

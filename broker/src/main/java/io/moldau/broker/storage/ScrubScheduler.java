@@ -176,13 +176,13 @@ public final class ScrubScheduler implements AutoCloseable {
 
     private static @Nullable ScrubTicket begin(PartitionLog open, long fromOffset) {
         long from = Math.max(fromOffset, open.logStartOffset());
-        var closed = open.beginScrub(from);
-        return closed != null ? closed : open.beginTailScrub(from);
+        var closed = open.scrubber().begin(from);
+        return closed != null ? closed : open.scrubber().beginTail(from);
     }
 
     private static void complete(ManagedLog log, ScrubTicket ticket) {
         var corruption =
-                log.<@Nullable LogCorruption>query(open -> open.completeScrub(ticket), null);
+                log.<@Nullable LogCorruption>query(open -> open.scrubber().complete(ticket), null);
         if (corruption != null) {
             log.onCorruption(corruption);
         }

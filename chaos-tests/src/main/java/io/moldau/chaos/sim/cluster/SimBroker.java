@@ -440,7 +440,7 @@ public final class SimBroker implements ClusterAccess {
                 do {
                     more = current.read(SCRUB_BYTES);
                 } while (more);
-                var corruption = log.completeScrub(current);
+                var corruption = log.scrubber().complete(current);
                 if (corruption != null
                         && (first == null || corruption.fromOffset() < first.fromOffset())) {
                     first = corruption;
@@ -453,8 +453,8 @@ public final class SimBroker implements ClusterAccess {
 
     private static @Nullable ScrubTicket beginScrub(PartitionLog log, long from) {
         long at = Math.max(from, log.logStartOffset());
-        var closed = log.beginScrub(at);
-        return closed != null ? closed : log.beginTailScrub(at);
+        var closed = log.scrubber().begin(at);
+        return closed != null ? closed : log.scrubber().beginTail(at);
     }
 
     /// Flips a bit in the durable part of the log.

@@ -1,0 +1,182 @@
+package io.moldau.broker.replica;
+
+import io.moldau.broker.shard.Shard;
+import io.moldau.env.Clock;
+import io.moldau.env.DiskErrorType;
+import io.moldau.env.Tasks;
+import io.moldau.log.FlushTicket;
+import io.moldau.log.PartitionLog;
+import java.io.UncheckedIOException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/// Flushes the log of one replica as `flush.messages` and `flush.ms` require, and tracks the offset
+/// up to which records may be acknowledged. At most one flush is in progress. Confined to the
+/// partition's shard thread; only the fsync runs on the directory's flush executor.
+final class ReplicaLogFlusher {
+    private static final long RETRY_BACKOFF_MS = 500;
+    private static final long TIMER_MS_MAX = 86_400_000;
+
+    private final TopicPartition name;
+    private final Shard shard;
+    private final Clock clock;
+    private final LogProvider logProvider;
+    private final Supplier<@Nullable PartitionLog> openLog;
+    private final Runnable onFlushed;
+    private final Consumer<RuntimeException> onFailed;
+
+    private long ackableEndOffset;
+    private boolean flushing;
+    private boolean timerSet;
+    private boolean overdue;
+
+    /// @param openLog returns the log, or null while it is not open
+    /// @param onFlushed called after each successful flush
+    /// @param onFailed called if an fsync fails, in which case records may have been lost
+    ReplicaLogFlusher(
+            ReplicaContext context,
+            LogProvider logProvider,
+            Supplier<@Nullable PartitionLog> openLog,
+            Runnable onFlushed,
+            Consumer<RuntimeException> onFailed) {
+        this.name = context.name();
+        this.shard = context.shard();
+        this.clock = context.clock();
+        this.logProvider = logProvider;
+        this.openLog = openLog;
+        this.onFlushed = onFlushed;
+        this.onFailed = onFailed;
+    }
+
+    /// Returns the offset below which records are as durable as `flush.messages` requires.
+    long ackableEndOffset() {
+        return ackableEndOffset;
+    }
+
+    /// Initializes the ackable end offset. Records that an earlier process wrote but did not flush
+    /// are not durable just because recovery found them.
+    void onOpened() {
+        var log = openLog.get();
+        ackableEndOffset = log.logEndOffset();
+        if (log.unflushedRecords() >= log.config().flushMessages()) {
+            ackableEndOffset = log.recoveryPoint();
+            start();
+        }
+    }
+
+    /// Makes the appended records ackable, either immediately or after a flush.
+    void onAppended() {
+        var log = openLog.get();
+        if (log.unflushedRecords() >= log.config().flushMessages()) {
+            start();
+            return;
+        }
+        ackableEndOffset = log.logEndOffset();
+        if (!flushing && log.flushDue(clock.wallMs())) {
+            start(); // A segment was rolled. Flushing it bounds the work of recovery.
+        } else {
+            setTimer(log);
+        }
+    }
+
+    void onTruncated() {
+        ackableEndOffset = Math.min(ackableEndOffset, openLog.get().logEndOffset());
+    }
+
+    void onTruncatedFully(long startOffset) {
+        ackableEndOffset = startOffset;
+    }
+
+    /// Applies a changed `flush.ms` to the records that are not flushed yet.
+    void onReconfigured() {
+        var log = openLog.get();
+        if (log.unflushedRecords() > 0) {
+            timerSet = false;
+            setTimer(log);
+        }
+    }
+
+    /// Ensures that records are flushed within `flush.ms`, even if no further append follows.
+    private void setTimer(PartitionLog log) {
+        long delayMs = log.config().flushMs();
+        if (delayMs <= TIMER_MS_MAX && !timerSet) {
+            timerSet = true;
+            shard.schedule(delayMs, this::onTimer);
+        }
+    }
+
+    private void onTimer() {
+        timerSet = false;
+        var log = openLog.get();
+        if (log != null && log.unflushedRecords() > 0) {
+            overdue = flushing; // The flush in progress may not cover the latest records.
+            start();
+        }
+    }
+
+    /// Starts a flush unless one is in progress. When a flush completes, it starts the next one if
+    /// more records need it.
+    void start() {
+        var log = openLog.get();
+        if (flushing || log == null) {
+            return;
+        }
+        FlushTicket ticket;
+        try {
+            ticket = log.beginFlush();
+        } catch (UncheckedIOException error) { // Starting a flush writes to disk.
+            logProvider.onDiskError(name, error);
+            shard.schedule(RETRY_BACKOFF_MS, this::start);
+            return;
+        }
+        flushing = true;
+        logProvider
+                .flusher(name)
+                .execute(() -> {
+                    var error = sync(ticket);
+                    shard.execute(() -> onSynced(log, ticket, error));
+                });
+    }
+
+    /// Returns the failure, or null if the fsync succeeded.
+    @SuppressWarnings("CatchingUnchecked") // Every failure must reach the delayed requests.
+    private static @Nullable RuntimeException sync(FlushTicket ticket) {
+        try {
+            ticket.sync();
+            return null;
+        } catch (RuntimeException | Error e) {
+            return Tasks.asException(e);
+        }
+    }
+
+    private void onSynced(PartitionLog log, FlushTicket ticket, @Nullable RuntimeException error) {
+        flushing = false;
+        if (!log.equals(openLog.get())) {
+            return; // The log failed or was deleted during the flush.
+        }
+        if (error != null) {
+            onSyncFailed(log, ticket, error);
+            return;
+        }
+        long durableEnd = log.completeFlush(ticket);
+        logProvider.onFlushed(name);
+        ackableEndOffset = Math.min(Math.max(ackableEndOffset, durableEnd), log.logEndOffset());
+        if (ackableEndOffset < log.logEndOffset() || overdue) {
+            overdue = false;
+            start();
+        }
+        onFlushed.run();
+    }
+
+    private void onSyncFailed(PartitionLog log, FlushTicket ticket, RuntimeException error) {
+        if (DiskErrorType.of(error) == DiskErrorType.TOO_MANY_FILES) {
+            log.cancelFlush(ticket);
+            shard.schedule(RETRY_BACKOFF_MS, this::start);
+        } else {
+            logProvider.onDiskError(name, error);
+            onFailed.accept(error);
+        }
+    }
+}
