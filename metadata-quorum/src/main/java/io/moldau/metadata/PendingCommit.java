@@ -14,7 +14,7 @@ import java.util.Set;
 public record PendingCommit(OffsetBlock block, long sequence, Set<PartitionId> partitions) {
 
     public PendingCommit {
-        partitions = Set.copyOf(partitions);
+        partitions = PartitionId.copyOf(partitions);
     }
 
     public static PendingCommit of(OffsetBlock block, long sequence) {

@@ -1,23 +1,19 @@
 package io.moldau.log;
 
-import io.moldau.env.AtomicFile;
 import io.moldau.env.Clock;
 import io.moldau.env.Disk;
 import io.moldau.log.segment.AsyncFileDeleter;
 import io.moldau.log.segment.FilePool;
 import io.moldau.log.segment.PooledFile;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.TopicPartition;
@@ -101,9 +97,17 @@ public final class LogDirectory implements AutoCloseable {
                 throw new DirectoryInUseException(
                         "Another process is using the log directory %s.".formatted(root));
             }
-            var directory = new LogDirectory(root, disk, clock, maxOpenFiles, lock);
-            directory.removeLeftovers();
-            return directory;
+            LogDirectory opened = null;
+            try {
+                var directory = new LogDirectory(root, disk, clock, maxOpenFiles, lock);
+                directory.removeLeftovers();
+                opened = directory;
+                return directory;
+            } finally {
+                if (opened == null) {
+                    lock.close();
+                }
+            }
         } catch (UncheckedIOException e) {
             throw new UncheckedIOException(
                     "The log directory %s cannot be used: %s"
@@ -296,7 +300,11 @@ public final class LogDirectory implements AutoCloseable {
     /// @param reason logged for the operator
     public void markAsStray(TopicPartition partition, String reason) {
         checkClosed(partition);
+        if (syncFailures.containsKey(partition)) { // The stray may be restored later.
+            SyncFailure.mark(disk, partitionDirectories.of(partition));
+        }
         partitionDirectories.markAsStray(partition, reason);
+        syncFailures.remove(partition);
     }
 
     /// Like [#deleteLog], but the files are kept as a [StrayLog].

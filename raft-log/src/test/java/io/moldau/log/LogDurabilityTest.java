@@ -116,4 +116,33 @@ class LogDurabilityTest {
         assertThat(fixture.directory().checkpointDue()).isFalse();
         fixture.close();
     }
+
+    @Test
+    void releasesTheLockIfTheDirectoryCannotBeOpened() {
+        // given
+        syncFails = true;
+        assertThatThrownBy(() -> new LogFixture(ROOT, disk, LogConfig.defaults()))
+                .hasMessageContaining("cannot be used");
+        syncFails = false;
+
+        // when, then
+        try (var fixture = new LogFixture(ROOT, disk, LogConfig.defaults())) {
+            assertThat(fixture.log.logEndOffset()).isZero();
+        }
+    }
+
+    @Test
+    void opensANewLogAfterTheFailedOneBecameAStray() {
+        // given
+        var fixture = logWithFailedSync();
+        var directory = fixture.directory();
+        directory.abandonLog(fixture.log);
+        directory.markAsStray(LogFixture.ORDERS, "not assigned to this node");
+
+        // when
+        var log = directory.openLog(LogFixture.ORDERS, LogFixture.ORDERS_ID, LogConfig.defaults());
+
+        // then
+        assertThat(log.logEndOffset()).isZero();
+    }
 }

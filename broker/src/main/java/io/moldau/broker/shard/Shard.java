@@ -80,14 +80,24 @@ public final class Shard implements Executor, AutoCloseable {
         add(task, queries);
     }
 
-    private void add(Runnable task, Queue<Runnable> queue) {
+    /// Queues a task that will run, or rejects it. Package-private for tests.
+    void add(Runnable task, Queue<Runnable> queue) {
         if (closing) {
-            throw new RejectedExecutionException("shard " + thread.getName() + " is closed");
+            throw rejection();
         }
         queue.add(task);
+        // The thread may have exited since the first check. If the task is gone, the thread took
+        // it.
+        if (closing && queue.remove(task)) {
+            throw rejection();
+        }
         if (parked) {
             LockSupport.unpark(thread);
         }
+    }
+
+    private RejectedExecutionException rejection() {
+        return new RejectedExecutionException("shard " + thread.getName() + " is closed");
     }
 
     /// Like [#execute], but returns false if the shard is closed. For callers that may outlive the

@@ -140,4 +140,22 @@ class ShardTest {
         assertThatThrownBy(() -> shard.execute(() -> {}))
                 .isInstanceOf(RejectedExecutionException.class);
     }
+
+    @Test
+    void rejectsATaskThatIsQueuedAfterTheThreadHasExited() {
+        // given: the shard closes between the check for closing and the enqueue
+        var queue =
+                new ConcurrentLinkedQueue<Runnable>() {
+                    @Override
+                    public boolean add(Runnable task) {
+                        shard.close();
+                        return super.add(task);
+                    }
+                };
+
+        // when, then
+        assertThatThrownBy(() -> shard.add(() -> {}, queue))
+                .isInstanceOf(RejectedExecutionException.class);
+        assertThat(queue).isEmpty();
+    }
 }

@@ -12,6 +12,9 @@ import java.util.Locale;
 /// Explains the next action for each segment of a log under its retention and compaction settings.
 /// Does no I/O and takes the time as an argument.
 public final class LogExplanation {
+    private static final String BLOCKED_BY_OLDER_SEGMENT =
+            ", but an older segment is retained, and segments are deleted in order";
+
     private final LogSummary log;
     private final LogConfig config;
     private final long nowMs;
@@ -214,6 +217,9 @@ public final class LogExplanation {
 
     private String describeExpiry(LogSummary.Segment segment) {
         long expiryMs = retention.expiryMs(segment.largestTimestampMs());
+        if (expiryMs <= nowMs) {
+            return "; expired" + BLOCKED_BY_OLDER_SEGMENT;
+        }
         return expiryMs == Long.MAX_VALUE
                 ? ""
                 : "; deleted in %s if no more records arrive"
@@ -247,10 +253,7 @@ public final class LogExplanation {
                     "retention.ms is -1, " + describeSizeLimit(index));
         }
         if (expiryMs <= nowMs) {
-            var reason =
-                    describeNewestRecord(segment)
-                            + ", but an older segment is retained, and segments are deleted in"
-                            + " order";
+            var reason = describeNewestRecord(segment) + BLOCKED_BY_OLDER_SEGMENT;
             return new SegmentReport(segment, false, NextAction.DELETED, Long.MAX_VALUE, reason);
         }
         var reason =

@@ -246,4 +246,13 @@ class LogExplanationTest {
         assertThat(Stream.of(1_023L, 1_024L, 1_600L, 20L << 20, 1L << 30).map(UnitFormat::size))
                 .containsExactly("1023 B", "1 KB", "1.6 KB", "20 MB", "1 GB");
     }
+
+    @Test
+    void explainsThatAnOlderSegmentBlocksDeletionOfTheActiveSegment() {
+        var report = explain(segments(MINUTE, 8 * DAY), LogConfig.defaults()).getLast();
+
+        assertThat(report.reason())
+                .endsWith(
+                        "; expired, but an older segment is retained, and segments are deleted in order");
+    }
 }
