@@ -12,13 +12,14 @@ import io.moldau.chaos.released.ReleasedVersion;
 import io.moldau.chaos.released.ReleasedVersion.Release;
 import io.moldau.chaos.released.ReleasedVersion.Version;
 import io.moldau.chaos.run.TopicFixtures;
+import io.moldau.testing.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Performs a rolling upgrade from a released version under load, rolls it back, upgrades again and
 /// finalizes.
@@ -28,8 +29,13 @@ class UpgradeIT {
     private static final String TRANSFERS = "transfers";
     private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(2);
 
+    static List<Release> releases() {
+        var all = List.of(Release.values());
+        return Tier.runsWholeMatrices() ? all : List.of(all.getLast());
+    }
+
     @ParameterizedTest(name = "from the {0} release")
-    @EnumSource
+    @MethodSource("releases")
     void causesNoFailedSendAndNoRebalance(Release release) throws Exception {
         // given
         var versions = ReleasedVersion.install("upgrade-" + release, release);
