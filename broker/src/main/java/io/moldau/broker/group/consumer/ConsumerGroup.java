@@ -1,8 +1,5 @@
 package io.moldau.broker.group.consumer;
 
-import com.google.re2j.Pattern;
-import com.google.re2j.PatternSyntaxException;
-import io.moldau.broker.group.history.MovedPartitions;
 import io.moldau.broker.group.history.RebalanceEvent;
 import io.moldau.broker.group.history.RebalanceReason;
 import io.moldau.broker.group.history.RebalanceReason.Kind;
@@ -32,24 +29,21 @@ public final class ConsumerGroup {
     private static final int INITIAL_EPOCH = 1;
 
     private final String groupId;
-    private final ConsumerMembers members = new ConsumerMembers();
+    private final ConsumerGroupState state;
+    private final ConsumerMembers members;
     private final TargetAssignment target;
-    private final MemberTimeouts timeouts;
-    private final AssignmentReconciler reconciler;
+    private final ConsumerHeartbeatProcessor heartbeats;
     private final ClassicProtocolMembers classicMembers;
-    private final RegexSubscriptions regexes = new RegexSubscriptions(members);
-    private final OffsetFencing offsetFencing = new OffsetFencing(members);
-    private final PendingRebalanceReasons pendingReasons = new PendingRebalanceReasons();
-    private ConsumerGroupSettings settings = ConsumerGroupSettings.defaults();
-    private long stateSinceMs;
+    private final OffsetFencing offsetFencing;
 
     private ConsumerGroup(String groupId, int epoch, long stateSinceMs) {
         this.groupId = groupId;
-        this.target = new TargetAssignment(members, Math.max(INITIAL_EPOCH, epoch));
-        this.timeouts = new MemberTimeouts(members);
-        this.reconciler = new AssignmentReconciler(members, target, timeouts);
-        this.classicMembers = new ClassicProtocolMembers(members, timeouts, reconciler);
-        this.stateSinceMs = stateSinceMs;
+        this.state = new ConsumerGroupState(Math.max(INITIAL_EPOCH, epoch), stateSinceMs);
+        this.members = state.members;
+        this.target = state.target;
+        this.heartbeats = new ConsumerHeartbeatProcessor(state);
+        this.classicMembers = new ClassicProtocolMembers(members, state.timeouts, state.reconciler);
+        this.offsetFencing = new OffsetFencing(members);
     }
 
     /// Restores a group from its saved state. Members keep their epochs and partitions, and their
@@ -69,7 +63,7 @@ public final class ConsumerGroup {
         var group = fromImage(image, settings, nowMs);
         if (!group.isEmpty()) {
             var text = "upgraded to a consumer group: the first consumer protocol member joined";
-            group.bumpGroupEpoch(RebalanceReason.of(Kind.PROTOCOL, text));
+            group.state.bumpGroupEpoch(RebalanceReason.of(Kind.PROTOCOL, text));
         }
         return group;
     }
@@ -82,7 +76,7 @@ public final class ConsumerGroup {
                 .forEach(member -> {
                     group.members.add(member);
                     group.target.restore(member);
-                    group.timeouts.renewSession(member, settings, nowMs);
+                    group.state.timeouts.renewSession(member, settings, nowMs);
                 });
         return group;
     }
@@ -113,14 +107,9 @@ public final class ConsumerGroup {
             TopicsSnapshot topics,
             ConsumerGroupSettings current,
             long nowMs) {
-        settings = current;
+        state.settings = current;
         try {
-            return switch (heartbeat.memberEpoch()) {
-                case ConsumerHeartbeat.LEAVING, ConsumerHeartbeat.LEAVING_TEMPORARILY ->
-                        onLeave(heartbeat, topics, nowMs);
-                case ConsumerHeartbeat.JOINING -> onJoin(heartbeat, resolved, topics, nowMs);
-                default -> onRegularHeartbeat(heartbeat, resolved, topics, nowMs);
-            };
+            return heartbeats.process(heartbeat, resolved, topics, nowMs);
         } finally {
             target.endRequest();
         }
@@ -129,263 +118,17 @@ public final class ConsumerGroup {
     /// Runs one request. Its changes, and those of the topics, increment the group epoch once.
     public <T> T inOneEpoch(TopicsSnapshot topics, Supplier<T> request) {
         try {
-            refreshTopics(topics);
+            state.refreshTopics(topics);
             return request.get();
         } finally {
             target.endRequest();
         }
     }
 
-    /// May increment the group epoch, so it must not be called for a rejected request.
-    private void refreshTopics(TopicsSnapshot topics) {
-        if (!target.hasTopics()) {
-            regexes.estimate(topics);
-        }
-        target.updateTopics(topics).ifPresent(this::bumpGroupEpoch);
-    }
-
-    private ConsumerHeartbeatResult onJoin(
-            ConsumerHeartbeat heartbeat,
-            @Nullable ResolvedRegex resolved,
-            TopicsSnapshot topics,
-            long nowMs) {
-        var rejection = validateAssignorAndRegex(heartbeat);
-        if (rejection.isPresent()) {
-            return rejection.get();
-        }
-        var staticMember = members.byInstanceId(heartbeat.instanceId());
-        var member = staticMember == null ? members.get(heartbeat.memberId()) : staticMember;
-        if (member == null) {
-            if (members.size() >= settings.maxSize()) {
-                return ConsumerHeartbeatResult.rejected(
-                        Errors.GROUP_MAX_SIZE_REACHED,
-                        "The group has reached its maximum size of %s members."
-                                .formatted(members.size()));
-            }
-            refreshTopics(topics);
-            if (members.size() == 0) {
-                stateSinceMs = nowMs;
-            }
-            member = new ConsumerMember(heartbeat.memberId(), heartbeat.instanceId());
-            members.add(member);
-            if (updateMember(member, heartbeat, resolved, topics)) {
-                bumpGroupEpoch(member.rebalanceReason(Kind.JOINED, "joined"));
-            }
-            return reconcile(member, heartbeat, nowMs);
-        }
-        if (!member.id.equals(heartbeat.memberId())) {
-            // The classic protocol has no temporary leave, so a static member is replaced without
-            // one if either member uses that protocol.
-            if (!member.hasLeftTemporarily()
-                    && !member.isClassic()
-                    && heartbeat.classic().isEmpty()) {
-                return ConsumerHeartbeatResult.rejected(
-                        Errors.UNRELEASED_INSTANCE_ID,
-                        "The static member %s is in use by %s."
-                                .formatted(heartbeat.instanceId().orElse(""), member.id));
-            }
-            refreshTopics(topics);
-            member = replaceStaticMember(member, heartbeat.memberId());
-        }
-        return updateAndReconcile(member, heartbeat, resolved, topics, nowMs);
-    }
-
-    private ConsumerMember replaceStaticMember(ConsumerMember old, String newMemberId) {
-        var replacement = new ConsumerMember(newMemberId, old.instanceId);
-        replacement.inherit(old);
-        members.remove(old);
-        members.add(replacement);
-        target.inherit(old, replacement);
-        return replacement;
-    }
-
-    private ConsumerHeartbeatResult onRegularHeartbeat(
-            ConsumerHeartbeat heartbeat,
-            @Nullable ResolvedRegex resolved,
-            TopicsSnapshot topics,
-            long nowMs) {
-        var error = members.validateMember(heartbeat.memberId(), heartbeat.instanceId());
-        if (error != Errors.NONE) {
-            return ConsumerHeartbeatResult.rejected(
-                    error, "The member is not in the group and must rejoin.");
-        }
-        var member = members.get(heartbeat.memberId());
-        if (member.isClassic()) {
-            return ConsumerHeartbeatResult.rejected(
-                    Errors.UNKNOWN_MEMBER_ID,
-                    "The member joined with the classic protocol and must rejoin with the consumer"
-                            + " protocol.");
-        }
-        // The previous epoch is accepted because the member may have missed the last response.
-        if (heartbeat.memberEpoch() != member.epoch
-                && heartbeat.memberEpoch() != member.previousEpoch) {
-            return ConsumerHeartbeatResult.rejected(
-                    Errors.FENCED_MEMBER_EPOCH,
-                    "The member epoch is %s, but the request has epoch %s; the member must rejoin."
-                            .formatted(member.epoch, heartbeat.memberEpoch()));
-        }
-        return validateAssignorAndRegex(heartbeat)
-                .orElseGet(() -> updateAndReconcile(member, heartbeat, resolved, topics, nowMs));
-    }
-
-    private Optional<ConsumerHeartbeatResult> validateAssignorAndRegex(
-            ConsumerHeartbeat heartbeat) {
-        if (heartbeat.assignor().isPresent()
-                && !settings.assignors().contains(heartbeat.assignor().get())) {
-            return Optional.of(
-                    ConsumerHeartbeatResult.rejected(
-                            Errors.UNSUPPORTED_ASSIGNOR,
-                            "Assignor '%s' is not supported; the supported assignors are %s."
-                                    .formatted(
-                                            heartbeat.assignor().get(),
-                                            String.join(" and ", settings.assignors().names()))));
-        }
-        try {
-            heartbeat.topicRegex().ifPresent(Pattern::compile);
-            return Optional.empty();
-        } catch (PatternSyntaxException invalid) {
-            return Optional.of(
-                    ConsumerHeartbeatResult.rejected(
-                            Errors.INVALID_REGULAR_EXPRESSION,
-                            "The regular expression '%s' is not valid RE2 syntax: %s."
-                                    .formatted(
-                                            heartbeat.topicRegex().get(),
-                                            invalid.getDescription())));
-        }
-    }
-
-    private ConsumerHeartbeatResult updateAndReconcile(
-            ConsumerMember member,
-            ConsumerHeartbeat heartbeat,
-            @Nullable ResolvedRegex resolved,
-            TopicsSnapshot topics,
-            long nowMs) {
-        refreshTopics(topics);
-        var before = member.subscription;
-        var assignorBefore = member.assignor;
-        if (updateMember(member, heartbeat, resolved, topics)) {
-            boolean isRequested =
-                    !before.topics().equals(member.subscription.topics())
-                            || !before.regex().equals(member.subscription.regex())
-                            || !assignorBefore.equals(member.assignor);
-            bumpGroupEpoch(
-                    isRequested
-                            ? member.rebalanceReason(
-                                    Kind.SUBSCRIPTION, "changed its subscription or assignor")
-                            : RebalanceReason.of(
-                                    Kind.TOPICS,
-                                    "a regular expression resolves to different topics after a"
-                                            + " change of topics or ACLs"));
-        }
-        return reconcile(member, heartbeat, nowMs);
-    }
-
-    /// Applies the member's own fields.
-    ///
-    /// @return whether a new target assignment is needed
-    private boolean updateMember(
-            ConsumerMember member,
-            ConsumerHeartbeat heartbeat,
-            @Nullable ResolvedRegex resolved,
-            TopicsSnapshot topics) {
-        var before = member.subscription;
-        boolean mayChangeAssignor =
-                heartbeat.classic().isPresent()
-                        ? member.assignor.isPresent()
-                        : heartbeat.assignor().isPresent()
-                                && !heartbeat.assignor().equals(member.assignor);
-        var assignorBefore = mayChangeAssignor ? assignorName() : null;
-        if (member.update(heartbeat)) {
-            members.markChanged(member);
-        }
-        regexes.update(member, resolved, topics);
-        if (resolved != null || !before.equals(member.subscription)) {
-            target.onSubscriptionChanged();
-        }
-        return !before.hasSameTopicsAs(member.subscription)
-                || (mayChangeAssignor && !assignorName().equals(assignorBefore));
-    }
-
-    private ConsumerHeartbeatResult reconcile(
-            ConsumerMember member, ConsumerHeartbeat heartbeat, long nowMs) {
-        boolean isBehind = heartbeat.memberEpoch() != member.epoch || member.needsFullAssignment;
-        member.needsFullAssignment = false;
-        timeouts.renewSession(member, settings, nowMs);
-        assign(nowMs);
-        int acknowledgedEpoch = member.isClassic() ? member.epoch : heartbeat.memberEpoch();
-        boolean isAssignmentChanged =
-                reconciler.reconcile(member, heartbeat.owned(), acknowledgedEpoch, nowMs);
-        if (member.isClassic()) {
-            timeouts.startRebalanceTimeout(member, nowMs); // Runs until it sends SyncGroup.
-        }
-        boolean isWaiting = member.hasUnreleasedPartitions || target.isOutdated();
-        return new ConsumerHeartbeatResult(
-                Errors.NONE,
-                "",
-                member.id,
-                member.epoch,
-                isWaiting ? settings.waitingIntervalMs() : settings.heartbeatIntervalMs(),
-                isAssignmentChanged || isBehind || heartbeat.isFullRequest()
-                        ? Optional.of(member.assigned())
-                        : Optional.empty());
-    }
-
-    /// Computes a new target assignment if it is outdated and the assignment interval has elapsed.
-    private void assign(long nowMs) {
-        if (!target.isOutdated()) {
-            return; // Selecting the assignor scans all members, which would dominate a heartbeat.
-        }
-        var assignor = Assignors.get(assignorName());
-        target.assign(assignor, settings.assignmentIntervalMs(), nowMs)
-                .ifPresent(movedPartitions ->
-                        pendingReasons.completeRebalance(
-                                nowMs, target.epoch(), members.size(), movedPartitions));
-    }
-
-    private ConsumerHeartbeatResult onLeave(
-            ConsumerHeartbeat leave, TopicsSnapshot topics, long nowMs) {
-        var error = members.validateMember(leave.memberId(), leave.instanceId());
-        if (error != Errors.NONE) {
-            return ConsumerHeartbeatResult.rejected(error, "The member is not in the group.");
-        }
-        var member = members.get(leave.memberId());
-        if (leave.memberEpoch() == ConsumerHeartbeat.LEAVING_TEMPORARILY
-                && member.instanceId.isPresent()) {
-            // The member keeps its partitions until its session times out.
-            member.epoch = ConsumerHeartbeat.LEAVING_TEMPORARILY;
-            member.previousEpoch = 0;
-            members.release(member, member.pendingRevocation);
-            member.pendingRevocation = Set.of();
-            timeouts.maybeCancelRebalanceTimeout(member);
-            member.assignmentEpochs.replaceAll((_, _) -> 0);
-            members.markChanged(member);
-        } else {
-            refreshTopics(topics);
-            remove(member, member.rebalanceReason(Kind.LEFT, "left"), nowMs);
-        }
-        return ConsumerHeartbeatResult.left(leave);
-    }
-
-    private void remove(ConsumerMember member, RebalanceReason reason, long nowMs) {
-        members.remove(member);
-        target.onSubscriptionChanged();
-        bumpGroupEpoch(reason);
-        if (members.size() == 0) {
-            target.onEmpty();
-            stateSinceMs = nowMs;
-            pendingReasons.completeRebalance(nowMs, target.groupEpoch(), 0, MovedPartitions.NONE);
-        }
-    }
-
-    private void bumpGroupEpoch(RebalanceReason reason) {
-        target.bumpGroupEpoch();
-        pendingReasons.add(reason);
-    }
-
     /// Removes the members whose session timeout or rebalance timeout has elapsed.
     public void expire(long nowMs) {
-        for (var member : timeouts.takeExpired(nowMs)) {
-            remove(member, timeoutReason(member, nowMs), nowMs);
+        for (var member : state.timeouts.takeExpired(nowMs)) {
+            state.remove(member, timeoutReason(member, nowMs), nowMs);
             target.endRequest();
         }
     }
@@ -395,7 +138,7 @@ public final class ConsumerGroup {
                 ? member.rebalanceReason(
                         Kind.SILENT,
                         "timed out: no heartbeat for %s ms"
-                                .formatted(member.sessionTimeoutMs(settings)))
+                                .formatted(member.sessionTimeoutMs(state.settings)))
                 : member.rebalanceReason(
                         Kind.STOPPED_POLLING,
                         "did not acknowledge an assignment change within %s ms"
@@ -412,7 +155,7 @@ public final class ConsumerGroup {
             TopicsSnapshot topics,
             ConsumerGroupSettings current,
             long nowMs) {
-        settings = current;
+        state.settings = current;
         var error = classicMembers.validate(identity);
         if (error != Errors.NONE) {
             return error;
@@ -420,15 +163,15 @@ public final class ConsumerGroup {
         return inOneEpoch(
                 topics,
                 () -> {
-                    assign(nowMs);
-                    return classicMembers.heartbeat(identity, settings, nowMs);
+                    state.assign(nowMs);
+                    return classicMembers.heartbeat(identity, state.settings, nowMs);
                 });
     }
 
     /// Processes the SyncGroup request of a classic protocol member. [#assigned(String)] returns
     /// its assignment.
     public Errors classicSync(ClassicMemberIdentity identity, long nowMs) {
-        return classicMembers.sync(identity, settings, nowMs);
+        return classicMembers.sync(identity, state.settings, nowMs);
     }
 
     public ClassicProtocolMembers classicMembers() {
@@ -454,20 +197,20 @@ public final class ConsumerGroup {
         }
         var error = members.validateMember(member.id, instanceId);
         if (error == Errors.NONE) {
-            remove(member, member.rebalanceReason(kind, action), nowMs);
+            state.remove(member, member.rebalanceReason(kind, action), nowMs);
         }
         return error;
     }
 
     /// Returns the rebalances since the last call.
     public List<RebalanceEvent> takeRebalanceEvents() {
-        return pendingReasons.takeEvents();
+        return state.pendingReasons.takeEvents();
     }
 
     /// Returns the time by which [#expire(long)] must be called, or [Long#MAX_VALUE] if no timeout
     /// is pending.
     public long wakeAtMs() {
-        return timeouts.wakeAtMs();
+        return state.timeouts.wakeAtMs();
     }
 
     // ---- offsets ----
@@ -511,7 +254,7 @@ public final class ConsumerGroup {
         return new ChangeConsumerGroup(
                 groupId,
                 target.groupEpoch(),
-                stateSinceMs,
+                state.stateSinceMs,
                 members.all().stream()
                         .filter(member -> ids.contains(member.id))
                         .map(ConsumerMember::toImage)
@@ -537,7 +280,9 @@ public final class ConsumerGroup {
         if (target.isOutdated()) {
             return "Assigning";
         }
-        return members.all().stream().allMatch(reconciler::isReconciled) ? "Stable" : "Reconciling";
+        return members.all().stream().allMatch(state.reconciler::isReconciled)
+                ? "Stable"
+                : "Reconciling";
     }
 
     public ConsumerGroupView view() {
@@ -546,15 +291,11 @@ public final class ConsumerGroup {
                 stateName(),
                 target.groupEpoch(),
                 target.epoch(),
-                assignorName(),
+                state.assignorName(),
                 members.all().stream()
                         .map(member ->
                                 new ConsumerGroupView.Member(member.toImage(), target.of(member)))
                         .toList());
-    }
-
-    private String assignorName() {
-        return settings.assignors().chosenBy(members.all());
     }
 
     public String groupId() {
@@ -571,6 +312,6 @@ public final class ConsumerGroup {
 
     /// Returns the time at which the group got its first member or lost its last one.
     public long stateSinceMs() {
-        return stateSinceMs;
+        return state.stateSinceMs;
     }
 }
