@@ -7,8 +7,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.group.consumer.ConsumerHeartbeat;
 import io.moldau.broker.group.consumer.ConsumerHeartbeatResult;
-import io.moldau.broker.shard.Shards;
-import io.moldau.env.Clock;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
 import io.moldau.metadata.MetadataCommand.ConfigChange;
 import io.moldau.metadata.Outcome;
@@ -22,40 +20,17 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.errors.NotCoordinatorException;
 import org.apache.kafka.common.protocol.Errors;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /// Consumer groups on two nodes that share one metadata store. Node 1 is the coordinator until it
 /// is fenced, then node 2.
 class ConsumerGroupsTest {
-    private final Shards shards = Shards.start(2, "test-consumers", Clock.system());
-    private final InMemoryMetadataStore store = new InMemoryMetadataStore();
-    private final GroupCoordinator first = coordinator(1);
-    private final GroupCoordinator second = coordinator(2);
-    private Uuid topicId;
-
-    private GroupCoordinator coordinator(int node) {
-        var settings = GroupCoordinatorSettings.defaults().withInitialRebalanceDelayMs(0);
-        var coordinator = new GroupCoordinator(node, shards, store, settings, Clock.system());
-        store.onPublished(coordinator);
-        return coordinator;
-    }
-
-    @BeforeEach
-    void start() {
-        store.withNode(2).withOffsetsTopic(1, 2);
-        topicId = store.withTopic("t", 3);
-        first.start();
-        second.start();
-    }
-
-    @AfterEach
-    void close() {
-        first.close();
-        second.close();
-        shards.close();
-    }
+    @AutoClose private final GroupCoordinatorFixture fixture = new GroupCoordinatorFixture(2, 3);
+    private final InMemoryMetadataStore store = fixture.store;
+    private final Uuid topicId = fixture.topicId;
+    private final GroupCoordinator first = fixture.start(1);
+    private final GroupCoordinator second = fixture.start(2);
 
     private static CompletableFuture<ConsumerHeartbeatResult> heartbeat(
             GroupCoordinator coordinator, String id, int epoch) {
@@ -177,7 +152,7 @@ class ConsumerGroupsTest {
     @Test
     void aRemovedMemberCannotCommitOrFetchOffsets() {
         int epoch = resultOf(heartbeat(first, "anne", ConsumerHeartbeat.JOINING)).memberEpoch();
-        var client = new ClassicGroupClient(first, Clock.system(), topicId);
+        var client = fixture.client(first);
         assertThat(resultOf(client.commit("orders", 5, 0, "anne", epoch)))
                 .isInstanceOf(Outcome.Accepted.class);
         assertThat(resultOf(first.validateOffsetFetch("orders", "anne", epoch)))
@@ -197,7 +172,7 @@ class ConsumerGroupsTest {
 
     @Test
     void anEmptyGroupChangesItsType() {
-        var client = new ClassicGroupClient(first, Clock.system(), topicId);
+        var client = fixture.client(first);
         var classic = client.joinAndSync("orders");
         resultOf(client.leave("orders", classic.memberId()));
 

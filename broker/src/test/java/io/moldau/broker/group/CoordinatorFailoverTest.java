@@ -6,18 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.group.common.GroupView;
-import io.moldau.broker.shard.Shards;
-import io.moldau.env.Clock;
 import io.moldau.metadata.MetadataCommand.FenceNode;
 import io.moldau.metadata.Outcome;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.NotCoordinatorException;
 import org.apache.kafka.common.protocol.Errors;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /// Two nodes that share one metadata store. Node 1 leads every partition of `__consumer_offsets`
@@ -25,53 +19,18 @@ import org.junit.jupiter.api.Test;
 class CoordinatorFailoverTest {
     private static final long WEEK_MS = TimeUnit.DAYS.toMillis(7);
 
-    private final AtomicLong wallAheadMs = new AtomicLong();
-    private final Clock clock =
-            new Clock() {
-                @Override
-                public long wallMs() {
-                    return Clock.system().wallMs() + wallAheadMs.get();
-                }
+    @AutoClose private final GroupCoordinatorFixture fixture = new GroupCoordinatorFixture(2, 3);
+    private final InMemoryMetadataStore store = fixture.store;
 
-                @Override
-                public long monotonicNanos() {
-                    return Clock.system().monotonicNanos();
-                }
-            };
-    private final Shards shards = Shards.start(2, "test-takeover", clock);
-    private final InMemoryMetadataStore store = new InMemoryMetadataStore();
-    private final GroupCoordinator first = coordinator(1);
-    private final GroupCoordinator second = coordinator(2);
-    private Uuid topicId;
-
-    private GroupCoordinator coordinator(int node) {
-        var settings = GroupCoordinatorSettings.defaults().withInitialRebalanceDelayMs(0);
-        var coordinator = new GroupCoordinator(node, shards, store, settings, clock);
-        store.onPublished(coordinator);
-        return coordinator;
-    }
-
-    @BeforeEach
-    void start() {
-        store.withNode(2).withOffsetsTopic(1, 2);
-        topicId = store.withTopic("t", 3);
-        first.start();
-        second.start();
-    }
-
-    @AfterEach
-    void close() {
-        first.close();
-        second.close();
-        shards.close();
-    }
+    private final GroupCoordinator first = fixture.start(1);
+    private final GroupCoordinator second = fixture.start(2);
 
     private ClassicGroupClient atFirst() {
-        return new ClassicGroupClient(first, clock, topicId);
+        return fixture.client(first);
     }
 
     private ClassicGroupClient atSecond() {
-        return new ClassicGroupClient(second, clock, topicId);
+        return fixture.client(second);
     }
 
     @Test
@@ -226,10 +185,7 @@ class CoordinatorFailoverTest {
         await().until(() -> state(second, "orders").equals("PreparingRebalance"));
 
         // when
-        wallAheadMs.set(2 * WEEK_MS);
-        second.expireOffsets();
-        first.expireOffsets();
-        awaitTasks();
+        fixture.expireOffsets(2 * WEEK_MS, second, first);
 
         // then
         assertThat(newMember).isNotDone();
@@ -259,7 +215,7 @@ class CoordinatorFailoverTest {
         atFirst().joinAndSync("orders");
 
         // when
-        var restarted = coordinator(1);
+        var restarted = fixture.create(1, GroupCoordinatorFixture.SETTINGS);
 
         // then
         assertThat(restarted.coordinates("orders")).isFalse();
@@ -270,11 +226,5 @@ class CoordinatorFailoverTest {
 
     private static String state(GroupCoordinator groups, String group) {
         return resultOf(groups.describe(group)).map(GroupView::state).orElse("");
-    }
-
-    private void awaitTasks() {
-        for (int round = 0; round < 3; round++) {
-            shards.all().forEach(shard -> resultOf(CompletableFuture.runAsync(() -> {}, shard)));
-        }
     }
 }

@@ -11,8 +11,6 @@ import io.moldau.broker.group.classic.GroupResponse.LeaveGroupResult;
 import io.moldau.broker.group.classic.GroupResponse.SyncGroupResult;
 import io.moldau.broker.group.common.GroupView;
 import io.moldau.broker.group.consumer.ConsumerGroupSettings;
-import io.moldau.broker.shard.Shards;
-import io.moldau.env.Clock;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.MetadataCommand.InitProducerId;
@@ -29,59 +27,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.protocol.Errors;
 import org.assertj.core.groups.Tuple;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class GroupCoordinatorTest {
     private static final long WEEK_MS = TimeUnit.DAYS.toMillis(7);
 
-    private final AtomicLong wallAheadMs = new AtomicLong();
-    private final Clock clock =
-            new Clock() {
-                @Override
-                public long wallMs() {
-                    return Clock.system().wallMs() + wallAheadMs.get();
-                }
+    @AutoClose private final GroupCoordinatorFixture fixture = new GroupCoordinatorFixture(1, 3);
+    private final InMemoryMetadataStore store = fixture.store;
 
-                @Override
-                public long monotonicNanos() {
-                    return Clock.system().monotonicNanos();
-                }
-            };
-    private final Shards shards = Shards.start(2, "test-group", clock);
-    private final InMemoryMetadataStore store = new InMemoryMetadataStore();
-    private GroupCoordinator groups = coordinator();
-    private Uuid topicId;
-
-    @BeforeEach
-    void createTopics() {
-        store.withOffsetsTopic(1);
-        groups.start();
-        topicId = store.withTopic("t", 3);
-    }
-
-    @AfterEach
-    void close() {
-        groups.close();
-        shards.close();
-    }
-
-    private GroupCoordinator coordinator() {
-        var settings = GroupCoordinatorSettings.defaults().withInitialRebalanceDelayMs(0);
-        return new GroupCoordinator(1, shards, store, settings, clock);
-    }
+    private GroupCoordinator groups = fixture.start(1);
 
     /// Restarts the coordinator from the state in the store.
     private void restart() {
         groups.close();
-        groups = coordinator();
-        groups.start();
+        groups = fixture.start(1);
     }
 
     // ---- members ----
@@ -130,13 +93,13 @@ class GroupCoordinatorTest {
                         WEEK_MS,
                         WEEK_MS,
                         ConsumerGroupSettings.defaults());
-        groups = new GroupCoordinator(1, shards, store, settings, clock);
+        groups = fixture.create(1, settings);
         groups.start();
         resultOf(sync("orders", resultOf(join("orders", 300))));
         groups.close();
 
         // when
-        groups = new GroupCoordinator(1, shards, store, settings, clock);
+        groups = fixture.create(1, settings);
         groups.start();
 
         // then
@@ -190,7 +153,7 @@ class GroupCoordinatorTest {
 
         // when
         store.failInFlight();
-        shards.all().forEach(shard -> CompletableFuture.runAsync(() -> {}, shard).join());
+        fixture.awaitTasks();
         var described = resultOf(groups.describe("orders")).orElseThrow();
         store.release();
 
@@ -454,7 +417,7 @@ class GroupCoordinatorTest {
                 ((Outcome.ProducerEpochAssigned)
                                 store.apply(new InitProducerId("x", 60_000, null, 1)))
                         .producer();
-        var pending = new CommitOffsets("simple", clock.wallMs(), -1, topics(43), -1);
+        var pending = new CommitOffsets("simple", fixture.clock.wallMs(), -1, topics(43), -1);
         store.apply(new TxnOffsetCommit("x", producer, true, OffsetBlock.of(pending), 1));
 
         // when
@@ -469,7 +432,12 @@ class GroupCoordinatorTest {
     void offsetsExpireAtTheirExplicitExpireTimestamp() {
         // given
         var commit =
-                new CommitOffsets("simple", clock.wallMs(), clock.wallMs() + 1_000, topics(42), -1);
+                new CommitOffsets(
+                        "simple",
+                        fixture.clock.wallMs(),
+                        fixture.clock.wallMs() + 1_000,
+                        topics(42),
+                        -1);
         resultOf(groups.commit(commit, "", Optional.empty(), -1, true));
 
         // when
@@ -505,7 +473,7 @@ class GroupCoordinatorTest {
                         new TopicCommits(other, "u", List.of(new PartitionCommit(0, 7, -1, ""))));
         resultOf(
                 groups.commit(
-                        new CommitOffsets("orders", clock.wallMs(), -1, commits, -1),
+                        new CommitOffsets("orders", fixture.clock.wallMs(), -1, commits, -1),
                         joined.memberId(),
                         Optional.empty(),
                         joined.generation(),
@@ -542,7 +510,7 @@ class GroupCoordinatorTest {
     void offsetsDoNotExpireWhileACommitIsInFlight() {
         // given
         resultOf(commit("simple", 42, "", -1));
-        wallAheadMs.set(WEEK_MS + 60_000);
+        fixture.wallAheadMs.set(WEEK_MS + 60_000);
         store.hold();
         var renewed = commit("simple", 43, "", -1);
         await().until(() -> store.heldCount() == 1);
@@ -558,11 +526,7 @@ class GroupCoordinatorTest {
 
     /// Runs the offset expiry as if `aheadMs` had elapsed, and waits for it to complete.
     private void expire(long aheadMs) {
-        wallAheadMs.set(aheadMs);
-        groups.expireOffsets();
-        for (int round = 0; round < 3; round++) {
-            shards.all().forEach(shard -> resultOf(CompletableFuture.runAsync(() -> {}, shard)));
-        }
+        fixture.expireOffsets(aheadMs, groups);
     }
 
     // ---- requests ----
@@ -572,7 +536,7 @@ class GroupCoordinatorTest {
     }
 
     private ClassicGroupClient client() {
-        return new ClassicGroupClient(groups, clock, topicId);
+        return fixture.client(groups);
     }
 
     private CompletableFuture<JoinGroupResult> join(String group, int sessionMs) {

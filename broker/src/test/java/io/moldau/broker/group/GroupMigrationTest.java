@@ -18,8 +18,6 @@ import io.moldau.broker.group.consumer.ConsumerHeartbeatResult;
 import io.moldau.broker.group.consumer.MigrationPolicy;
 import io.moldau.broker.group.history.RebalanceReason;
 import io.moldau.broker.group.history.RebalanceReason.Kind;
-import io.moldau.broker.shard.Shards;
-import io.moldau.env.Clock;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionId;
 import java.util.List;
@@ -28,31 +26,23 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ConsumerProtocolAssignment;
 import org.apache.kafka.common.message.ConsumerProtocolSubscription;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.MessageUtil;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /// Online migration between the protocols, during which a group has members of both.
 class GroupMigrationTest {
-    private final Shards shards = Shards.start(2, "test-migration", Clock.system());
-    private final InMemoryMetadataStore store = new InMemoryMetadataStore();
-    private final GroupCoordinator first = coordinator(1);
-    private final GroupCoordinator second = coordinator(2);
+    @AutoClose private final GroupCoordinatorFixture fixture = new GroupCoordinatorFixture(2, 4);
+    private final InMemoryMetadataStore store = fixture.store;
+    private final Uuid topicId = fixture.topicId;
+    private final GroupCoordinator first = fixture.start(1, settings());
+    private final GroupCoordinator second = fixture.start(2, settings());
     private GroupCoordinator groups = first;
-    private Uuid topicId;
-
-    private GroupCoordinator coordinator(int node) {
-        var coordinator = new GroupCoordinator(node, shards, store, settings(), Clock.system());
-        store.onPublished(coordinator);
-        return coordinator;
-    }
 
     private static GroupCoordinatorSettings settings() {
         return settings(MigrationPolicy.BIDIRECTIONAL);
@@ -67,24 +57,9 @@ class GroupMigrationTest {
                 .withConsumers(consumers);
     }
 
-    @BeforeEach
-    void start() {
-        store.withNode(2).withOffsetsTopic(1, 2);
-        topicId = store.withTopic("t", 4);
-        first.start();
-        second.start();
-    }
-
-    @AfterEach
-    void close() {
-        first.close();
-        second.close();
-        shards.close();
-    }
-
     private void setPolicy(MigrationPolicy policy) {
         groups.reconfigure(settings(policy));
-        shards.all().forEach(shard -> resultOf(CompletableFuture.runAsync(() -> {}, shard)));
+        fixture.awaitTasks();
     }
 
     private String type() {
@@ -269,7 +244,7 @@ class GroupMigrationTest {
     void aClassicMemberCanCommitUntilItRejoins() {
         var classic = stableClassicMember();
         heartbeat("anne", 0);
-        var client = new ClassicGroupClient(groups, Clock.system(), topicId);
+        var client = fixture.client(groups);
 
         var committed = client.commit("orders", 5, 0, classic.id, classic.generation);
 
@@ -379,7 +354,7 @@ class GroupMigrationTest {
         // given
         var classic = stableClassicMember();
         heartbeat("anne", 0);
-        var client = new ClassicGroupClient(groups, Clock.system(), topicId);
+        var client = fixture.client(groups);
 
         // when
         heartbeat("anne", ConsumerHeartbeat.LEAVING);
