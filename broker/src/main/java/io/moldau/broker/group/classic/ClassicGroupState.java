@@ -27,7 +27,7 @@ final class ClassicGroupState {
     static final long NEVER = Long.MAX_VALUE;
 
     /// The number of reasons that are recorded for one rebalance. Further reasons are only counted.
-    private static final int REASONS_MAX = 8;
+    static final int REASONS_MAX = 8;
 
     private final String groupId;
     private ClassicGroupSettings settings;

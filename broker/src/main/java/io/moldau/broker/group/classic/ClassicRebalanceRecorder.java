@@ -4,6 +4,8 @@ import io.moldau.broker.group.common.RebalanceRecorder;
 import io.moldau.broker.group.history.MovedPartitions;
 import io.moldau.broker.group.history.RebalanceEvent;
 import io.moldau.metadata.GroupImage;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,11 +40,31 @@ final class ClassicRebalanceRecorder {
                         RebalanceRecorder.describeReasons(
                                 rebalanced.reasons(), rebalanced.omittedReasons()))
                 .log(rebalanced.memberCount() == 0 ? "group is empty" : "group rebalanced");
+        var superseded = awaitingAssignment;
+        var combined = superseded == null ? rebalanced : combine(superseded, rebalanced, nowMs);
         if (rebalanced.memberCount() == 0) {
-            recorder.add(groupId, toEvent(rebalanced, nowMs, 0, MovedPartitions.NONE));
+            awaitingAssignment = null;
+            recorder.add(groupId, toEvent(combined, nowMs, 0, MovedPartitions.NONE));
         } else {
-            awaitingAssignment = new JoinedGeneration(rebalanced, nowMs);
+            awaitingAssignment = new JoinedGeneration(combined, nowMs);
         }
+    }
+
+    /// A generation that received no assignment has no event of its own. Its reasons and its
+    /// duration become part of the next generation's.
+    private static GroupEffect.Rebalanced combine(
+            JoinedGeneration superseded, GroupEffect.Rebalanced next, long nowMs) {
+        var earlier = superseded.rebalanced();
+        var reasons = Stream.concat(earlier.reasons().stream(), next.reasons().stream()).toList();
+        int kept = Math.min(reasons.size(), ClassicGroupState.REASONS_MAX);
+        return new GroupEffect.Rebalanced(
+                next.generation(),
+                next.memberCount(),
+                next.protocolName(),
+                next.leaderId(),
+                earlier.tookMs() + nowMs - superseded.atMs(),
+                List.copyOf(reasons.subList(0, kept)),
+                earlier.omittedReasons() + next.omittedReasons() + reasons.size() - kept);
     }
 
     /// Records that the leader of a classic group has sent the assignment.
