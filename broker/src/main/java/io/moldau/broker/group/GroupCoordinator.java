@@ -37,6 +37,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -66,7 +67,7 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
     private final ConsumerGroupType consumerType;
     private final GroupTypes types;
     private final List<GroupCoordinatorShard> groupShards;
-    private volatile TopicsSnapshot topics;
+    private final AtomicReference<TopicsSnapshot> topics;
     private volatile boolean closing;
 
     /// @param nodeId this node's id
@@ -82,10 +83,10 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
         this.settings = settings;
         this.clock = clock;
         this.ownership = CoordinatorOwnership.ofGroups(nodeId, store);
-        this.topics = TopicsSnapshot.of(store.image());
+        this.topics = new AtomicReference<>(TopicsSnapshot.of(store.image()));
         var classicType = new ClassicGroupType(() -> this.settings.classic());
         this.consumerType =
-                new ConsumerGroupType(() -> this.settings.consumers(), () -> topics, classicType);
+                new ConsumerGroupType(() -> this.settings.consumers(), topics::get, classicType);
         this.types = new GroupTypes(List.of(classicType, consumerType), classicType);
         var monotonicClockMs = monotonicClockMs(clock);
         this.groupShards =
@@ -112,7 +113,10 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
     /// once the store contains the node's current registration, so that leaderships of the previous
     /// incarnation are not used. Until then the node coordinates no group.
     public void start() {
-        topics = TopicsSnapshot.of(store.image());
+        // A plain write could overwrite the snapshot of an image that is published meanwhile.
+        // Groups
+        // would then miss its topics until the next topic change.
+        topics.updateAndGet(_ -> TopicsSnapshot.of(store.image()));
         ownership.open();
         updateOwnership();
         groupShards
@@ -132,7 +136,7 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
     /// `__consumer_offsets` partitions changes.
     @Override
     public void onImageChanged(ClusterImage before, ClusterImage after) {
-        topics = topics.after(before, after);
+        topics.updateAndGet(current -> current.after(before, after));
         if (ownership.changed(before, after)) {
             updateOwnership();
         }
@@ -271,7 +275,7 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
     }
 
     private RegexQuery regexQuery(String regex, TopicAuthorizer authorizer) {
-        return new RegexQuery(regex, topics, authorizer.principal(), authorizer.aclVersion());
+        return new RegexQuery(regex, topics.get(), authorizer.principal(), authorizer.aclVersion());
     }
 
     private CompletableFuture<ConsumerHeartbeatResult> resolveAndHeartbeat(

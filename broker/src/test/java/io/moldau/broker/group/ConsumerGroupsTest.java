@@ -7,8 +7,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.group.consumer.ConsumerHeartbeat;
 import io.moldau.broker.group.consumer.ConsumerHeartbeatResult;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.CommittedOffsets;
+import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
 import io.moldau.metadata.MetadataCommand.ConfigChange;
+import io.moldau.metadata.MetadataCommand.CreatePartitions;
+import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionId;
 import java.util.List;
@@ -49,6 +54,58 @@ class ConsumerGroupsTest {
                         isJoining ? Optional.of(Set.of()) : Optional.empty(),
                         "client",
                         "/127.0.0.1"));
+    }
+
+    @Test
+    void assignsPartitionsThatAreCreatedWhileTheCoordinatorStarts() {
+        // given
+        first.close();
+        var racing = new InterceptingStore(store);
+        var restarted =
+                new GroupCoordinator(
+                        1, fixture.shards, racing, GroupCoordinatorFixture.SETTINGS, fixture.clock);
+        store.onPublished(restarted);
+        racing.afterNextImageRead = () -> store.apply(new CreatePartitions("t", 4, List.of(), 1));
+
+        // when
+        restarted.start();
+
+        // then
+        assertThat(resultOf(heartbeat(restarted, "anne", 0)).assignment().orElseThrow()).hasSize(4);
+    }
+
+    /// Runs an action between a read of the image and the use of its result, as another thread can.
+    private static final class InterceptingStore implements MetadataStore {
+        private final MetadataStore store;
+        volatile Runnable afterNextImageRead = () -> {};
+
+        InterceptingStore(MetadataStore store) {
+            this.store = store;
+        }
+
+        @Override
+        public ClusterImage image() {
+            var image = store.image();
+            var action = afterNextImageRead;
+            afterNextImageRead = () -> {};
+            action.run();
+            return image;
+        }
+
+        @Override
+        public CommittedOffsets offsets() {
+            return store.offsets();
+        }
+
+        @Override
+        public CompletableFuture<?> barrier() {
+            return store.barrier();
+        }
+
+        @Override
+        public CompletableFuture<Outcome> submit(MetadataCommand command) {
+            return store.submit(command);
+        }
     }
 
     private Set<PartitionId> allPartitions() {
