@@ -138,7 +138,8 @@ final class TargetAssignment {
     }
 
     /// Whether the restored assignment is a valid target: every member has reached the group epoch,
-    /// owns only subscribed topics, and every partition has an owner.
+    /// owns only subscribed topics, and every partition has an owner. The epoch of a member that
+    /// has left temporarily is unknown, so it may still own partitions that other members wait for.
     private boolean isValidTarget() {
         var expected = new HashSet<PartitionId>();
         partitionCounts()
@@ -149,7 +150,9 @@ final class TargetAssignment {
                 });
         return members.all().stream()
                         .allMatch(member ->
-                                (member.epoch == epoch || member.hasLeftTemporarily())
+                                (member.epoch == epoch
+                                                || (member.hasLeftTemporarily()
+                                                        && members.size() == 1))
                                         && ownsOnlySubscribed(member))
                 && expected.equals(members.owned());
     }

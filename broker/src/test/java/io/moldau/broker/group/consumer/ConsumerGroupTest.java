@@ -230,6 +230,22 @@ class ConsumerGroupTest {
     }
 
     @Test
+    void aMemberThatWaitsForAnAbsentStaticMemberIsAssignedPartitionsAfterAFailover() {
+        // given
+        var fixture = ConsumerGroupFixture.stable(4);
+        fixture.staticClient("anne", "static").heartbeats().leavesTemporarily();
+        var bert = fixture.client("bert").heartbeats();
+        fixture.failOver();
+
+        // when
+        fixture.staticClient("anne-2", "static");
+        fixture.reconcileAll();
+
+        // then
+        assertThat(bert.owned).hasSize(2);
+    }
+
+    @Test
     void twoProcessesCannotUseTheSameInstanceId() {
         var fixture = ConsumerGroupFixture.stable(4);
         var first = fixture.staticClient("anne", "static").heartbeats();
