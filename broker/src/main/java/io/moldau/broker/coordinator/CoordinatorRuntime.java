@@ -84,14 +84,15 @@ public final class CoordinatorRuntime<S extends CoordinatorEntry> {
     }
 
     /// Unloads the entry if it is idle or deleted and the store is up to date. Otherwise schedules
-    /// the timer of an entry that is not deleted. Must be called after every step.
+    /// the timer, unless the entry was deleted, unloaded or replaced. Must be called after every
+    /// step.
     public void unloadOrSchedule(S entry) {
         if (entry.isDead() || (entry.isInSyncWithStore() && entry.isIdle())) {
             entry.cancelTimer();
             if (entry.isInSyncWithStore()) {
                 entries.remove(entry.id(), entry);
             }
-        } else {
+        } else if (isLoaded(entry)) {
             entry.scheduleTimer(executor, nowMs.getAsLong(), () -> stateMachine.onTimer(entry));
         }
     }

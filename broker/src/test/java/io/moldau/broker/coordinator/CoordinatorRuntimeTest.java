@@ -123,6 +123,23 @@ final class CoordinatorRuntimeTest {
     }
 
     @Test
+    void schedulesNoTimerWhenASaveCompletesAfterOwnershipHasMoved() {
+        // given
+        leaseUntil(100);
+        store.hold();
+        save(runtime.get("a"));
+        store.fence(1);
+        runtime.onOwnershipChanged(List.of());
+
+        // when
+        store.release();
+        advance(400);
+
+        // then
+        assertThat(events).containsExactly("resigned a");
+    }
+
+    @Test
     void failsAResponseAfterOwnershipHasMoved() {
         // given
         var lease = runtime.get("a");
