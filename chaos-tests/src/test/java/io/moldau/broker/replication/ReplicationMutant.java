@@ -34,7 +34,7 @@ public enum ReplicationMutant implements MutationHooks {
     /// Commits based on the proposed ISR before the quorum has accepted it.
     COMMITS_ON_THE_PROPOSED_ISR(ReplicationMutant::proposedIsr, null),
     /// Forgets a proposal that gets no response (KAFKA-13218 and related bugs).
-    FORGETS_A_PROPOSAL_THAT_FAILED(ReplicationMutant::forgetsFailedProposals, null),
+    DROPS_A_FAILED_PROPOSAL(ReplicationMutant::forgetsFailedProposals, null),
     /// Commits based only on the ISR in the metadata, ignoring replicas that may have joined since.
     COMMITS_ON_THE_KNOWN_ISR(ReplicationMutant::knownIsr, null),
     /// Commits while the partition is under min ISR (KIP-966).
@@ -44,7 +44,7 @@ public enum ReplicationMutant implements MutationHooks {
     /// Assumes that a follower's log has not diverged.
     NEVER_DIVERGES(ReplicationMutant::neverDiverges, null),
     /// Truncates to the high watermark when it starts to follow (KIP-101).
-    CUTS_TO_THE_HIGH_WATERMARK(null, ReplicationMutant::truncatesToHighWatermark),
+    TRUNCATES_TO_THE_HIGH_WATERMARK(null, ReplicationMutant::truncatesToHighWatermark),
     /// Treats the first diverging epoch response as final (KAFKA-6361, KIP-279).
     CONVERGES_IN_ONE_STEP(null, ReplicationMutant::oneStep),
     /// Sends the log's latest epoch instead of the epoch of its last record (KAFKA-10706,
@@ -54,7 +54,7 @@ public enum ReplicationMutant implements MutationHooks {
     ACKNOWLEDGES_BEFORE_THE_SYNC(
             ReplicationMutant::leaderAckingUnflushed, ReplicationMutant::followerAckingUnflushed),
     /// Reports a sync as complete before the data is durable.
-    LIES_ABOUT_SYNCS(null, null) {
+    COMPLETES_SYNCS_EARLY(null, null) {
 
         @Override
         public Disk disk(SimDisk disk) {
@@ -62,7 +62,7 @@ public enum ReplicationMutant implements MutationHooks {
         }
     },
     /// Syncs file contents but not directory entries.
-    SYNCS_NO_NAMES(null, null) {
+    SKIPS_DIRECTORY_SYNCS(null, null) {
         @Override
         public Disk disk(SimDisk disk) {
             return disk.ignoring((order, _) -> order == DiskOperation.SYNC_DIRECTORY);
@@ -76,7 +76,7 @@ public enum ReplicationMutant implements MutationHooks {
         }
     },
     /// The controller waits indefinitely for the response to a lost command.
-    WAITS_FOR_LOST_ANSWERS(null, null) {
+    WAITS_FOR_LOST_RESPONSES(null, null) {
         @Override
         public boolean waitsForLostResponses() {
             return true;
@@ -90,7 +90,7 @@ public enum ReplicationMutant implements MutationHooks {
         }
     },
     /// Restarts with lost records and does not report the unclean shutdown (KIP-966).
-    HIDES_UNCLEAN_STOPS(null, null) {
+    HIDES_UNCLEAN_SHUTDOWNS(null, null) {
         @Override
         public boolean reportsUncleanShutdown() {
             return false;
@@ -98,31 +98,31 @@ public enum ReplicationMutant implements MutationHooks {
     },
     /// Records the machine's reboot locally before the cluster knows of it. If the node is killed
     /// in between, it registers as cleanly shut down.
-    FORGETS_UNCLEAN_STOPS_TOO_EARLY(null, null) {
+    CLEARS_UNCLEAN_SHUTDOWNS_EARLY(null, null) {
         @Override
         public boolean clearsUncleanShutdownTooEarly() {
             return true;
         }
     },
     /// Acknowledges a produce when only the leader has the record.
-    ANSWERS_BEFORE_COMMIT(null, null) {
+    ACKNOWLEDGES_BEFORE_COMMIT(null, null) {
         @Override
         public boolean acknowledgesBeforeCommit() {
             return true;
         }
     },
     /// Starts new replicas at the log start offset, even if that is inside a batch.
-    BEGINS_REPLICAS_WITHIN_A_BATCH(ReplicationMutant::ignoresBatchBoundaries, null),
+    STARTS_REPLICAS_INSIDE_A_BATCH(ReplicationMutant::ignoresBatchBoundaries, null),
     /// Responds to DeleteRecords when only the leader has deleted the records, so that they
     /// reappear under the next leader.
-    ANSWERS_DELETIONS_AT_ONCE(null, null) {
+    ACKNOWLEDGES_DELETIONS_EARLY(null, null) {
         @Override
         public boolean acknowledgesDeletionsEarly() {
             return true;
         }
     },
     /// The leader uses a per-node `min.insync.replicas`, while elections use the cluster's value.
-    HAS_A_MIN_ISR_OF_ITS_OWN(null, null) {
+    USES_A_PER_NODE_MIN_ISR(null, null) {
         @Override
         public int minIsr(String topic, ClusterImage image, ConfigService settings) {
             var own =
@@ -138,7 +138,7 @@ public enum ReplicationMutant implements MutationHooks {
         }
     },
     /// Fills the last bytes of a response with a partial batch, on which a consumer stalls.
-    FILLS_ANSWERS_WITH_PARTS(null, null) {
+    RETURNS_PARTIAL_BATCHES(null, null) {
         @Override
         public RequestHandler<FetchRequestData, FetchResponseData> fetchHandler(
                 FetchHandler production) {
@@ -146,7 +146,7 @@ public enum ReplicationMutant implements MutationHooks {
         }
     },
     /// Appends a retried batch as if it were new.
-    FORGETS_PRODUCERS(null, null) {
+    APPENDS_DUPLICATE_BATCHES(null, null) {
         @Override
         public boolean deduplicatesRetries() {
             return false;

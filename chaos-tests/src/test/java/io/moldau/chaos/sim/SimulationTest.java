@@ -127,7 +127,7 @@ class SimulationTest {
     @Test
     void keepGoingListsEveryFailedSeed() {
         // given
-        var mutant = ReplicationMutant.ANSWERS_BEFORE_COMMIT;
+        var mutant = ReplicationMutant.ACKNOWLEDGES_BEFORE_COMMIT;
         var failing =
                 LongStream.rangeClosed(1, 6)
                         .boxed()
