@@ -1,17 +1,23 @@
 package io.moldau.broker.limits;
 
+import io.moldau.broker.api.DelegatingHandler;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.metadata.Outcome;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// A handler that responds with an error if [RequestAdmission] rejects the request.
-record LimitedHandler<Q extends ApiMessage, S extends ApiMessage>(
-        RequestHandler<Q, S> handler, RequestAdmission admission) implements RequestHandler<Q, S> {
+final class LimitedHandler<Q extends ApiMessage, S extends ApiMessage>
+        extends DelegatingHandler<Q, S> {
+    private final RequestAdmission admission;
+
+    LimitedHandler(RequestHandler<Q, S> handler, RequestAdmission admission) {
+        super(handler);
+        this.admission = admission;
+    }
+
     @Override
     public CompletableFuture<S> handle(RequestContext context, Q request) {
         var checked = admission.check(request);
@@ -28,40 +34,5 @@ record LimitedHandler<Q extends ApiMessage, S extends ApiMessage>(
                 ? handler.handle(context, request)
                 : CompletableFuture.completedFuture(
                         handler.errorResponse(request, rejection.error(), rejection.message()));
-    }
-
-    @Override
-    public S errorResponse(Q request, Errors error, String message) {
-        return handler.errorResponse(request, error, message);
-    }
-
-    @Override
-    public ApiKeys key() {
-        return handler.key();
-    }
-
-    @Override
-    public short minVersion() {
-        return handler.minVersion();
-    }
-
-    @Override
-    public short maxVersion() {
-        return handler.maxVersion();
-    }
-
-    @Override
-    public boolean isAdvertised() {
-        return handler.isAdvertised();
-    }
-
-    @Override
-    public boolean keepsRequestBuffer() {
-        return handler.keepsRequestBuffer();
-    }
-
-    @Override
-    public boolean pipelines() {
-        return handler.pipelines();
     }
 }

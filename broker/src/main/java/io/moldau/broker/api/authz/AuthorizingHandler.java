@@ -1,18 +1,16 @@
 package io.moldau.broker.api.authz;
 
+import io.moldau.broker.api.DelegatingHandler;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.metadata.ClusterImage;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.Errors;
 
 /// Authorizes a request and passes only its allowed parts to the wrapped handler.
 final class AuthorizingHandler<Q extends ApiMessage, S extends ApiMessage>
-        implements RequestHandler<Q, S> {
-    private final RequestHandler<Q, S> handler;
+        extends DelegatingHandler<Q, S> {
     private final AuthorizationCheck<Q, S> check;
     private final Permissions permissions;
     private final Supplier<ClusterImage> image;
@@ -22,7 +20,7 @@ final class AuthorizingHandler<Q extends ApiMessage, S extends ApiMessage>
             AuthorizationCheck<Q, S> check,
             Permissions permissions,
             Supplier<ClusterImage> image) {
-        this.handler = handler;
+        super(handler);
         this.check = check;
         this.permissions = permissions;
         this.image = image;
@@ -34,35 +32,5 @@ final class AuthorizingHandler<Q extends ApiMessage, S extends ApiMessage>
                 new AuthorizationContext<>(context, handler, permissions, image.get()),
                 request,
                 allowed -> handler.handle(context, allowed));
-    }
-
-    @Override
-    public S errorResponse(Q request, Errors error, String message) {
-        return handler.errorResponse(request, error, message);
-    }
-
-    @Override
-    public ApiKeys key() {
-        return handler.key();
-    }
-
-    @Override
-    public short minVersion() {
-        return handler.minVersion();
-    }
-
-    @Override
-    public short maxVersion() {
-        return handler.maxVersion();
-    }
-
-    @Override
-    public boolean keepsRequestBuffer() {
-        return handler.keepsRequestBuffer();
-    }
-
-    @Override
-    public boolean pipelines() {
-        return handler.pipelines();
     }
 }

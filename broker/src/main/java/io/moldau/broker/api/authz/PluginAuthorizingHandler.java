@@ -1,5 +1,6 @@
 package io.moldau.broker.api.authz;
 
+import io.moldau.broker.api.DelegatingHandler;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.metadata.ClusterImage;
@@ -7,9 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.Errors;
 
 /// Authorizes a request with an authorizer plug-in and passes it to the wrapped handler. The check
 /// runs on a virtual thread, before and after the handler; the handler itself runs on the
@@ -18,8 +17,7 @@ import org.apache.kafka.common.protocol.Errors;
 /// Requests are not pipelined, because the plug-in could complete two requests of one connection in
 /// either order. Kafka also processes one request of a connection at a time.
 final class PluginAuthorizingHandler<Q extends ApiMessage, S extends ApiMessage>
-        implements RequestHandler<Q, S> {
-    private final RequestHandler<Q, S> handler;
+        extends DelegatingHandler<Q, S> {
     private final AuthorizationCheck<Q, S> check;
     private final Predicate<String> isReady;
     private final Function<RequestContext, Permissions> permissions;
@@ -32,7 +30,7 @@ final class PluginAuthorizingHandler<Q extends ApiMessage, S extends ApiMessage>
             Predicate<String> isReady,
             Function<RequestContext, Permissions> permissions,
             Supplier<ClusterImage> image) {
-        this.handler = handler;
+        super(handler);
         this.check = check;
         this.isReady = isReady;
         this.permissions = permissions;
@@ -72,23 +70,8 @@ final class PluginAuthorizingHandler<Q extends ApiMessage, S extends ApiMessage>
     }
 
     @Override
-    public S errorResponse(Q request, Errors error, String message) {
-        return handler.errorResponse(request, error, message);
-    }
-
-    @Override
-    public ApiKeys key() {
-        return handler.key();
-    }
-
-    @Override
-    public short minVersion() {
-        return handler.minVersion();
-    }
-
-    @Override
-    public short maxVersion() {
-        return handler.maxVersion();
+    public boolean pipelines() {
+        return false;
     }
 
     /// The handler reads the request after [#handle] has returned.
