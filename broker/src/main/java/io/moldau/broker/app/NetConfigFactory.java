@@ -24,15 +24,13 @@ final class NetConfigFactory {
                             spec.host(),
                             spec.port(),
                             options.maxConnections().orElse(Integer.MAX_VALUE),
-                            Math.min(
-                                    options.networkThreads().orElse(0),
-                                    NetConfig.defaultNetworkThreads()),
+                            options.networkThreads().orElse(0),
                             security.get(listeners.size())));
         }
         long queuedBytes = config.getLong("queued.max.request.bytes");
         return new NetConfig(
                 listeners,
-                Math.min(config.getInt("num.network.threads"), NetConfig.defaultNetworkThreads()),
+                config.getInt("num.network.threads"),
                 config.getInt("socket.request.max.bytes"),
                 queuedBytes > 0 ? queuedBytes : NetConfig.defaultQueuedRequestBytes(),
                 Math.min(

@@ -59,8 +59,7 @@ public final class NetworkSettings {
                                             Runtime.getRuntime().availableProcessors() / 2, 1, 3),
                                     "The number of threads that read requests from sockets and"
                                             + " write responses. The default is half the number of"
-                                            + " processors, between 1 and 3; a larger value is reduced"
-                                            + " to the default.")
+                                            + " processors, between 1 and 3.")
                             .withValidator(Range.atLeast(1)),
                     ofInt(
                                     "num.io.threads",
