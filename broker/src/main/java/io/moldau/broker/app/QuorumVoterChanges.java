@@ -3,6 +3,7 @@ package io.moldau.broker.app;
 import io.moldau.broker.api.cluster.VoterChanges;
 import io.moldau.broker.config.CommonSettings;
 import io.moldau.metadata.MetadataCommand.SetObserverOnly;
+import io.moldau.metadata.MetadataStore;
 import io.moldau.quorum.bootstrap.MembershipService;
 import io.moldau.quorum.bootstrap.MembershipService.Change;
 import java.util.Optional;
@@ -33,32 +34,39 @@ record QuorumVoterChanges(ClusterMembership cluster) implements VoterChanges {
                                             + " process.roles=broker,controller first.")
                                     .formatted(nodeId)));
         }
-        return withObserverOnly(nodeId, false, () -> change(Change.PROMOTE, nodeId, directoryId));
+        return withObserverOnly(
+                cluster.quorum(), nodeId, false, () -> change(Change.PROMOTE, nodeId, directoryId));
     }
 
     @Override
     public CompletableFuture<Result> removeVoter(int nodeId, Optional<Uuid> directoryId) {
-        return withObserverOnly(nodeId, true, () -> change(Change.DEMOTE, nodeId, directoryId));
+        return withObserverOnly(
+                cluster.quorum(), nodeId, true, () -> change(Change.DEMOTE, nodeId, directoryId));
     }
 
     /// Commits the node's observer-only flag before the change, so that the controller, which
     /// maintains the number of voters, does not undo it. Restores the flag if the change returns an
-    /// error.
-    private CompletableFuture<Result> withObserverOnly(
-            int nodeId, boolean observerOnly, Supplier<CompletableFuture<Result>> change) {
-        var node = cluster.quorum().image().node(nodeId);
+    /// error or fails, so that the controller does not complete a change that the client saw fail.
+    static CompletableFuture<Result> withObserverOnly(
+            MetadataStore store,
+            int nodeId,
+            boolean observerOnly,
+            Supplier<CompletableFuture<Result>> change) {
+        var node = store.image().node(nodeId);
         if (node == null || node.observerOnly() == observerOnly) {
             return change.get();
         }
-        return cluster.quorum()
-                .submit(new SetObserverOnly(nodeId, observerOnly))
-                .thenCompose(_ -> change.get())
-                .thenCompose(result ->
-                        result.error() == Errors.NONE
-                                ? CompletableFuture.completedFuture(result)
-                                : cluster.quorum()
-                                        .submit(new SetObserverOnly(nodeId, !observerOnly))
-                                        .thenApply(_ -> result));
+        var restore = new SetObserverOnly(nodeId, !observerOnly);
+        return store.submit(new SetObserverOnly(nodeId, observerOnly))
+                .thenCompose(_ -> submitOnFailure(store, restore, change.get()));
+    }
+
+    /// Returns the outcome of `change`. If that is not a success, `restore` is committed first.
+    private static CompletableFuture<Result> submitOnFailure(
+            MetadataStore store, SetObserverOnly restore, CompletableFuture<Result> change) {
+        return change.handle((result, failure) -> failure == null && result.error() == Errors.NONE)
+                .thenCompose(succeeded ->
+                        succeeded ? change : store.submit(restore).thenCompose(_ -> change));
     }
 
     @Override

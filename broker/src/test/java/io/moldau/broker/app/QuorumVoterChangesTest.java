@@ -1,0 +1,48 @@
+package io.moldau.broker.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.moldau.broker.api.cluster.VoterChanges.Result;
+import io.moldau.broker.group.InMemoryMetadataStore;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Test;
+
+class QuorumVoterChangesTest {
+    private final InMemoryMetadataStore store = new InMemoryMetadataStore().withNode(2);
+
+    private CompletableFuture<Result> demote(CompletableFuture<Result> change) {
+        return QuorumVoterChanges.withObserverOnly(store, 2, true, () -> change);
+    }
+
+    private boolean isObserverOnly() {
+        return Objects.requireNonNull(store.image().node(2)).observerOnly();
+    }
+
+    @Test
+    void aSuccessfulChangeKeepsTheFlag() {
+        var success = new Result(Errors.NONE, "");
+
+        assertThat(demote(CompletableFuture.completedFuture(success)).join()).isEqualTo(success);
+        assertThat(isObserverOnly()).isTrue();
+    }
+
+    @Test
+    void aRejectedChangeRestoresTheFlag() {
+        var rejection = new Result(Errors.INVALID_REQUEST, "");
+
+        assertThat(demote(CompletableFuture.completedFuture(rejection)).join())
+                .isEqualTo(rejection);
+        assertThat(isObserverOnly()).isFalse();
+    }
+
+    @Test
+    void aChangeThatFailsWithAnExceptionRestoresTheFlag() {
+        var failure = new IllegalStateException("unreachable");
+
+        assertThatThrownBy(demote(CompletableFuture.failedFuture(failure))::join).hasCause(failure);
+        assertThat(isObserverOnly()).isFalse();
+    }
+}
