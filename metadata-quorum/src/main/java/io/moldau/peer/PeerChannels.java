@@ -6,7 +6,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import java.security.Security;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -40,12 +39,8 @@ public final class PeerChannels implements AutoCloseable {
     /// After this time the controller has either fenced the node, or the node is still alive.
     private static final long RECENT_DISCONNECT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /// A node that restarts with the same host name and a new IP address must be found quickly. By
-    /// default the JVM caches successful DNS lookups for 30 s and failed ones for 10 s.
     static {
-        System.setProperty("networkaddress.cache.ttl", "1"); // gRPC reads this one.
-        Security.setProperty("networkaddress.cache.ttl", "1");
-        Security.setProperty("networkaddress.cache.negative.ttl", "1");
+        DnsCache.configure();
     }
 
     private final PeerConnector connector;

@@ -29,6 +29,7 @@ import io.moldau.env.Clock;
 import io.moldau.metadata.NodeEndpoint;
 import io.moldau.metadata.UserImage;
 import io.moldau.metadata.decision.PartitionRules;
+import io.moldau.peer.DnsCache;
 import io.moldau.quorum.MetadataQuorum;
 import io.moldau.quorum.QuorumStartException;
 import java.nio.file.Path;
@@ -75,6 +76,7 @@ public final class BrokerNode implements AutoCloseable {
     /// @param beforeServing runs just before the client listeners are bound
     public static BrokerNode start(
             BrokerConfig config, List<UserImage> users, Clock clock, Runnable beforeServing) {
+        DnsCache.configure();
         var node = new BrokerNode(config, clock);
         try {
             node.open(beforeServing);
@@ -115,7 +117,7 @@ public final class BrokerNode implements AutoCloseable {
         membership =
                 addComponent(
                         ClusterMembership.start(
-                                config, plan.cluster(), directories.identity(), failure));
+                                config, plan, directories.identity(), failure));
         config = membership.config().withNodeId(membership.nodeId());
         quorum = membership.quorum();
         directories.writeIdentity(

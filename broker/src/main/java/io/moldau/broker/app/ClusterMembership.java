@@ -3,6 +3,7 @@ package io.moldau.broker.app;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ClusterConfig;
 import io.moldau.broker.config.NodeRole;
+import io.moldau.broker.internode.PeerProtectionPlan;
 import io.moldau.peer.PeerAddress;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerServer;
@@ -26,7 +27,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.Security;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -45,15 +45,11 @@ import org.slf4j.LoggerFactory;
 /// it.
 final class ClusterMembership implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(ClusterMembership.class);
-    private static final String QUORUM_DIRECTORY = "quorum";
+
     private static final int FIRST_NODE_ID = 1;
 
-    /// The JVM's DNS cache TTL. It is short because the addresses of nodes change.
-    private static final String DNS_TTL_S = "3";
-
-    private static final String DNS_NEGATIVE_TTL_S = "1";
-
     private final ClusterPlan plan;
+    private final PeerProtectionPlan peerProtection;
     private final BrokerConfig config;
     private final ClusterConfig settings;
     private final LocalPeerAddress localAddress;
@@ -78,15 +74,14 @@ final class ClusterMembership implements AutoCloseable {
     record PeerLink(PeerServer server, PeerChannels channels) {}
 
     private ClusterMembership(
-            ClusterPlan plan,
-            Optional<MetaProperties> identity,
-            CompletableFuture<String> failure) {
-        this.plan = plan;
-        this.config = plan.config();
+            StartPlan plan, Optional<MetaProperties> identity, CompletableFuture<String> failure) {
+        this.plan = plan.cluster();
+        this.peerProtection = plan.peers();
+        this.config = plan.cluster().config();
         this.settings = config.cluster();
         this.localAddress = new LocalPeerAddress(settings);
         this.failure = failure;
-        this.directory = quorumDirectory(config);
+        this.directory = config.quorumDir();
         var quorumIdentity = identityOf(directory);
         this.directoryId = quorumIdentity.directoryId();
         this.hasMetadata = quorumIdentity.clusterId() != null;
@@ -110,10 +105,10 @@ final class ClusterMembership implements AutoCloseable {
     /// @param failure completed on a fatal error
     static ClusterMembership start(
             BrokerConfig config,
-            ClusterPlan plan,
+            StartPlan plan,
             Optional<MetaProperties> identity,
             CompletableFuture<String> failure) {
-        var listen = plan.config().cluster().listen();
+        var listen = plan.cluster().config().cluster().listen();
         if (!listen.equals(config.cluster().listen())) {
             LOGGER.atInfo()
                     .addKeyValue("address", listen)
@@ -147,11 +142,7 @@ final class ClusterMembership implements AutoCloseable {
     /// Returns true if the node was started before, so that the cluster may have dynamic settings
     /// for it.
     static boolean hasStartedBefore(BrokerConfig config) {
-        return Files.exists(quorumDirectory(config));
-    }
-
-    static Path quorumDirectory(BrokerConfig config) {
-        return config.metadataDir().resolve(QUORUM_DIRECTORY);
+        return Files.exists(config.quorumDir());
     }
 
     private static QuorumIdentity identityOf(Path directory) {
@@ -175,8 +166,6 @@ final class ClusterMembership implements AutoCloseable {
     }
 
     private void start() {
-        Security.setProperty("networkaddress.cache.ttl", DNS_TTL_S);
-        Security.setProperty("networkaddress.cache.negative.ttl", DNS_NEGATIVE_TTL_S);
         boolean isMember = stored.membership().isPresent();
         if (isMember || settings.listenRequired()) {
             openPort();
@@ -196,7 +185,7 @@ final class ClusterMembership implements AutoCloseable {
     }
 
     private void openPort() {
-        var peers = PeerPort.open(config, localAddress);
+        var peers = PeerPort.open(peerProtection, localAddress);
         // These close after the quorum, regardless of which was opened first.
         components.addLast(peers.channels());
         components.addLast(peers.server());

@@ -94,17 +94,13 @@ final class DataDirectories implements AutoCloseable {
     /// Must run before the quorum starts and appends to its log.
     private void readAssignedReplicas() {
         try {
-            assigned = AssignedReplicas.open(quorumDir(), inspection::hasMetadataUpTo);
+            assigned = AssignedReplicas.open(config.quorumDir(), inspection::hasMetadataUpTo);
         } catch (IOException e) {
             throw startupError(
                     "the metadata in %s cannot be read (%s): check its permissions"
-                            .formatted(quorumDir(), e.getMessage()),
+                            .formatted(config.quorumDir(), e.getMessage()),
                     e);
         }
-    }
-
-    private Path quorumDir() {
-        return config.metadataDir().resolve(DataInspection.QUORUM);
     }
 
     /// Opens one directory. If it is unusable, adds the error to `errors`; the caller decides
@@ -274,7 +270,7 @@ final class DataDirectories implements AutoCloseable {
     }
 
     private void advanceGeneration() {
-        generation = generation.map(current -> current.advance(quorumDir(), usable()));
+        generation = generation.map(current -> current.advance(config.quorumDir(), usable()));
     }
 
     @Override

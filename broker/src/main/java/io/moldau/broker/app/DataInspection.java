@@ -18,7 +18,6 @@ import java.util.stream.Stream;
 /// Checks that a node's directories are Moldau's and belong together. It creates, locks and writes
 /// nothing, so it is safe to use while the node is running.
 public final class DataInspection {
-    static final String QUORUM = "quorum";
 
     /// An index that every log segment and snapshot reaches.
     private static final long ANY_INDEX = -1;
@@ -35,7 +34,7 @@ public final class DataInspection {
 
     private DataInspection(BrokerConfig config) {
         this.config = config;
-        this.quorum = config.metadataDir().resolve(QUORUM);
+        this.quorum = config.quorumDir();
     }
 
     /// @throws StartupException if the node must not start on these directories
@@ -196,7 +195,7 @@ public final class DataInspection {
         }
         for (var directory : used.keySet()) {
             if (!directory.equals(config.metadataDir())
-                    && metadataIn(directory.resolve(QUORUM)).isPresent()) {
+                    && metadataIn(directory.resolve(BrokerConfig.QUORUM_DIR_NAME)).isPresent()) {
                 throw rejected(
                         "the metadata is expected in %s but is in %s; nothing was changed: check whether the disks are swapped, or set metadata.log.dir=%s"
                                 .formatted(config.metadataDir(), directory, directory));

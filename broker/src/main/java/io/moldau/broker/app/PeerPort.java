@@ -29,8 +29,7 @@ final class PeerPort {
         }
     }
 
-    static PeerLink open(BrokerConfig config, LocalPeerAddress localAddress) {
-        var plan = plan(config);
+    static PeerLink open(PeerProtectionPlan plan, LocalPeerAddress localAddress) {
         var protection = plan.protection();
         var address = localAddress.bindAddress();
         if (plan.movesToLoopback()) {

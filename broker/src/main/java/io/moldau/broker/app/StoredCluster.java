@@ -1,15 +1,13 @@
 package io.moldau.broker.app;
 
 import io.moldau.broker.config.BrokerConfig;
+import io.moldau.quorum.QuorumIdentity;
+import io.moldau.quorum.QuorumStartException;
 import io.moldau.quorum.bootstrap.StoredMembership;
 import java.io.IOException;
-import java.io.StringReader;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Properties;
 
 /// The cluster to which a metadata directory belongs.
 ///
@@ -21,16 +19,17 @@ public record StoredCluster(String clusterId, OptionalInt port) {
     /// @return empty if the node belongs to no cluster yet
     /// @throws StartupException if the directory is unreadable or corrupt
     static Optional<StoredCluster> read(BrokerConfig config) {
-        var directory = ClusterMembership.quorumDirectory(config);
+        var directory = config.quorumDir();
         try {
             var membership = StoredMembership.read(directory).flatMap(StoredMembership::membership);
             if (membership.isPresent()) {
                 var port = OptionalInt.of(membership.get().address().port());
                 return Optional.of(new StoredCluster(membership.get().clusterId(), port));
             }
-            return clusterId(directory.resolve("quorum.properties"))
+            return QuorumIdentity.find(directory)
+                    .map(QuorumIdentity::clusterId)
                     .map(id -> new StoredCluster(id, OptionalInt.empty()));
-        } catch (IllegalStateException corrupt) {
+        } catch (IllegalStateException | QuorumStartException corrupt) {
             throw new StartupException(ExitReason.DATA_DIRECTORY, corrupt.getMessage(), corrupt);
         } catch (IOException | UncheckedIOException | IllegalArgumentException unreadable) {
             throw new StartupException(
@@ -39,14 +38,5 @@ public record StoredCluster(String clusterId, OptionalInt port) {
                             .formatted(directory, unreadable.getMessage()),
                     unreadable);
         }
-    }
-
-    private static Optional<String> clusterId(Path file) throws IOException {
-        if (Files.notExists(file)) {
-            return Optional.empty();
-        }
-        var properties = new Properties();
-        properties.load(new StringReader(Files.readString(file)));
-        return Optional.ofNullable(properties.getProperty("cluster.id"));
     }
 }

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// cluster-wide default, the static config or the built-in default. [#withDynamicConfigs] returns
 /// the snapshot after a dynamic change.
 public final class BrokerConfig {
+    /// The name of [#quorumDir()] within the metadata directory.
+    public static final String QUORUM_DIR_NAME = "quorum";
+
     private final ConfigLayers layers;
     private final StaticSettings staticSettings;
     private final List<ListenerSpec> listeners;
@@ -267,6 +270,11 @@ public final class BrokerConfig {
 
     public Path metadataDir() {
         return find("metadata.log.dir").map(Path::of).orElseGet(() -> logDirs().getFirst());
+    }
+
+    /// Returns the directory that holds the log and the identity of the metadata quorum.
+    public Path quorumDir() {
+        return metadataDir().resolve(QUORUM_DIR_NAME);
     }
 
     /// Returns the log config of a topic without overrides.

@@ -1,6 +1,8 @@
 package io.moldau.broker.internode;
 
 import io.moldau.env.DurableFiles;
+import io.moldau.quorum.QuorumIdentity;
+import io.moldau.quorum.QuorumStartException;
 import io.moldau.quorum.bootstrap.StoredMembership;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -38,11 +40,7 @@ public enum PeerProtectionHistory {
         if (StoredMembership.read(quorumDirectory)
                 .flatMap(StoredMembership::membership)
                 .isEmpty()) {
-            boolean bootstrapped =
-                    text(quorumDirectory.resolve("quorum.properties")).stream()
-                            .flatMap(String::lines)
-                            .anyMatch(line -> line.startsWith("cluster.id="));
-            return bootstrapped ? ALONE : NEW;
+            return belongsToCluster(quorumDirectory) ? ALONE : NEW;
         }
         // Content that is not understood counts as the strictest value.
         return text(quorumDirectory.resolve(FILE))
@@ -54,6 +52,21 @@ public enum PeerProtectionHistory {
                 .orElse(OPEN);
     }
 
+    private static boolean belongsToCluster(Path quorumDirectory) {
+        try {
+            return QuorumIdentity.find(quorumDirectory).map(QuorumIdentity::clusterId).isPresent();
+        } catch (QuorumStartException corrupt) {
+            throw new IllegalStateException(corrupt.getMessage(), corrupt);
+        } catch (IOException unreadable) {
+            throw unreadable(quorumDirectory, unreadable);
+        }
+    }
+
+    private static UncheckedIOException unreadable(Path path, IOException cause) {
+        return new UncheckedIOException(
+                "%s cannot be read (%s): check its permissions".formatted(path, cause), cause);
+    }
+
     private static Optional<String> text(Path file) {
         if (Files.isRegularFile(file.getParent()) || Files.notExists(file)) {
             return Optional.empty();
@@ -63,9 +76,7 @@ public enum PeerProtectionHistory {
         } catch (NoSuchFileException _) {
             return Optional.empty();
         } catch (IOException unreadable) {
-            throw new UncheckedIOException(
-                    "%s cannot be read (%s): check its permissions".formatted(file, unreadable),
-                    unreadable);
+            throw unreadable(file, unreadable);
         }
     }
 

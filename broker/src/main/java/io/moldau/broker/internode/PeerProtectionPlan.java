@@ -61,7 +61,7 @@ public final class PeerProtectionPlan {
     }
 
     public Path quorumDirectory() {
-        return config.metadataDir().resolve("quorum");
+        return config.quorumDir();
     }
 
     /// Whether the port is bound to loopback instead of the configured address.
