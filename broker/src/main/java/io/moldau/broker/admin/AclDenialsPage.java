@@ -5,49 +5,50 @@ import io.moldau.broker.access.RecentDenials;
 import java.util.List;
 
 /// Renders this node's recent authorization failures as tab-separated values, newest first.
-final class AclDenialsPage {
-    private static final String HEADER =
-            String.join(
-                    "\t",
-                    "node",
-                    "lastAtMs",
-                    "times",
-                    "principal",
-                    "host",
-                    "clientId",
-                    "request",
-                    "operation",
-                    "resource",
-                    "name",
-                    "why");
+public final class AclDenialsPage {
 
     private AclDenialsPage() {}
 
-    static String of(int nodeId, List<AuthorizationDenial> denials) {
-        var page = new StringBuilder(HEADER).append('\n');
-        for (var denial : denials) {
-            var request = denial.authorizationRequest();
-            page.append(nodeId)
-                    .append('\t')
-                    .append(denial.lastAtMs())
-                    .append('\t')
-                    .append(denial.count());
-            field(page, request.principal());
-            field(page, request.host());
-            field(page, denial.clientId());
-            field(page, denial.apiKey().name);
-            field(page, request.operation().name());
-            field(page, request.resource().type().name());
-            field(page, request.resource().name());
-            field(page, RecentDenials.reason(denial.result()));
-            page.append('\n');
-        }
-        return page.toString();
+    /// Returns the route `/acl-denials`.
+    public static Route route(int nodeId, RecentDenials denials) {
+        return Route.localOnly(
+                        "/acl-denials",
+                        request ->
+                                AdminResponse.tabSeparated(
+                                        of(nodeId, denials.latest(), request.usesAlias())))
+                .withAlias("/denials");
     }
 
-    /// Replaces control characters, so that a name chosen by a client cannot forge a field or a
-    /// line.
-    private static void field(StringBuilder page, String text) {
-        page.append('\t').append(text.replaceAll("\\p{Cntrl}", " "));
+    private static String of(
+            int nodeId, List<AuthorizationDenial> denials, boolean oldColumnNames) {
+        var page =
+                new TsvWriter(
+                        "node",
+                        "lastAtMs",
+                        oldColumnNames ? "times" : "count",
+                        "principal",
+                        "host",
+                        "clientId",
+                        "request",
+                        "operation",
+                        "resource",
+                        "name",
+                        oldColumnNames ? "why" : "reason");
+        for (var denial : denials) {
+            var request = denial.authorizationRequest();
+            page.row(
+                    nodeId,
+                    denial.lastAtMs(),
+                    denial.count(),
+                    request.principal(),
+                    request.host(),
+                    denial.clientId(),
+                    denial.apiKey().name,
+                    request.operation().name(),
+                    request.resource().type().name(),
+                    request.resource().name(),
+                    RecentDenials.reason(denial.result()));
+        }
+        return page.text();
     }
 }

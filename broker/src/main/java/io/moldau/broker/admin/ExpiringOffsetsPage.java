@@ -2,26 +2,32 @@ package io.moldau.broker.admin;
 
 import io.moldau.broker.group.UpcomingOffsetExpiry;
 import java.util.List;
+import java.util.function.Supplier;
 
 /// Renders the groups that this node coordinates and whose offsets expire soon, as tab-separated
 /// values.
-final class ExpiringOffsetsPage {
-    private static final String HEADER = String.join("\t", "node", "offsets", "leftMs", "group");
+public final class ExpiringOffsetsPage {
 
     private ExpiringOffsetsPage() {}
 
-    static String of(int nodeId, List<UpcomingOffsetExpiry> expiring) {
-        var page = new StringBuilder(HEADER).append('\n');
+    /// Returns the route `/expiring-offsets`.
+    public static Route route(int nodeId, Supplier<List<UpcomingOffsetExpiry>> expiring) {
+        return Route.localOnly(
+                        "/expiring-offsets",
+                        request ->
+                                AdminResponse.tabSeparated(
+                                        of(nodeId, expiring.get(), request.usesAlias())))
+                .withAlias("/expiring");
+    }
+
+    private static String of(
+            int nodeId, List<UpcomingOffsetExpiry> expiring, boolean oldColumnNames) {
+        var page =
+                new TsvWriter(
+                        "node", "offsets", oldColumnNames ? "leftMs" : "expiresInMs", "group");
         for (var expiry : expiring) {
-            page.append(nodeId)
-                    .append('\t')
-                    .append(expiry.offsets())
-                    .append('\t')
-                    .append(expiry.expiresInMs())
-                    .append('\t')
-                    .append(expiry.groupId().replaceAll("\\p{Cntrl}", " "))
-                    .append('\n');
+            page.row(nodeId, expiry.offsets(), expiry.expiresInMs(), expiry.groupId());
         }
-        return page.toString();
+        return page.text();
     }
 }

@@ -5,17 +5,40 @@ import io.moldau.metadata.OffsetHistoryEntry;
 import io.moldau.metadata.PartitionId;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// Renders a group's offset history as tab-separated values, for `moldau groups history`. There is
 /// one line per time and partition, oldest first. Deleted topics are omitted.
-final class OffsetHistoryPage {
-    private static final String HEADER =
-            String.join("\t", "node", "atMs", "topic", "partition", "offset");
+public final class OffsetHistoryPage {
 
     private OffsetHistoryPage() {}
 
+    /// Returns the route `/groups/{group}/offset-history`, which is also served as
+    /// `/past?group=ID`.
+    ///
+    /// @param history the offset history by group id, oldest first
+    public static Route route(
+            int nodeId,
+            Supplier<ClusterImage> image,
+            Function<String, List<OffsetHistoryEntry>> history) {
+        return Route.localOnly(
+                        "/groups/{group}/offset-history",
+                        request -> {
+                            var group = request.parameter("group");
+                            if (image.get().featureLevel() < ClusterImage.CONSUMER_GROUPS_LEVEL) {
+                                return AdminResponse.line(
+                                        409,
+                                        "Offset history is not recorded until every node runs this version and 'moldau cluster upgrade finalize' has been run.");
+                            }
+                            return AdminResponse.tabSeparated(
+                                    of(nodeId, history.apply(group), image.get()));
+                        })
+                .withAlias("/past");
+    }
+
     static String of(int nodeId, List<OffsetHistoryEntry> history, ClusterImage image) {
-        var page = new StringBuilder(HEADER).append('\n');
+        var page = new TsvWriter("node", "atMs", "topic", "partition", "offset");
         for (var entry : history) {
             entry.offsets().keySet().stream()
                     .filter(partition -> image.topicName(partition.topicId()) != null)
@@ -23,17 +46,13 @@ final class OffsetHistoryPage {
                             Comparator.comparing((PartitionId p) -> image.topicName(p.topicId()))
                                     .thenComparingInt(PartitionId::partition))
                     .forEach(partition ->
-                            page.append(nodeId)
-                                    .append('\t')
-                                    .append(entry.timestampMs())
-                                    .append('\t')
-                                    .append(image.topicName(partition.topicId()))
-                                    .append('\t')
-                                    .append(partition.partition())
-                                    .append('\t')
-                                    .append(entry.offsets().get(partition))
-                                    .append('\n'));
+                            page.row(
+                                    nodeId,
+                                    entry.timestampMs(),
+                                    image.topicName(partition.topicId()),
+                                    partition.partition(),
+                                    entry.offsets().get(partition)));
         }
-        return page.toString();
+        return page.text();
     }
 }

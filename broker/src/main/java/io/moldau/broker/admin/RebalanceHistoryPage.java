@@ -4,31 +4,45 @@ import io.moldau.broker.group.history.RebalanceEvent;
 import io.moldau.broker.group.history.RebalanceReason;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 
 /// Renders a group's rebalance history on this node as tab-separated values, for `moldau groups
 /// explain`. There is one line per reason, oldest first.
-final class RebalanceHistoryPage {
-    private static final String HEADER =
-            String.join(
-                    "\t",
-                    "node",
-                    "atMs",
-                    "epoch",
-                    "members",
-                    "stoodStillMs",
-                    "movedCount",
-                    "moved",
-                    "moreCauses",
-                    "kind",
-                    "member",
-                    "client",
-                    "why",
-                    "advice");
+public final class RebalanceHistoryPage {
 
     private RebalanceHistoryPage() {}
 
-    static String of(int nodeId, List<RebalanceEvent> history) {
-        var page = new StringBuilder(HEADER).append('\n');
+    /// Returns the route `/groups/{group}/rebalances`, which is also served as `/groups?group=ID`.
+    ///
+    /// @param history the rebalances by group id while this node was the coordinator, oldest first
+    public static Route route(int nodeId, Function<String, List<RebalanceEvent>> history) {
+        return Route.localOnly(
+                        "/groups/{group}/rebalances",
+                        request ->
+                                AdminResponse.tabSeparated(
+                                        of(
+                                                nodeId,
+                                                history.apply(request.parameter("group")),
+                                                request.usesAlias())))
+                .withAlias("/groups");
+    }
+
+    private static String of(int nodeId, List<RebalanceEvent> history, boolean oldColumnNames) {
+        var page =
+                new TsvWriter(
+                        "node",
+                        "atMs",
+                        "epoch",
+                        "members",
+                        oldColumnNames ? "stoodStillMs" : "pausedMs",
+                        "movedCount",
+                        "moved",
+                        "moreCauses",
+                        "kind",
+                        "member",
+                        "client",
+                        oldColumnNames ? "why" : "reason",
+                        "advice");
         for (var event : history) {
             var reasons =
                     event.reasons().isEmpty()
@@ -37,8 +51,7 @@ final class RebalanceHistoryPage {
                                             RebalanceReason.Kind.OTHER, "no reason was given"))
                             : event.reasons();
             for (var reason : reasons) {
-                line(
-                        page,
+                page.row(
                         nodeId,
                         event.atMs(),
                         event.epoch(),
@@ -54,16 +67,6 @@ final class RebalanceHistoryPage {
                         reason.kind().advice());
             }
         }
-        return page.toString();
-    }
-
-    /// Replaces control characters, so that a name chosen by a client cannot forge a field or a
-    /// line.
-    private static void line(StringBuilder page, Object... fields) {
-        for (int i = 0; i < fields.length; i++) {
-            page.append(i == 0 ? "" : "\t")
-                    .append(String.valueOf(fields[i]).replaceAll("\\p{Cntrl}", " "));
-        }
-        page.append('\n');
+        return page.text();
     }
 }

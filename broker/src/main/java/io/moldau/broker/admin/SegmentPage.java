@@ -1,42 +1,59 @@
 package io.moldau.broker.admin;
 
 import io.moldau.broker.partition.PartitionReport;
+import io.moldau.metadata.ClusterImage;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// Renders the retention and compaction state of a topic's local segments as tab-separated values,
 /// for `moldau topics explain`, `column -t` and spreadsheets. Timestamps are milliseconds since the
 /// epoch; an unknown value is an empty field.
-final class SegmentPage {
-    static final String CONTENT_TYPE = "text/tab-separated-values; charset=utf-8";
-
-    private static final String HEADER =
-            String.join(
-                    "\t",
-                    "node",
-                    "partition",
-                    "role",
-                    "baseOffset",
-                    "endOffset",
-                    "sizeBytes",
-                    "firstTimestampMs",
-                    "lastTimestampMs",
-                    "ageMs",
-                    "active",
-                    "next",
-                    "dueMs",
-                    "why");
+public final class SegmentPage {
 
     private SegmentPage() {}
 
+    /// Returns the route `/segments?topic=NAME`.
+    ///
+    /// @param reports the reports of the local partitions by topic name; may block
+    public static Route route(
+            int nodeId,
+            Supplier<ClusterImage> image,
+            Function<String, List<PartitionReport>> reports) {
+        return Route.unrestricted(
+                        "/segments",
+                        request -> {
+                            var topic = request.parameter("topic");
+                            return image.get().topic(topic) == null
+                                    ? AdminResponse.line(
+                                            404, "There is no topic %s.".formatted(topic))
+                                    : AdminResponse.tabSeparated(of(nodeId, reports.apply(topic)));
+                        })
+                .expensive();
+    }
+
     static String of(int nodeId, List<PartitionReport> partitions) {
-        var page = new StringBuilder(HEADER).append('\n');
+        var page =
+                new TsvWriter(
+                        "node",
+                        "partition",
+                        "role",
+                        "baseOffset",
+                        "endOffset",
+                        "sizeBytes",
+                        "firstTimestampMs",
+                        "lastTimestampMs",
+                        "ageMs",
+                        "active",
+                        "next",
+                        "dueMs",
+                        "why");
         for (var partition : partitions) {
             for (var report : partition.segments()) {
                 var segment = report.segment();
                 boolean empty = segment.sizeBytes() == 0;
-                line(
-                        page,
+                page.row(
                         nodeId,
                         partition.partition(),
                         partition.leads() ? "leader" : "follower",
@@ -52,13 +69,6 @@ final class SegmentPage {
                         report.reason());
             }
         }
-        return page.toString();
-    }
-
-    private static void line(StringBuilder page, Object... fields) {
-        for (int i = 0; i < fields.length; i++) {
-            page.append(i == 0 ? "" : "\t").append(fields[i]);
-        }
-        page.append('\n');
+        return page.text();
     }
 }

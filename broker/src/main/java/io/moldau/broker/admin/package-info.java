@@ -1,7 +1,8 @@
 /// The admin endpoint: a small HTTP server for health checks, metrics and diagnostics.
 ///
-/// It only reads, through [NodeView], and uses [io.moldau.broker.text.Json] for output.
-/// `broker.app` starts it. The produce and fetch paths do not depend on it.
+/// Each page class defines its [Route] and only reads the state that is passed to it. The
+/// subsystems in `broker.app` list their routes, and [AdminServer] dispatches requests to them. The
+/// produce and fetch paths do not depend on this package.
 @NullMarked
 package io.moldau.broker.admin;
 

@@ -4,6 +4,9 @@
 /// `config`, `security` and `cluster`. The class comment of each handler lists its versions and
 /// what each version added. Handlers do no socket I/O: `broker.net` calls them through
 /// [RequestRouter]. This package must not import its subpackages.
+///
+/// Each subpackage lists its handlers in one class, such as `RecordHandlers`. A new handler is
+/// added to that list.
 @NullMarked
 package io.moldau.broker.api;
 

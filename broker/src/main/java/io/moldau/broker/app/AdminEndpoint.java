@@ -2,14 +2,16 @@ package io.moldau.broker.app;
 
 import io.moldau.broker.admin.AdminServer;
 import io.moldau.broker.admin.AllowedHosts;
-import io.moldau.broker.admin.NodeView;
+import io.moldau.broker.admin.Route;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.definition.HostPort;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,7 +22,7 @@ final class AdminEndpoint implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(AdminEndpoint.class);
 
     private final BrokerConfig config;
-    private final CompletableFuture<NodeView> node = new CompletableFuture<>();
+    private final CompletableFuture<Supplier<List<Route>>> routes = new CompletableFuture<>();
     private AdminServer server;
     private boolean closed;
 
@@ -41,7 +43,7 @@ final class AdminEndpoint implements AutoCloseable {
             adminEndpoint.bindInBackground();
         } else {
             var _ =
-                    adminEndpoint.node.thenRun(
+                    adminEndpoint.routes.thenRun(
                             adminEndpoint::bindInBackground); // A standalone node never waits.
         }
         return adminEndpoint;
@@ -49,9 +51,9 @@ final class AdminEndpoint implements AutoCloseable {
 
     /// Starts serving all routes.
     ///
-    /// @return this endpoint, which must be closed before the components that `view` reads
-    AdminEndpoint serve(NodeView view) {
-        node.complete(view);
+    /// @return this endpoint, which must be closed before the components that the routes read
+    AdminEndpoint serve(Supplier<List<Route>> routeFactory) {
+        routes.complete(routeFactory);
         return this;
     }
 
@@ -80,7 +82,7 @@ final class AdminEndpoint implements AutoCloseable {
         } catch (UncheckedIOException e) {
             LOGGER.atInfo()
                     .addKeyValue("admin.listen", hostPort)
-                    .addKeyValue("why", e.getCause().getMessage())
+                    .addKeyValue("reason", e.getCause().getMessage())
                     .log("admin endpoint disabled: cannot bind the default port");
         }
     }
@@ -93,7 +95,7 @@ final class AdminEndpoint implements AutoCloseable {
                 hostPort.host().isEmpty()
                         ? new InetSocketAddress((InetAddress) null, hostPort.port())
                         : new InetSocketAddress(hostPort.host(), hostPort.port());
-        server = AdminServer.open(address, allowedHosts(hostPort), node);
+        server = AdminServer.open(address, allowedHosts(hostPort), routes);
     }
 
     private AllowedHosts allowedHosts(HostPort hostPort) {

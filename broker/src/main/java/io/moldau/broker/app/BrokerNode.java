@@ -1,43 +1,22 @@
 package io.moldau.broker.app;
 
-import io.moldau.broker.admin.NodeView;
+import io.moldau.broker.api.HandlerDependencies;
+import io.moldau.broker.api.MetadataAccess;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ConfigService;
-import io.moldau.broker.disk.DiskMonitor;
-import io.moldau.broker.group.GroupCoordinator;
-import io.moldau.broker.group.GroupCoordinatorSettings;
 import io.moldau.broker.limits.LimitedStore;
-import io.moldau.broker.metrics.OtlpCollector;
-import io.moldau.broker.metrics.OtlpExporter;
-import io.moldau.broker.metrics.PartitionChangeCounters;
 import io.moldau.broker.net.BindFailedException;
 import io.moldau.broker.net.BoundListener;
 import io.moldau.broker.net.SocketServer;
-import io.moldau.broker.partition.GroupLagCalculator;
-import io.moldau.broker.partition.ReplicaManager;
-import io.moldau.broker.quota.ClientQuotas;
-import io.moldau.broker.quota.QuotaWindows;
-import io.moldau.broker.replica.ReplicationQuotas;
-import io.moldau.broker.shard.Shards;
-import io.moldau.broker.storage.CleanerLimits;
-import io.moldau.broker.storage.LogCleanerManager;
-import io.moldau.broker.storage.MaintenanceScheduler;
-import io.moldau.broker.storage.ScrubScheduler;
-import io.moldau.broker.txn.TransactionCoordinator;
-import io.moldau.broker.txn.TransactionLimits;
 import io.moldau.env.Clock;
 import io.moldau.metadata.NodeEndpoint;
 import io.moldau.metadata.UserImage;
-import io.moldau.metadata.decision.PartitionRules;
 import io.moldau.peer.DnsCache;
 import io.moldau.quorum.MetadataQuorum;
 import io.moldau.quorum.QuorumStartException;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.internals.Topic;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,7 +28,7 @@ public final class BrokerNode implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(BrokerNode.class);
 
     private final Clock clock;
-    private final Deque<AutoCloseable> components = new ArrayDeque<>();
+    private final Components components = new Components();
     private final CompletableFuture<String> failure = new CompletableFuture<>();
 
     private BrokerConfig config;
@@ -101,23 +80,50 @@ public final class BrokerNode implements AutoCloseable {
     private void open(Runnable beforeServing) {
         // Runs first, so that an invalid certificate is reported before anything else is opened.
         boolean hasStartedBefore = ClusterMembership.hasStartedBefore(config);
-        var security =
-                addComponent(
+        var authentication =
+                components.add(
                         ClientSecurity.open(config, () -> quorum.image(), hasStartedBefore, clock));
-        accessPlugins = addComponent(new AccessPlugins(config));
+        accessPlugins = components.add(new AccessPlugins(config));
         var plan = StartPlan.of(config);
-        var directories = DataDirectories.open(config, plan.data(), clock);
-        components.push(directories);
+        var directories = components.add(DataDirectories.open(config, plan.data(), clock));
         isFirstStart = directories.identity().isEmpty();
-        boolean clean =
+        boolean isDataIntact =
                 UncleanShutdownDetector.isDataIntact(
                                 config.metadataDir(), directories.hadCleanShutdown())
                         && directories.areUpToDate();
-        var admin = addComponent(AdminEndpoint.open(config));
+        var admin = components.add(AdminEndpoint.open(config));
+
+        var node = joinCluster(plan, directories);
+        authentication.subscribe(node.settings());
+        var storage = StorageSubsystem.start(node, directories);
+        startClusterServices(node, storage);
+        var coordinators = CoordinatorSubsystem.open(node, storage.replicaManager());
+        var cluster = ClusterSubsystem.start(node, storage);
+        var shared = handlerDependencies(node);
+        var security = openSecurity(node, authentication, shared.metadata(), plan);
+        var telemetry = NetworkSubsystem.openTelemetry(node);
+        var router = RequestHandlers.router(shared, coordinators, security, membership, telemetry);
+        if (quorum.image().brokers().isEmpty()) {
+            quorum.submit(node.settings().bootstrapCommand()).join();
+        }
+
+        beforeServing.run();
+        var network = NetworkSubsystem.bind(node, authentication, router, telemetry);
+        socketServer = network.server();
+        register(node, directories, isDataIntact);
+        coordinators.start();
+        new Monitoring(List.of(storage, coordinators, cluster, security, network))
+                .start(node, admin);
+        if (membership.link().isEmpty()) {
+            openPeerPortAsync();
+        }
+    }
+
+    /// Returns when the node belongs to a cluster and has caught up with its metadata.
+    private NodeContext joinCluster(StartPlan plan, DataDirectories directories) {
         membership =
-                addComponent(
-                        ClusterMembership.start(
-                                config, plan, directories.identity(), failure));
+                components.add(
+                        ClusterMembership.start(config, plan, directories.identity(), failure));
         config = membership.config().withNodeId(membership.nodeId());
         quorum = membership.quorum();
         directories.writeIdentity(
@@ -125,97 +131,63 @@ public final class BrokerNode implements AutoCloseable {
         RoleEnforcement.checkReplicas(nodeId(), config.role(), quorum.image());
         var settings = new ConfigService(config);
         quorum.follow(settings::start, settings);
-        security.subscribe(settings);
+        return new NodeContext(config, settings, quorum, clock, components, failure);
+    }
 
-        var shards = addComponent(Shards.start(config.getInt("num.io.threads"), "shard", clock));
-        var replicaManager = openReplicaManager(directories, shards, settings);
-        startMaintenance(replicaManager, shards);
-        startScrubber(replicaManager);
-        watchDisks(directories, replicaManager);
-        startCleaner(replicaManager, shards, settings);
-
+    private void startClusterServices(NodeContext node, StorageSubsystem storage) {
         clusterServices =
-                addComponent(
-                        new ClusterServices(config, settings, quorum, replicaManager, failure));
+                components.add(
+                        new ClusterServices(
+                                config,
+                                node.settings(),
+                                quorum,
+                                storage.replicaManager(),
+                                failure));
         membership.link().ifPresent(clusterServices::start);
-        var coordinators = addComponent(Shards.start(1, "coordinator", clock));
-        var groups = startGroups(settings, coordinators);
-        var transactions =
-                new TransactionCoordinator(
+    }
+
+    /// Configures the authorizer and policy plug-ins, which the handlers call.
+    private HandlerDependencies handlerDependencies(NodeContext node) {
+        var settings = node.settings();
+        accessPlugins.configure(settings.current());
+        var metadata =
+                new MetadataAccess(
                         new LimitedStore(quorum, settings::current),
-                        replicaManager,
-                        () -> TransactionLimits.read(settings.current()::getLong),
-                        coordinators.all().getFirst(),
-                        clock);
-        quorum.onPublished(transactions);
-        ExpiredTokenRemover.start(
-                quorum,
-                nodeId(),
-                config.getLong("delegation.token.expiry.check.interval.ms"),
-                coordinators.all().getFirst(),
-                clock);
-        var changes = new PartitionChangeCounters(nodeId());
-        quorum.onPublished(changes);
-        var handlers =
-                new RequestHandlers(
-                        settings,
-                        clock,
-                        quorum,
-                        replicaManager,
-                        groups,
-                        transactions,
-                        clusterServices.metadataPropagation(),
-                        new QuorumVoterChanges(membership),
-                        security,
-                        accessPlugins);
-        if (quorum.image().brokers().isEmpty()) {
-            quorum.submit(settings.bootstrapCommand()).join();
-        }
-        beforeServing.run();
-        socketServer =
-                addComponent(
-                        SocketServer.bind(
-                                NetConfigFactory.netConfig(config, security.listeners()),
-                                handlers.router(),
-                                openQuotas(settings)));
+                        clusterServices.metadataPropagation());
+        return HandlerDependencies.of(
+                nodeId(), settings::current, quorum, metadata, accessPlugins.policies(), clock);
+    }
+
+    private SecuritySubsystem openSecurity(
+            NodeContext node,
+            ClientSecurity authentication,
+            MetadataAccess metadata,
+            StartPlan plan) {
+        return new SecuritySubsystem(
+                node,
+                authentication,
+                new AuthorizationSetup(
+                        node.settings(), quorum, metadata, accessPlugins.authorizer(), clock),
+                new PeerPortView(plan.peers().policy(), membership::link, clock));
+    }
+
+    /// Registers the node and its bound listeners with the controller.
+    private void register(NodeContext node, DataDirectories directories, boolean isDataIntact) {
         clusterServices.register(
                 NodeRegistrations.of(
                         config,
                         socketServer.listeners(),
                         membership.directoryId(),
                         membership.address(),
-                        clean,
+                        isDataIntact,
                         RoleEnforcement.beforeSession(
                                 nodeId(),
                                 config.role(),
                                 membership.summary().isVoter(),
                                 quorum.image())));
-        reportSettings(settings);
+        reportSettings(node.settings());
         UncleanShutdownDetector.recordBootId(config.metadataDir());
         directories.onRegistered();
-        groups.start();
-        transactions.start();
-        var view =
-                new AdminNodeView(
-                        quorum,
-                        replicaManager,
-                        shards,
-                        settings,
-                        directories,
-                        socketServer,
-                        handlers.denials(),
-                        changes,
-                        handlers.telemetry(),
-                        groups,
-                        new GroupLagCalculator(replicaManager, quorum.offsets()),
-                        security.certificates(),
-                        new PeerPortView(plan.peers().policy(), membership::link, clock),
-                        failure);
-        addComponent(admin.serve(view));
-        startMetricsExport(view);
-        if (membership.link().isEmpty()) {
-            openPeerPortAsync();
-        }
     }
 
     /// Opens the port between nodes in the background. A standalone node already serves its clients
@@ -227,137 +199,7 @@ public final class BrokerNode implements AutoCloseable {
                         .daemon(true)
                         .start(() -> membership.openToPeers().ifPresent(clusterServices::start));
         // A concurrent shutdown must wait for the thread, or it would leak what the thread opens.
-        components.push(opening::join);
-    }
-
-    private void startMetricsExport(NodeView view) {
-        OtlpCollector.of(config)
-                .ifPresent(collector ->
-                        addComponent(
-                                OtlpExporter.start(
-                                        view,
-                                        collector,
-                                        config.getInt("otel.metric.export.interval"))));
-    }
-
-    private <T extends AutoCloseable> T addComponent(T component) {
-        components.push(component);
-        return component;
-    }
-
-    private ReplicaManager openReplicaManager(
-            DataDirectories directories, Shards shards, ConfigService settings) {
-        var logManager = addComponent(directories.openLogManager());
-        var replicaManager =
-                new ReplicaManager(
-                        nodeId(),
-                        shards,
-                        logManager,
-                        clock,
-                        settings::logConfig,
-                        (topic, image) -> PartitionRules.of(topic, image).minIsr());
-        replicaManager.setQuotas(
-                new ReplicationQuotas(
-                        settings::overridesOf,
-                        () -> settings.current().getLong("leader.replication.throttled.rate"),
-                        () -> settings.current().getLong("follower.replication.throttled.rate")));
-        replicaManager.setRecoveryThreads(
-                settings.current().getInt("num.recovery.threads.per.data.dir"));
-        settings.onTopicConfigChanged(replicaManager::reconfigure);
-        settings.onBrokerConfigChanged(_ -> replicaManager.reconfigureAll());
-        quorum.follow(replicaManager::start, replicaManager::onPublished);
-        return replicaManager;
-    }
-
-    private void startMaintenance(ReplicaManager replicaManager, Shards shards) {
-        addComponent(
-                MaintenanceScheduler.start(
-                        replicaManager.all(),
-                        replicaManager.logManager(),
-                        shards,
-                        clock,
-                        config.getLong("log.retention.check.interval.ms"),
-                        config.getLong("log.flush.offset.checkpoint.interval.ms")));
-    }
-
-    private void startScrubber(ReplicaManager replicaManager) {
-        addComponent(
-                ScrubScheduler.start(
-                        replicaManager.all(),
-                        replicaManager.logManager(),
-                        clock,
-                        config.getLong("log.scrub.interval.ms"),
-                        config.getLong("log.scrub.bytes.per.second")));
-    }
-
-    private void watchDisks(DataDirectories directories, ReplicaManager replicaManager) {
-        var descriptors = new FileDescriptorWarning(FileDescriptors.limit());
-        addComponent(
-                DiskMonitor.start(
-                        directories.watched(),
-                        clock,
-                        () -> replicaManager.image().nodes().size() <= 1,
-                        directory -> {
-                            replicaManager.onDiskStateChanged(directory);
-                            directories.fatalError(directory).ifPresent(failure::complete);
-                        },
-                        () -> descriptors.check(FileDescriptors.used())));
-    }
-
-    private void startCleaner(
-            ReplicaManager replicaManager, Shards shards, ConfigService settings) {
-        if (config.getBoolean("log.cleaner.enable")) {
-            var cleaner =
-                    new LogCleanerManager(
-                            replicaManager.all(),
-                            replicaManager.logManager(),
-                            shards,
-                            clock,
-                            () ->
-                                    CleanerLimits.read(
-                                            settings.current()::getLong,
-                                            settings.current()::getDouble));
-            addComponent(cleaner).start();
-        }
-    }
-
-    private ClientQuotas openQuotas(ConfigService settings) {
-        var quotas = new ClientQuotas(clock, QuotaWindows.read(config::getInt));
-        applyConnectionCreationRates(quotas, settings.current());
-        settings.onBrokerConfigChanged(changed -> applyConnectionCreationRates(quotas, changed));
-        quorum.follow(quotas::start, quotas);
-        return quotas;
-    }
-
-    private static void applyConnectionCreationRates(ClientQuotas quotas, BrokerConfig settings) {
-        quotas.setConnectionCreationRate(settings.getInt("max.connection.creation.rate"));
-        for (var listener : settings.listeners()) {
-            quotas.setConnectionCreationRate(listener.name(), settings.connectionRateOf(listener));
-        }
-    }
-
-    private GroupCoordinator startGroups(ConfigService settings, Shards shards) {
-        var initial = groupSettings(settings);
-        var groups = addComponent(new GroupCoordinator(nodeId(), shards, quorum, initial, clock));
-        settings.onBrokerConfigChanged(_ -> groups.reconfigure(groupSettings(settings)));
-        settings.onTopicConfigChanged(topic -> {
-            if (topic.equals(Topic.GROUP_METADATA_TOPIC_NAME)) {
-                groups.reconfigure(groupSettings(settings));
-            }
-        });
-        groups.reconfigure(groupSettings(settings)); // The settings may have changed meanwhile.
-        quorum.onPublished(groups);
-        return groups;
-    }
-
-    private static GroupCoordinatorSettings groupSettings(ConfigService settings) {
-        var config = settings.current();
-        return GroupCoordinatorSettings.read(
-                        config::getLong,
-                        config.getString("group.consumer.migration.policy"),
-                        config.getList("group.consumer.assignors"))
-                .withMaxMessageBytes(
-                        settings.logConfig(Topic.GROUP_METADATA_TOPIC_NAME).maxMessageBytes());
+        components.<AutoCloseable>add(opening::join);
     }
 
     /// Reports the node's static settings to the cluster. If this fails, the cluster ignores them
@@ -423,24 +265,13 @@ public final class BrokerNode implements AutoCloseable {
             clusterServices.controlledShutdown(
                     socketServer != null && socketServer.connectionCount() > 0);
         }
-        closeComponents();
+        components.close();
     }
 
     /// Stops so that other nodes observe a crash: the port between nodes closes first, and no
     /// leadership is transferred.
     public void closeAbruptly() {
         membership.link().ifPresent(peers -> peers.server().close());
-        closeComponents();
-    }
-
-    private void closeComponents() {
-        while (!components.isEmpty()) {
-            var component = components.pop();
-            try {
-                component.close();
-            } catch (Exception e) {
-                LOGGER.atError().setCause(e).log("failed to close a component");
-            }
-        }
+        components.close();
     }
 }

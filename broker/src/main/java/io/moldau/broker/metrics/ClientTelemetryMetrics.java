@@ -6,14 +6,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /// Exports the metrics that clients push (KIP-714), labelled with the client's id.
-final class ClientTelemetryMetrics {
+public final class ClientTelemetryMetrics extends MetricSource {
     private static final String HELP = "Pushed by clients";
 
-    private ClientTelemetryMetrics() {}
+    private final Supplier<ClientTelemetry.Snapshot> snapshots;
 
-    static void add(ClientTelemetry.Snapshot pushed, MetricSink sink, SeriesLimit seriesLimit) {
+    public ClientTelemetryMetrics(Supplier<ClientTelemetry.Snapshot> snapshots) {
+        this.snapshots = snapshots;
+    }
+
+    @Override
+    void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {
+        var pushed = snapshots.get();
         seriesLimit.recordDropped("clientMetrics", pushed.metrics().size(), pushed.droppedSeries());
         var families = new TreeMap<String, List<Map.Entry<MetricSeries, Double>>>();
         for (var sample : pushed.metrics().entrySet()) {

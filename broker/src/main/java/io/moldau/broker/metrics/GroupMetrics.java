@@ -5,10 +5,11 @@ import io.moldau.broker.partition.GroupLag;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /// Consumer group metrics, under the names that `kafka_exporter` uses. The partition's leader
 /// reports the lag, and the group's coordinator reports the members.
-final class GroupMetrics {
+public final class GroupMetrics extends MetricSource {
     private static final int ROWS_MAX = 50_000;
 
     private record GroupTopic(String group, String topic) {}
@@ -19,9 +20,26 @@ final class GroupMetrics {
         }
     }
 
-    private GroupMetrics() {}
+    private final Supplier<List<GroupLag>> lags;
+    private final Supplier<Map<String, Integer>> memberCounts;
+    private final Supplier<List<UpcomingOffsetExpiry>> expiringOffsets;
 
-    static void add(
+    public GroupMetrics(
+            Supplier<List<GroupLag>> lags,
+            Supplier<Map<String, Integer>> memberCounts,
+            Supplier<List<UpcomingOffsetExpiry>> expiringOffsets) {
+        this.lags = lags;
+        this.memberCounts = memberCounts;
+        this.expiringOffsets = expiringOffsets;
+    }
+
+    @Override
+    void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {
+        add(lags.get(), memberCounts.get(), sink, seriesLimit);
+        add(expiringOffsets.get(), sink, seriesLimit);
+    }
+
+    private static void add(
             List<GroupLag> lags,
             Map<String, Integer> members,
             MetricSink sink,
@@ -52,7 +70,8 @@ final class GroupMetrics {
                 Map.Entry::getValue);
     }
 
-    static void add(List<UpcomingOffsetExpiry> expiring, MetricSink sink, SeriesLimit seriesLimit) {
+    private static void add(
+            List<UpcomingOffsetExpiry> expiring, MetricSink sink, SeriesLimit seriesLimit) {
         sink.gauges(
                 "moldau_consumergroup_offsets_expire_seconds",
                 "Seconds until the group's offsets expire; reported only during the last day",

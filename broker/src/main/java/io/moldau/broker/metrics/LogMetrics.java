@@ -1,81 +1,105 @@
 package io.moldau.broker.metrics;
 
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.moldau.broker.metrics.LogStats.DirectoryStats;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /// Metrics of log recovery, compaction and scrubbing. They use Kafka's names where those exist,
 /// such as `kafka.log:type=LogCleaner,name=max-clean-time-secs`.
-final class LogMetrics {
-    private final NodeStats node;
-    private final MeterRegistry registry;
+public final class LogMetrics extends MetricSource {
+    private final Supplier<LogStats> logs;
+    private final LongSupplier strayPartitions;
+    private final LongSupplier corruptionsDetected;
+    private final LongSupplier repairsStarted;
 
-    private LogMetrics(NodeStats node, MeterRegistry registry) {
-        this.node = node;
-        this.registry = registry;
+    public LogMetrics(
+            Supplier<LogStats> logs,
+            LongSupplier strayPartitions,
+            LongSupplier corruptionsDetected,
+            LongSupplier repairsStarted) {
+        this.logs = logs;
+        this.strayPartitions = strayPartitions;
+        this.corruptionsDetected = corruptionsDetected;
+        this.repairsStarted = repairsStarted;
     }
 
-    static void register(NodeStats node, MeterRegistry registry) {
-        var metrics = new LogMetrics(node, registry);
-        metrics.cleaner();
-        metrics.corruption();
-        node.logs().directories().forEach(directory -> metrics.directory(directory.directory()));
+    @Override
+    void register(MeterRegistry meters) {
+        cleaner(meters);
+        corruption(meters);
+        logs.get().directories().forEach(stats -> directory(meters, stats.directory()));
     }
 
-    private void cleaner() {
-        gauge(
+    private void cleaner(MeterRegistry meters) {
+        logGauge(
+                meters,
                 "kafka.log.logcleaner.max.clean.time.secs",
                 "Duration of the last log compaction",
                 LogStats::cleanSeconds);
-        gauge(
+        logGauge(
+                meters,
                 "kafka.log.logcleaner.max.buffer.utilization.percent",
                 "Utilization of the deduplication buffer in the last compaction",
                 LogStats::bufferPercent);
-        gauge(
+        logGauge(
+                meters,
                 "kafka.log.logcleaner.cleaner.recopy.percent",
                 "Percentage of the bytes read that the last compaction rewrote",
                 LogStats::recopyPercent);
-        gauge(
+        logGauge(
+                meters,
                 "kafka.log.logcleanermanager.max.dirty.percent",
                 "Highest dirty percentage of all compacted logs",
                 LogStats::maxDirtyPercent);
-        gauge(
+        logGauge(
+                meters,
                 "kafka.log.logcleanermanager.time.since.last.run.ms",
                 "Milliseconds since the log cleaner last checked the logs",
                 LogStats::sinceLastRunMs);
     }
 
-    private void corruption() {
-        Gauge.builder("moldau.log.stray.partitions", node, NodeStats::strayPartitions)
-                .description("Stray partition directories, which were renamed instead of deleted")
-                .register(registry);
-        FunctionCounter.builder("moldau.log.damages", node, NodeStats::corruptionsDetected)
-                .description("Log corruptions detected")
-                .register(registry);
-        FunctionCounter.builder("moldau.log.repairs", node, NodeStats::repairsStarted)
-                .description("Repairs that truncated corrupt records to replicate them again")
-                .register(registry);
-        FunctionCounter.builder("moldau.log.scrub.bytes", node, n -> n.logs().scrubbedBytes())
-                .description("Segment bytes that the scrubber has read")
-                .register(registry);
+    private void corruption(MeterRegistry meters) {
+        gauge(
+                meters,
+                "moldau.log.stray.partitions",
+                "Stray partition directories, which were renamed instead of deleted",
+                strayPartitions::getAsLong);
+        counter(
+                meters,
+                "moldau.log.damages",
+                "Log corruptions detected",
+                corruptionsDetected::getAsLong);
+        counter(
+                meters,
+                "moldau.log.repairs",
+                "Repairs that truncated corrupt records to replicate them again",
+                repairsStarted::getAsLong);
+        counter(
+                meters,
+                "moldau.log.scrub.bytes",
+                "Segment bytes that the scrubber has read",
+                () -> logs.get().scrubbedBytes());
     }
 
-    private void directory(String directory) {
+    private void directory(MeterRegistry meters, String directory) {
         directoryGauge(
+                meters,
                 directory,
                 "kafka.log.logmanager.remaininglogstorecover",
                 "dir",
                 "Logs that remain to be recovered after an unclean shutdown",
                 DirectoryStats::logsToRecover);
         directoryGauge(
+                meters,
                 directory,
                 "kafka.log.logcleanermanager.uncleanable.partitions.count",
                 "logdirectory",
                 "Logs that cannot be compacted because of an error",
                 DirectoryStats::uncleanable);
         directoryGauge(
+                meters,
                 directory,
                 "moldau.log.scrub.ended.seconds",
                 "directory",
@@ -84,28 +108,28 @@ final class LogMetrics {
     }
 
     private void directoryGauge(
+            MeterRegistry meters,
             String directory,
             String name,
             String tag,
             String help,
             ToDoubleFunction<DirectoryStats> value) {
-        Gauge.builder(
-                        name,
-                        node,
-                        n ->
-                                n.logs().directories().stream()
-                                        .filter(stats -> stats.directory().equals(directory))
-                                        .mapToDouble(value)
-                                        .findFirst()
-                                        .orElse(Double.NaN))
-                .tag(tag, directory)
-                .description(help)
-                .register(registry);
+        gauge(
+                meters,
+                name,
+                help,
+                () ->
+                        logs.get().directories().stream()
+                                .filter(stats -> stats.directory().equals(directory))
+                                .mapToDouble(value)
+                                .findFirst()
+                                .orElse(Double.NaN),
+                tag,
+                directory);
     }
 
-    private void gauge(String name, String help, ToDoubleFunction<LogStats> value) {
-        Gauge.builder(name, node, n -> value.applyAsDouble(n.logs()))
-                .description(help)
-                .register(registry);
+    private void logGauge(
+            MeterRegistry meters, String name, String help, ToDoubleFunction<LogStats> value) {
+        gauge(meters, name, help, () -> value.applyAsDouble(logs.get()));
     }
 }

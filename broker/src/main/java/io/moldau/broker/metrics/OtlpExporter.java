@@ -24,7 +24,7 @@ public final class OtlpExporter implements AutoCloseable {
 
     private static final long CLOSE_TIMEOUT_MS = 1_000;
 
-    private final NodeStats node;
+    private final String instanceId;
     private final NodeMetrics metrics;
     private final OtlpCollector collector;
     private final ScheduledExecutorService executor =
@@ -45,14 +45,17 @@ public final class OtlpExporter implements AutoCloseable {
         PARTLY_REJECTED
     }
 
-    private OtlpExporter(NodeStats node, OtlpCollector collector) {
-        this.node = node;
-        this.metrics = new NodeMetrics(node);
+    private OtlpExporter(NodeMetrics metrics, String instanceId, OtlpCollector collector) {
+        this.instanceId = instanceId;
+        this.metrics = metrics;
         this.collector = collector;
     }
 
-    public static OtlpExporter start(NodeStats node, OtlpCollector collector, long intervalMs) {
-        var exporter = new OtlpExporter(node, collector);
+    /// @param metrics must have no other reader
+    /// @param instanceId the value of `service.instance.id`
+    public static OtlpExporter start(
+            NodeMetrics metrics, String instanceId, OtlpCollector collector, long intervalMs) {
+        var exporter = new OtlpExporter(metrics, instanceId, collector);
         var _ =
                 exporter.executor.scheduleWithFixedDelay(
                         () ->
@@ -130,10 +133,7 @@ public final class OtlpExporter implements AutoCloseable {
     private Resource resource() {
         return Resource.newBuilder()
                 .addAttributes(attribute("service.name", "moldau"))
-                .addAttributes(
-                        attribute(
-                                "service.instance.id",
-                                "%s@%s".formatted(node.nodeId(), node.image().clusterId())))
+                .addAttributes(attribute("service.instance.id", instanceId))
                 .build();
     }
 

@@ -1,7 +1,14 @@
 package io.moldau.broker.metrics;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
+import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
+import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
+import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.prometheus.metrics.model.snapshots.Exemplars;
+import io.prometheus.metrics.model.snapshots.InfoSnapshot.InfoDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricMetadata;
 import io.prometheus.metrics.model.snapshots.Quantiles;
@@ -19,10 +26,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.DoubleSupplier;
+import java.util.function.LongSupplier;
 
 /// Process metrics under the names that JMX exporters use, and the idle ratios of the thread pools.
 /// Not thread-safe.
-final class ProcessMetrics {
+public final class ProcessMetrics extends MetricSource {
     private static final Path IO = Path.of("/proc/self/io");
     private static final double MS_PER_SECOND = 1_000;
 
@@ -31,7 +40,43 @@ final class ProcessMetrics {
     /// The busy time of each thread pool.
     private final Map<String, Rate> busy = new HashMap<>();
 
-    void add(NodeStats node, long nowNanos, MetricSink sink) {
+    private final DoubleSupplier shardBusyNanos;
+    private final LongSupplier descriptorsUsed;
+    private final LongSupplier descriptorsMax;
+
+    /// @param shardBusyNanos the average busy time of the shard threads since startup
+    /// @param descriptorsUsed the number of open file descriptors, or -1 if unknown
+    public ProcessMetrics(
+            DoubleSupplier shardBusyNanos,
+            LongSupplier descriptorsUsed,
+            LongSupplier descriptorsMax) {
+        this.shardBusyNanos = shardBusyNanos;
+        this.descriptorsUsed = descriptorsUsed;
+        this.descriptorsMax = descriptorsMax;
+    }
+
+    @Override
+    void register(MeterRegistry meters) {
+        new JvmMemoryMetrics().bindTo(meters);
+        new JvmThreadMetrics().bindTo(meters);
+        new ProcessorMetrics().bindTo(meters);
+        new FileDescriptorMetrics().bindTo(meters);
+        new UptimeMetrics().bindTo(meters);
+        // Dashboards expect these names.
+        gauge(meters, "process.open.fds", "Open file descriptors", descriptorsUsed::getAsLong);
+        gauge(
+                meters,
+                "process.max.fds",
+                "Maximum number of open file descriptors",
+                descriptorsMax::getAsLong);
+    }
+
+    @Override
+    void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {
+        sink.info(
+                "kafka_exporter_build",
+                "Placeholder for dashboards that use this kafka_exporter metric to discover nodes",
+                new InfoDataPointSnapshot(Labels.EMPTY));
         jvm(sink);
         sink.gauge(
                 "kafka_network_socketserver_networkprocessoravgidle_percent",
@@ -40,7 +85,7 @@ final class ProcessMetrics {
         sink.gauge(
                 "kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent",
                 "Fraction of time (0 to 1) in which the partition threads are idle",
-                idle("partitions", node.partitionThreadsBusyNanos(), nowNanos));
+                idle("partitions", shardBusyNanos.getAsDouble(), nowNanos));
         disk("read_bytes", "Bytes that the process has read from disk", sink);
         disk("write_bytes", "Bytes that the process has written to disk", sink);
     }

@@ -1,33 +1,79 @@
 package io.moldau.broker.metrics;
 
+import io.micrometer.core.instrument.MeterRegistry;
+import io.moldau.metadata.ClusterImage;
 import io.moldau.quorum.CommitTimes;
 import io.moldau.quorum.QuorumStatus;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// Metrics of the metadata quorum, under the names of Kafka's `kafka.server:type=raft-metrics`. Not
 /// thread-safe.
-final class QuorumMetrics {
+public final class QuorumMetrics extends MetricSource {
     private static final String RAFT = "kafka_server_raftmetrics_";
     private static final long WINDOW_S = 30;
 
+    private final int nodeId;
+    private final Supplier<ClusterImage> image;
+    private final Supplier<QuorumStatus> status;
+    private final Supplier<CommitTimes.Reading> commitTimes;
     private final Rate committed;
     private final SampleWindow<CommitTimes.Reading> commits;
 
-    QuorumMetrics(NodeStats node, long nowNanos) {
-        committed = new Rate((double) node.quorum().highWatermark(), nowNanos);
-        commits = new SampleWindow<>(node.commitTimes(), nowNanos, WINDOW_S);
+    public QuorumMetrics(
+            int nodeId,
+            Supplier<ClusterImage> image,
+            Supplier<QuorumStatus> status,
+            Supplier<CommitTimes.Reading> commitTimes) {
+        this.nodeId = nodeId;
+        this.image = image;
+        this.status = status;
+        this.commitTimes = commitTimes;
+        long nowNanos = System.nanoTime();
+        committed = new Rate((double) status.get().highWatermark(), nowNanos);
+        commits = new SampleWindow<>(commitTimes.get(), nowNanos, WINDOW_S);
     }
 
-    void add(NodeStats node, long nowNanos, MetricSink sink) {
-        var quorum = node.quorum();
-        boolean isLeader = quorum.leaderId() == node.nodeId();
+    @Override
+    void register(MeterRegistry meters) {
+        gauge(meters, "moldau.quorum.term", "Current Raft term", () -> status.get().leaderEpoch());
+        gauge(
+                meters,
+                "moldau.quorum.leader",
+                "Node id of the quorum leader; -1 if there is none",
+                () -> status.get().leaderId());
+        gauge(
+                meters,
+                "moldau.quorum.voters",
+                "Voters of the metadata quorum",
+                () -> status.get().voters().size());
+        gauge(
+                meters,
+                "moldau.quorum.observers",
+                "Observers of the metadata quorum",
+                () -> status.get().observers().size());
+        counter(
+                meters,
+                "moldau.quorum.committed",
+                "Log entries that the metadata quorum has committed",
+                () -> status.get().highWatermark());
+        counter(
+                meters,
+                "moldau.quorum.applied",
+                "Log entries that this node has applied",
+                () -> image.get().appliedIndex());
+    }
+
+    @Override
+    void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {
+        var quorum = status.get();
+        boolean isLeader = quorum.leaderId() == nodeId;
         sink.gauges(
                 RAFT + "current_state",
                 "1 for this node's current state in the metadata quorum",
                 MetricRows.of(
-                        List.of(stateOf(node.nodeId(), quorum)),
-                        state -> List.of("current_state", state)),
+                        List.of(stateOf(nodeId, quorum)), state -> List.of("current_state", state)),
                 _ -> 1);
         sink.gauge(
                 RAFT + "current_leader",
@@ -41,7 +87,7 @@ final class QuorumMetrics {
         sink.gauge(
                 RAFT + "log_end_offset",
                 "Index of the next entry of the metadata log",
-                logEndOffset(node.nodeId(), quorum));
+                logEndOffset(nodeId, quorum));
         double perSecond = committed.perSecond((double) quorum.highWatermark(), nowNanos);
         sink.gauge(
                 RAFT + "append_records_rate",
@@ -55,8 +101,9 @@ final class QuorumMetrics {
                 RAFT + "commit_latency_avg",
                 "Average time in milliseconds to commit and apply an entry that this node"
                         + " submitted",
-                node.commitTimes()
-                        .averageMsSince(commits.update(node.commitTimes(), nowNanos).value()));
+                commitTimes
+                        .get()
+                        .averageMsSince(commits.update(commitTimes.get(), nowNanos).value()));
     }
 
     private static String stateOf(int nodeId, QuorumStatus quorum) {

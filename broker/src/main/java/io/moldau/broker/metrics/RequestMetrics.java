@@ -1,6 +1,7 @@
 package io.moldau.broker.metrics;
 
 import io.moldau.broker.traffic.DurationStats;
+import io.moldau.broker.traffic.RequestTimes;
 import io.moldau.broker.traffic.RequestTimes.ApiStats;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.Exemplars;
@@ -26,7 +27,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /// which can.
 ///
 /// Not thread-safe.
-final class RequestMetrics {
+public final class RequestMetrics extends MetricSource {
     private static final long WINDOW_S = 60;
     private static final double MS_PER_SECOND = 1_000;
     private static final double[] QUANTILES = {0.5, 0.75, 0.95, 0.98, 0.99, 0.999};
@@ -34,7 +35,15 @@ final class RequestMetrics {
     /// The sample windows, by metric name and API key.
     private final Map<String, Map<ApiKeys, SampleWindow<DurationStats>>> windows = new HashMap<>();
 
-    void add(Map<ApiKeys, ApiStats> times, long nowNanos, MetricSink sink) {
+    private final RequestTimes requestTimes;
+
+    public RequestMetrics(RequestTimes requestTimes) {
+        this.requestTimes = requestTimes;
+    }
+
+    @Override
+    void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {
+        var times = requestTimes.snapshot();
         summary(
                 "requestqueuetimems",
                 "Milliseconds that requests waited for earlier requests on their connection",

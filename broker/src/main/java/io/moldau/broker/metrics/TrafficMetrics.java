@@ -6,55 +6,67 @@ import java.util.AbstractMap.SimpleImmutableEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /// `kafka.server:type=BrokerTopicMetrics`: one series per topic, and one without a topic label for
 /// the total.
-final class TrafficMetrics {
+public final class TrafficMetrics extends MetricSource {
     private static final int TOPICS_MAX = 10_000;
 
-    private final MetricSink sink;
-    private final MetricRows<Map.Entry<String, TrafficStats>> rows;
+    private final Supplier<NodeTraffic.Snapshot> snapshots;
 
-    private TrafficMetrics(MetricSink sink, MetricRows<Map.Entry<String, TrafficStats>> rows) {
-        this.sink = sink;
-        this.rows = rows;
+    public TrafficMetrics(Supplier<NodeTraffic.Snapshot> snapshots) {
+        this.snapshots = snapshots;
     }
 
-    static void add(NodeTraffic.Snapshot traffic, MetricSink sink, SeriesLimit seriesLimit) {
+    @Override
+    void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {
+        var traffic = snapshots.get();
         var entries = new ArrayList<>(traffic.byTopic().entrySet());
         entries.add(new SimpleImmutableEntry<>("", traffic.all()));
-        var rows = MetricRows.of(entries, TrafficMetrics::labels);
-        new TrafficMetrics(sink, seriesLimit.limit("topics", rows, TOPICS_MAX + 1)).add();
+        var rows =
+                seriesLimit.limit(
+                        "topics", MetricRows.of(entries, TrafficMetrics::labels), TOPICS_MAX + 1);
+        count(sink, rows, "messagesin", "Records received from producers", TrafficStats::recordsIn);
+        count(sink, rows, "bytesin", "Bytes received from producers", TrafficStats::bytesIn);
+        count(sink, rows, "bytesout", "Bytes sent to consumers", TrafficStats::bytesOut);
+        count(
+                sink,
+                rows,
+                "totalproducerequests",
+                "Produce requests, counted once per partition",
+                TrafficStats::appends);
+        count(
+                sink,
+                rows,
+                "failedproducerequests",
+                "Failed produce requests, excluding those sent to a node that is not the leader",
+                TrafficStats::failedAppends);
+        count(
+                sink,
+                rows,
+                "totalfetchrequests",
+                "Fetch requests, counted once per partition",
+                TrafficStats::reads);
+        count(
+                sink,
+                rows,
+                "failedfetchrequests",
+                "Failed fetch requests, excluding those sent to a node that is not the leader",
+                TrafficStats::failedReads);
     }
 
     private static List<String> labels(Map.Entry<String, ?> entry) {
         return entry.getKey().isEmpty() ? List.of() : List.of("topic", entry.getKey());
     }
 
-    private void add() {
-        count("messagesin", "Records received from producers", TrafficStats::recordsIn);
-        count("bytesin", "Bytes received from producers", TrafficStats::bytesIn);
-        count("bytesout", "Bytes sent to consumers", TrafficStats::bytesOut);
-        count(
-                "totalproducerequests",
-                "Produce requests, counted once per partition",
-                TrafficStats::appends);
-        count(
-                "failedproducerequests",
-                "Failed produce requests, excluding those sent to a node that is not the leader",
-                TrafficStats::failedAppends);
-        count(
-                "totalfetchrequests",
-                "Fetch requests, counted once per partition",
-                TrafficStats::reads);
-        count(
-                "failedfetchrequests",
-                "Failed fetch requests, excluding those sent to a node that is not the leader",
-                TrafficStats::failedReads);
-    }
-
-    private void count(String name, String help, ToLongFunction<TrafficStats> value) {
+    private static void count(
+            MetricSink sink,
+            MetricRows<Map.Entry<String, TrafficStats>> rows,
+            String name,
+            String help,
+            ToLongFunction<TrafficStats> value) {
         sink.counters(
                 "kafka_server_brokertopicmetrics_" + name,
                 help,

@@ -5,8 +5,9 @@
 /// `moldau_…` for the rest. Cluster state that several nodes know is reported by only one of them,
 /// so that sums are correct: the partition's leader, the group's coordinator or the controller.
 ///
-/// The package only reads node state, through [NodeStats], and pushes to an OpenTelemetry
-/// [OtlpCollector] if one is configured. `broker.admin` calls it to serve `/metrics`.
+/// Each subject has one [MetricSource], which only reads the state that is passed to it.
+/// [NodeMetrics] reads the sources for `/metrics` in `broker.admin`, and for the export to an
+/// OpenTelemetry [OtlpCollector] if one is configured.
 @NullMarked
 package io.moldau.broker.metrics;
 

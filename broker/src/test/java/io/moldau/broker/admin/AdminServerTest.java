@@ -5,17 +5,29 @@ import static io.moldau.log.explain.SegmentReport.NextAction.KEPT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.broker.access.AuthorizationDenial;
 import io.moldau.broker.access.AuthorizationRequest;
 import io.moldau.broker.access.AuthorizationResult;
 import io.moldau.broker.access.RecentDenials;
 import io.moldau.broker.access.Resource;
 import io.moldau.broker.disk.DiskSpaceLevel;
 import io.moldau.broker.group.UpcomingOffsetExpiry;
-import io.moldau.broker.group.history.RebalanceEvent;
+import io.moldau.broker.metrics.ClientTelemetryMetrics;
+import io.moldau.broker.metrics.ClusterMetrics;
+import io.moldau.broker.metrics.ConnectionMetrics;
+import io.moldau.broker.metrics.DiskMetrics;
 import io.moldau.broker.metrics.DiskStats;
+import io.moldau.broker.metrics.GroupMetrics;
+import io.moldau.broker.metrics.LogMetrics;
 import io.moldau.broker.metrics.LogStats;
+import io.moldau.broker.metrics.MetricSource;
+import io.moldau.broker.metrics.NodeMetrics;
 import io.moldau.broker.metrics.PartitionChangeCounters;
+import io.moldau.broker.metrics.PartitionMetrics;
+import io.moldau.broker.metrics.ProcessMetrics;
+import io.moldau.broker.metrics.QuorumMetrics;
+import io.moldau.broker.metrics.RequestMetrics;
+import io.moldau.broker.metrics.SecurityMetrics;
+import io.moldau.broker.metrics.TrafficMetrics;
 import io.moldau.broker.net.ConnectedClient;
 import io.moldau.broker.partition.GroupLag;
 import io.moldau.broker.partition.PartitionReport;
@@ -30,7 +42,7 @@ import io.moldau.log.explain.SegmentReport;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.NodeEndpoint;
-import io.moldau.metadata.OffsetHistoryEntry;
+import io.moldau.metadata.UserImage;
 import io.moldau.metadata.decision.MetadataMachine;
 import io.moldau.quorum.CommitTimes;
 import io.moldau.quorum.QuorumStatus;
@@ -59,6 +71,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AdminServerTest {
     private final Node node = new Node();
@@ -66,48 +80,79 @@ class AdminServerTest {
             AdminServer.open(
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                     new AllowedHosts(List.of("kafka_1"), List.of()),
-                    CompletableFuture.completedFuture(node));
+                    CompletableFuture.completedFuture(node::routes));
     private final HttpClient client = HttpClient.newHttpClient();
     private final List<Socket> sockets = new ArrayList<>();
 
     /// A node that has not registered yet.
-    private static final class Node implements NodeView {
+    private static final class Node {
         private final NodeTraffic traffic = new NodeTraffic();
         private final RequestTimes requestTimes = new RequestTimes();
         private List<GroupLag> lags = List.of();
         private String failure = "";
         private final RecentDenials denials = new RecentDenials(Clock.system());
         private String recovery = "";
+        private volatile String requestedGroup = "";
         private final Semaphore statsPermits = new Semaphore(Integer.MAX_VALUE);
         private ClusterImage image = ClusterImage.empty();
 
-        @Override
-        public int nodeId() {
-            return 1;
+        List<Route> routes() {
+            var routes =
+                    new ArrayList<>(
+                            new HealthRoutes(
+                                            1,
+                                            this::image,
+                                            this::quorum,
+                                            () -> failure,
+                                            () -> recovery,
+                                            _ -> 1)
+                                    .routes());
+            routes.add(MetricsPage.route(new NodeMetrics(this::metrics)));
+            routes.add(ClientPage.route(1, this::clients, this::clientMetricSummaries));
+            routes.add(AclDenialsPage.route(1, denials));
+            routes.add(
+                    AdminUsersPage.route(() ->
+                            List.of(
+                                    new UserImage("eve\nroot", Map.of(), true),
+                                    new UserImage("bob", Map.of(), false))));
+            routes.add(
+                    RebalanceHistoryPage.route(
+                            1,
+                            group -> {
+                                requestedGroup = group;
+                                return List.of();
+                            }));
+            routes.add(SegmentPage.route(1, this::image, _ -> List.of()));
+            return routes;
         }
 
-        @Override
-        public boolean isPeerPortUnprotected() {
-            return false;
+        List<MetricSource> metrics() {
+            return List.of(
+                    new PartitionMetrics(1, this::partitions),
+                    new GroupMetrics(() -> lags, this::groupMembers, this::expiringOffsets),
+                    new TrafficMetrics(traffic::snapshot),
+                    new ClientTelemetryMetrics(this::clientMetrics),
+                    new RequestMetrics(requestTimes),
+                    new ClusterMetrics(
+                            1, this::image, this::quorum, new PartitionChangeCounters(1)),
+                    new QuorumMetrics(
+                            1, this::image, this::quorum, () -> new CommitTimes.Reading(0, 0)),
+                    new ProcessMetrics(() -> 0, () -> 90, () -> 256),
+                    new ConnectionMetrics(this::connections, () -> 100),
+                    new SecurityMetrics(this::certificates, () -> false),
+                    new DiskMetrics(this::disks, () -> 4),
+                    new LogMetrics(this::logs, () -> 0, () -> 2, () -> 1));
         }
 
-        @Override
-        public int connectionsMax() {
-            return 100;
-        }
-
-        @Override
-        public ClusterImage image() {
+        ClusterImage image() {
             return image;
         }
 
-        @Override
-        public QuorumStatus quorum() {
+        QuorumStatus quorum() {
             return new QuorumStatus(1, 3, 77, List.of(), List.of());
         }
 
-        @Override
-        public List<ConnectedClient> clients() {
+        List<ConnectedClient> clients() {
             return List.of(
                     new ConnectedClient(
                             "c1",
@@ -122,137 +167,43 @@ class AdminServerTest {
                             90));
         }
 
-        @Override
-        public CommitTimes.Reading commitTimes() {
-            return new CommitTimes.Reading(0, 0);
-        }
-
-        @Override
-        public NodeTraffic.Snapshot traffic() {
-            return traffic.snapshot();
-        }
-
-        @Override
-        public List<GroupLag> lags() {
-            return lags;
-        }
-
-        @Override
-        public Map<String, Integer> groupMembers() {
+        Map<String, Integer> groupMembers() {
             return Map.of("billing", 2);
         }
 
-        @Override
-        public List<UpcomingOffsetExpiry> expiringOffsets() {
+        List<UpcomingOffsetExpiry> expiringOffsets() {
             return List.of(new UpcomingOffsetExpiry("night", 3, 1_000));
         }
 
-        @Override
-        public ClientTelemetry.Snapshot clientMetrics() {
+        ClientTelemetry.Snapshot clientMetrics() {
             return new ClientTelemetry.Snapshot(Map.of(), 0);
         }
 
-        @Override
-        public Map<String, String> clientMetricSummaries() {
+        Map<String, String> clientMetricSummaries() {
             return Map.of("127.0.0.1:5", "idle 0.90");
         }
 
-        @Override
-        public RequestTimes requestTimes() {
-            return requestTimes;
-        }
-
-        @Override
-        public double partitionThreadsBusyNanos() {
-            return 0;
-        }
-
-        @Override
-        public Map<String, Integer> connections() {
+        Map<String, Integer> connections() {
             return Map.of("PLAINTEXT", 7);
         }
 
-        @Override
-        public List<CertificateValidity> certificates() {
+        List<CertificateValidity> certificates() {
             return List.of(new CertificateValidity("SSL", 12));
         }
 
-        @Override
-        public PartitionChangeCounters changes() {
-            return new PartitionChangeCounters(1);
-        }
-
-        @Override
-        public String failure() {
-            return failure;
-        }
-
-        @Override
-        public int minInsyncReplicas(String topic) {
-            return 1;
-        }
-
-        @Override
-        public List<AuthorizationDenial> denials() {
-            return denials.latest();
-        }
-
-        @Override
-        public List<DiskStats> disks() {
+        List<DiskStats> disks() {
             return List.of(
                     new DiskStats("/a", true, DiskSpaceLevel.LOW, 500, 1_000, "The disk is full."),
                     new DiskStats(
                             "/b", false, DiskSpaceLevel.ENOUGH, 0, 1_000, "The disk has failed."));
         }
 
-        @Override
-        public long offlineReplicas() {
-            return 4;
-        }
-
-        @Override
-        public List<RebalanceEvent> rebalanceHistory(String group) {
-            return List.of();
-        }
-
-        @Override
-        public List<OffsetHistoryEntry> offsetHistory(String group) {
-            return List.of();
-        }
-
-        @Override
-        public List<PartitionReport> segments(String topic) {
-            return List.of();
-        }
-
-        @Override
-        public long descriptorsUsed() {
-            return 90;
-        }
-
-        @Override
-        public long descriptorsMax() {
-            return 256;
-        }
-
-        @Override
-        public long corruptionsDetected() {
-            return 2;
-        }
-
-        @Override
-        public long repairsStarted() {
-            return 1;
-        }
-
-        @Override
-        public LogStats logs() {
+        LogStats logs() {
             var directory = new LogStats.DirectoryStats("/a", 3, 1, 1_795_278_063_500L);
             return new LogStats(recovery, List.of(directory), 40, 7_000, 2.5, 30, 60, 9_000);
         }
 
-        @Override
-        public List<PartitionStats> partitions() {
+        List<PartitionStats> partitions() {
             statsPermits.acquireUninterruptibly();
             return IntStream.range(0, 10_000)
                     .mapToObj(i ->
@@ -542,6 +493,35 @@ class AdminServerTest {
     }
 
     @Test
+    void replacesControlCharactersInAdminNames() throws Exception {
+        assertThat(get("/admins").body()).isEqualTo("eve\ufffdroot\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/groups?group=a+b, a b",
+        "/groups?x=1&group=a%26b%3D%2B&y, a&b=+",
+        "/groups/a%2Fb+c/rebalances?group=other, a/b+c"
+    })
+    void decodesTheGroupParameter(String path, String group) throws Exception {
+        assertThat(get(path).statusCode()).isEqualTo(200);
+        assertThat(node.requestedGroup).isEqualTo(group);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/groups, required",
+        "/groups?groups=a, required",
+        "/groups?group=a&group=b, repeated"
+    })
+    void rejectsAMissingOrRepeatedParameter(String path, String problem) throws Exception {
+        var response = get(path);
+
+        assertThat(response.statusCode()).isEqualTo(400);
+        assertThat(response.body()).isEqualTo("The query parameter 'group' is %s.\n", problem);
+    }
+
+    @Test
     void anUnknownPathListsTheRoutes() throws Exception {
         var response = get("/metricsx");
 
@@ -570,6 +550,6 @@ class AdminServerTest {
         assertThat(get("/denials").body().lines().skip(1))
                 .singleElement()
                 .asString()
-                .contains("\t3\tUser:eve\t10.0.0.9\ta b\tFetch\tREAD\tTOPIC\torders\tno ACL");
+                .contains("\t3\tUser:eve\t10.0.0.9\ta\ufffdb\tFetch\tREAD\tTOPIC\torders\tno ACL");
     }
 }

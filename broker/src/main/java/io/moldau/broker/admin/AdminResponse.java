@@ -1,0 +1,31 @@
+package io.moldau.broker.admin;
+
+import java.nio.charset.StandardCharsets;
+
+/// An HTTP response.
+///
+/// @param body valid up to `length`
+@SuppressWarnings("ArrayRecordComponent") // Never compared.
+record AdminResponse(int status, String contentType, byte[] body, int length) {
+    /// Returns a plain text response. A final newline is appended to `line`.
+    static AdminResponse line(int status, String line) {
+        return text(status, line + "\n");
+    }
+
+    static AdminResponse text(int status, String body) {
+        return of(status, "text/plain; charset=utf-8", body);
+    }
+
+    static AdminResponse json(int status, String body) {
+        return of(status, "application/json", body + "\n");
+    }
+
+    static AdminResponse tabSeparated(String body) {
+        return of(200, "text/tab-separated-values; charset=utf-8", body);
+    }
+
+    private static AdminResponse of(int status, String contentType, String body) {
+        var bytes = body.getBytes(StandardCharsets.UTF_8);
+        return new AdminResponse(status, contentType, bytes, bytes.length);
+    }
+}

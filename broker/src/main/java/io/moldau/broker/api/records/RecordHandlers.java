@@ -1,0 +1,45 @@
+package io.moldau.broker.api.records;
+
+import io.moldau.broker.api.HandlerDependencies;
+import io.moldau.broker.api.ReadableTopics;
+import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.fetch.FetchSessionCache;
+import io.moldau.broker.fetch.ReadReplicaSelector;
+import io.moldau.broker.partition.ReplicaManager;
+import io.moldau.broker.txn.TransactionCoordinator;
+import io.moldau.broker.txn.TxnPartitionVerifier;
+import java.util.List;
+
+/// Lists the handlers for writing, reading and deleting records.
+public final class RecordHandlers {
+    private RecordHandlers() {}
+
+    public static List<RequestHandler<?, ?>> create(
+            HandlerDependencies node,
+            ReplicaManager replicaManager,
+            TransactionCoordinator transactions,
+            ReadableTopics readableTopics) {
+        var config = node.config();
+        var sessions =
+                new FetchSessionCache(
+                        config.getInt("max.incremental.fetch.session.cache.slots"),
+                        config.getInt("max.incremental.fetch.session.cache.partitions"),
+                        node.clock());
+        return List.of(
+                new ProduceHandler(
+                        replicaManager, new TxnPartitionVerifier(transactions), node.addresses()),
+                new FetchHandler(
+                        replicaManager,
+                        node.metadata(),
+                        sessions,
+                        node.addresses(),
+                        config.getInt("fetch.max.bytes"),
+                        ReadReplicaSelector.forClassName(
+                                config.find("replica.selector.class").orElse("")),
+                        readableTopics),
+                new ListOffsetsHandler(replicaManager),
+                new DeleteRecordsHandler(replicaManager),
+                new OffsetForLeaderEpochHandler(replicaManager),
+                new DescribeProducersHandler(replicaManager));
+    }
+}

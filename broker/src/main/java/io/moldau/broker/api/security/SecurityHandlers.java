@@ -1,0 +1,30 @@
+package io.moldau.broker.api.security;
+
+import io.moldau.broker.api.HandlerDependencies;
+import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.security.DelegationTokens;
+import java.util.List;
+
+/// Lists the handlers for SASL, SCRAM credentials, delegation tokens and ACLs.
+public final class SecurityHandlers {
+    private SecurityHandlers() {}
+
+    public static List<RequestHandler<?, ?>> create(
+            HandlerDependencies node, DelegationTokens delegationTokens, AclStore acls) {
+        var tokens =
+                new DelegationTokenOperations(
+                        node.metadata(), delegationTokens, node.settings(), node.clock());
+        return List.of(
+                new SaslHandshakeHandler(),
+                new SaslAuthenticateHandler(),
+                new DescribeUserScramCredentialsHandler(node.metadata()),
+                new AlterUserScramCredentialsHandler(node.metadata()),
+                new CreateDelegationTokenHandler(tokens),
+                new RenewDelegationTokenHandler(tokens),
+                new ExpireDelegationTokenHandler(tokens),
+                new DescribeDelegationTokenHandler(tokens),
+                new DescribeAclsHandler(acls),
+                new CreateAclsHandler(acls),
+                new DeleteAclsHandler(acls));
+    }
+}

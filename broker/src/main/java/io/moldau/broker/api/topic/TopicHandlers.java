@@ -1,0 +1,31 @@
+package io.moldau.broker.api.topic;
+
+import io.moldau.broker.api.HandlerDependencies;
+import io.moldau.broker.api.RequestHandler;
+import java.util.List;
+
+/// Lists the handlers for topics, partitions and their leaders.
+public final class TopicHandlers {
+    private TopicHandlers() {}
+
+    public static List<RequestHandler<?, ?>> create(HandlerDependencies node) {
+        var metadata = node.metadata();
+        var topicCreator = new TopicCreator(metadata, node.settings(), node.policies());
+        return List.of(
+                new MetadataHandler(
+                        metadata,
+                        node.addresses(),
+                        topicCreator,
+                        List.of(node.groupsTopic(), node.transactionsTopic())),
+                new DescribeTopicPartitionsHandler(
+                        metadata,
+                        node.addresses(),
+                        node.config().getInt("max.request.partition.size.limit")),
+                new CreateTopicsHandler(metadata, topicCreator, node.settings()),
+                new DeleteTopicsHandler(metadata, node.settings()),
+                new CreatePartitionsHandler(metadata),
+                new ElectLeadersHandler(metadata),
+                new AlterPartitionReassignmentsHandler(metadata),
+                new ListPartitionReassignmentsHandler(metadata));
+    }
+}

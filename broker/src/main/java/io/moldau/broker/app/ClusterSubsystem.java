@@ -1,0 +1,41 @@
+package io.moldau.broker.app;
+
+import io.moldau.broker.admin.HealthRoutes;
+import io.moldau.broker.admin.Route;
+import io.moldau.broker.metrics.ClusterMetrics;
+import io.moldau.broker.metrics.MetricSource;
+import io.moldau.broker.metrics.PartitionChangeCounters;
+import io.moldau.broker.metrics.QuorumMetrics;
+import java.util.List;
+
+/// Reports the state of the cluster and of the metadata quorum, and this node's health within them.
+record ClusterSubsystem(NodeContext node, PartitionChangeCounters changes, StorageSubsystem storage)
+        implements Subsystem {
+
+    static ClusterSubsystem start(NodeContext node, StorageSubsystem storage) {
+        var changes = new PartitionChangeCounters(node.nodeId());
+        node.quorum().onPublished(changes);
+        return new ClusterSubsystem(node, changes, storage);
+    }
+
+    @Override
+    public List<MetricSource> metrics() {
+        var quorum = node.quorum();
+        return List.of(
+                new ClusterMetrics(node.nodeId(), quorum::image, quorum::status, changes),
+                new QuorumMetrics(
+                        node.nodeId(), quorum::image, quorum::status, quorum::commitTimes));
+    }
+
+    @Override
+    public List<Route> routes() {
+        return new HealthRoutes(
+                        node.nodeId(),
+                        node.quorum()::image,
+                        node.quorum()::status,
+                        () -> node.failure().getNow(""),
+                        () -> storage.logStats().recovery(),
+                        node.settings()::minInsyncReplicas)
+                .routes();
+    }
+}

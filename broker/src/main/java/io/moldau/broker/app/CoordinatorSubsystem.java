@@ -1,0 +1,125 @@
+package io.moldau.broker.app;
+
+import io.moldau.broker.admin.ExpiringOffsetsPage;
+import io.moldau.broker.admin.OffsetHistoryPage;
+import io.moldau.broker.admin.RebalanceHistoryPage;
+import io.moldau.broker.admin.Route;
+import io.moldau.broker.config.ConfigService;
+import io.moldau.broker.group.GroupCoordinator;
+import io.moldau.broker.group.GroupCoordinatorSettings;
+import io.moldau.broker.group.UpcomingOffsetExpiry;
+import io.moldau.broker.group.common.GroupView;
+import io.moldau.broker.limits.LimitedStore;
+import io.moldau.broker.metrics.GroupMetrics;
+import io.moldau.broker.metrics.MetricSource;
+import io.moldau.broker.partition.GroupLagCalculator;
+import io.moldau.broker.partition.ReplicaManager;
+import io.moldau.broker.shard.Shards;
+import io.moldau.broker.txn.TransactionCoordinator;
+import io.moldau.broker.txn.TransactionLimits;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.internals.Topic;
+
+/// The group coordinator and the transaction coordinator, which share one thread.
+record CoordinatorSubsystem(
+        NodeContext node,
+        ReplicaManager replicaManager,
+        GroupCoordinator groups,
+        TransactionCoordinator transactions)
+        implements Subsystem {
+
+    /// Creates the coordinators. They are inactive until [#start()].
+    static CoordinatorSubsystem open(NodeContext node, ReplicaManager replicaManager) {
+        var settings = node.settings();
+        var shards = node.components().add(Shards.start(1, "coordinator", node.clock()));
+        var groups = openGroups(node, shards);
+        var transactions =
+                new TransactionCoordinator(
+                        new LimitedStore(node.quorum(), settings::current),
+                        replicaManager,
+                        () -> TransactionLimits.read(settings.current()::getLong),
+                        shards.all().getFirst(),
+                        node.clock());
+        node.quorum().onPublished(transactions);
+        ExpiredTokenRemover.start(
+                node.quorum(),
+                node.nodeId(),
+                node.config().getLong("delegation.token.expiry.check.interval.ms"),
+                shards.all().getFirst(),
+                node.clock());
+        return new CoordinatorSubsystem(node, replicaManager, groups, transactions);
+    }
+
+    private static GroupCoordinator openGroups(NodeContext node, Shards shards) {
+        var settings = node.settings();
+        var initial = groupSettings(settings);
+        var groups =
+                node.components()
+                        .add(
+                                new GroupCoordinator(
+                                        node.nodeId(),
+                                        shards,
+                                        node.quorum(),
+                                        initial,
+                                        node.clock()));
+        settings.onBrokerConfigChanged(_ -> groups.reconfigure(groupSettings(settings)));
+        settings.onTopicConfigChanged(topic -> {
+            if (topic.equals(Topic.GROUP_METADATA_TOPIC_NAME)) {
+                groups.reconfigure(groupSettings(settings));
+            }
+        });
+        groups.reconfigure(groupSettings(settings)); // The settings may have changed meanwhile.
+        node.quorum().onPublished(groups);
+        return groups;
+    }
+
+    private static GroupCoordinatorSettings groupSettings(ConfigService settings) {
+        var config = settings.current();
+        return GroupCoordinatorSettings.read(
+                        config::getLong,
+                        config.getString("group.consumer.migration.policy"),
+                        config.getList("group.consumer.assignors"))
+                .withMaxMessageBytes(
+                        settings.logConfig(Topic.GROUP_METADATA_TOPIC_NAME).maxMessageBytes());
+    }
+
+    /// Activates the coordinators. The node must be registered.
+    void start() {
+        groups.start();
+        transactions.start();
+    }
+
+    @Override
+    public List<MetricSource> metrics() {
+        var lags = new GroupLagCalculator(replicaManager, node.quorum().offsets());
+        return List.of(
+                new GroupMetrics(
+                        () -> Subsystem.await(lags.read()),
+                        this::memberCounts,
+                        this::expiringOffsets));
+    }
+
+    @Override
+    public List<Route> routes() {
+        var quorum = node.quorum();
+        return List.of(
+                RebalanceHistoryPage.route(
+                        node.nodeId(), group -> Subsystem.await(groups.rebalanceHistory(group))),
+                OffsetHistoryPage.route(
+                        node.nodeId(),
+                        quorum::image,
+                        group -> quorum.offsets().offsetHistory(group)),
+                ExpiringOffsetsPage.route(node.nodeId(), this::expiringOffsets));
+    }
+
+    private Map<String, Integer> memberCounts() {
+        return Subsystem.await(groups.list()).stream()
+                .collect(Collectors.toMap(GroupView::groupId, group -> group.members().size()));
+    }
+
+    private List<UpcomingOffsetExpiry> expiringOffsets() {
+        return Subsystem.await(groups.expiringOffsets());
+    }
+}

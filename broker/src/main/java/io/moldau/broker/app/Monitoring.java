@@ -1,0 +1,40 @@
+package io.moldau.broker.app;
+
+import io.moldau.broker.admin.MetricsPage;
+import io.moldau.broker.admin.Route;
+import io.moldau.broker.metrics.NodeMetrics;
+import io.moldau.broker.metrics.OtlpCollector;
+import io.moldau.broker.metrics.OtlpExporter;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Publishes the metrics and routes of the subsystems on the admin endpoint and through OTLP.
+record Monitoring(List<Subsystem> subsystems) {
+
+    void start(NodeContext node, AdminEndpoint admin) {
+        node.components().add(admin.serve(this::routes));
+        var collector = OtlpCollector.of(node.config());
+        if (collector.isPresent()) {
+            var instanceId = node.nodeId() + "@" + node.quorum().image().clusterId();
+            node.components()
+                    .add(
+                            OtlpExporter.start(
+                                    newMetrics(),
+                                    instanceId,
+                                    collector.get(),
+                                    node.config().getInt("otel.metric.export.interval")));
+        }
+    }
+
+    private List<Route> routes() {
+        var routes = new ArrayList<Route>();
+        subsystems.forEach(subsystem -> routes.addAll(subsystem.routes()));
+        routes.add(MetricsPage.route(newMetrics()));
+        return routes;
+    }
+
+    private NodeMetrics newMetrics() {
+        return new NodeMetrics(() ->
+                subsystems.stream().flatMap(subsystem -> subsystem.metrics().stream()).toList());
+    }
+}

@@ -1,0 +1,72 @@
+package io.moldau.broker.app;
+
+import io.moldau.broker.admin.ClientPage;
+import io.moldau.broker.admin.Route;
+import io.moldau.broker.api.RequestRouter;
+import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.metrics.ClientTelemetryMetrics;
+import io.moldau.broker.metrics.ConnectionMetrics;
+import io.moldau.broker.metrics.MetricSource;
+import io.moldau.broker.metrics.RequestMetrics;
+import io.moldau.broker.net.SocketServer;
+import io.moldau.broker.quota.ClientQuotas;
+import io.moldau.broker.quota.QuotaWindows;
+import io.moldau.broker.telemetry.ClientTelemetry;
+import java.util.List;
+
+/// The client listeners, with the quotas and the telemetry of their clients.
+record NetworkSubsystem(int nodeId, SocketServer server, ClientTelemetry telemetry)
+        implements Subsystem {
+
+    /// Binds the listeners, which serve requests from then on.
+    static NetworkSubsystem bind(
+            NodeContext node,
+            ClientSecurity security,
+            RequestRouter router,
+            ClientTelemetry telemetry) {
+        var server =
+                SocketServer.bind(
+                        NetConfigFactory.netConfig(node.config(), security.listeners()),
+                        router,
+                        openQuotas(node));
+        return new NetworkSubsystem(node.nodeId(), node.components().add(server), telemetry);
+    }
+
+    /// Creates the store of the metrics that clients push (KIP-714).
+    static ClientTelemetry openTelemetry(NodeContext node) {
+        var telemetry =
+                new ClientTelemetry(
+                        node.clock(), node.settings().current().getInt("telemetry.max.bytes"));
+        node.quorum().follow(telemetry::start, telemetry);
+        return telemetry;
+    }
+
+    private static ClientQuotas openQuotas(NodeContext node) {
+        var quotas = new ClientQuotas(node.clock(), QuotaWindows.read(node.config()::getInt));
+        applyConnectionCreationRates(quotas, node.settings().current());
+        node.settings()
+                .onBrokerConfigChanged(changed -> applyConnectionCreationRates(quotas, changed));
+        node.quorum().follow(quotas::start, quotas);
+        return quotas;
+    }
+
+    private static void applyConnectionCreationRates(ClientQuotas quotas, BrokerConfig settings) {
+        quotas.setConnectionCreationRate(settings.getInt("max.connection.creation.rate"));
+        for (var listener : settings.listeners()) {
+            quotas.setConnectionCreationRate(listener.name(), settings.connectionRateOf(listener));
+        }
+    }
+
+    @Override
+    public List<MetricSource> metrics() {
+        return List.of(
+                new RequestMetrics(server.requestTimes()),
+                new ConnectionMetrics(server::connectionsByListener, server::connectionsMax),
+                new ClientTelemetryMetrics(telemetry::snapshot));
+    }
+
+    @Override
+    public List<Route> routes() {
+        return List.of(ClientPage.route(nodeId, server::clients, telemetry::summaries));
+    }
+}

@@ -1,0 +1,38 @@
+package io.moldau.broker.app;
+
+import io.moldau.broker.admin.AclDenialsPage;
+import io.moldau.broker.admin.AdminUsersPage;
+import io.moldau.broker.admin.Route;
+import io.moldau.broker.metrics.MetricSource;
+import io.moldau.broker.metrics.SecurityMetrics;
+import io.moldau.broker.security.CertificateValidity;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// The authentication and authorization of clients, and the protection of the port between nodes.
+record SecuritySubsystem(
+        NodeContext node,
+        ClientSecurity authentication,
+        AuthorizationSetup authorization,
+        PeerPortView peerPort)
+        implements Subsystem {
+
+    @Override
+    public List<MetricSource> metrics() {
+        return List.of(new SecurityMetrics(this::certificates, peerPort::isUnprotected));
+    }
+
+    private List<CertificateValidity> certificates() {
+        return Stream.concat(
+                        authentication.certificates().validities().stream(),
+                        peerPort.listenerCertificate().stream())
+                .toList();
+    }
+
+    @Override
+    public List<Route> routes() {
+        return List.of(
+                AdminUsersPage.route(() -> node.quorum().image().users().values()),
+                AclDenialsPage.route(node.nodeId(), authorization.denials()));
+    }
+}

@@ -1,0 +1,174 @@
+package io.moldau.broker.app;
+
+import io.moldau.broker.admin.Route;
+import io.moldau.broker.admin.SegmentPage;
+import io.moldau.broker.disk.DiskMonitor;
+import io.moldau.broker.metrics.DiskMetrics;
+import io.moldau.broker.metrics.DiskStats;
+import io.moldau.broker.metrics.LogMetrics;
+import io.moldau.broker.metrics.LogStats;
+import io.moldau.broker.metrics.MetricSource;
+import io.moldau.broker.metrics.PartitionMetrics;
+import io.moldau.broker.metrics.ProcessMetrics;
+import io.moldau.broker.metrics.TrafficMetrics;
+import io.moldau.broker.partition.Partition;
+import io.moldau.broker.partition.PartitionReport;
+import io.moldau.broker.partition.PartitionStats;
+import io.moldau.broker.partition.ReplicaManager;
+import io.moldau.broker.replica.ReplicationQuotas;
+import io.moldau.broker.shard.Shards;
+import io.moldau.broker.storage.CleanerLimits;
+import io.moldau.broker.storage.LogCleanerManager;
+import io.moldau.broker.storage.MaintenanceScheduler;
+import io.moldau.broker.storage.ScrubScheduler;
+import io.moldau.env.Clock;
+import io.moldau.metadata.decision.PartitionRules;
+import java.util.List;
+
+/// The local replicas, their shard threads and the background tasks that maintain their logs.
+final class StorageSubsystem implements Subsystem {
+    private final NodeContext node;
+    private final DataDirectories directories;
+    private final Shards shards;
+    private final ReplicaManager replicaManager;
+
+    private StorageSubsystem(NodeContext node, DataDirectories directories) {
+        this.node = node;
+        this.directories = directories;
+        this.shards =
+                node.components()
+                        .add(
+                                Shards.start(
+                                        node.config().getInt("num.io.threads"),
+                                        "shard",
+                                        node.clock()));
+        this.replicaManager = openReplicaManager(node, directories, shards);
+    }
+
+    static StorageSubsystem start(NodeContext node, DataDirectories directories) {
+        var storage = new StorageSubsystem(node, directories);
+        storage.startMaintenance();
+        storage.startScrubber();
+        storage.watchDisks();
+        storage.startCleaner();
+        return storage;
+    }
+
+    private static ReplicaManager openReplicaManager(
+            NodeContext node, DataDirectories directories, Shards shards) {
+        var settings = node.settings();
+        var logManager = node.components().add(directories.openLogManager());
+        var replicaManager =
+                new ReplicaManager(
+                        node.nodeId(),
+                        shards,
+                        logManager,
+                        node.clock(),
+                        settings::logConfig,
+                        (topic, image) -> PartitionRules.of(topic, image).minIsr());
+        replicaManager.setQuotas(
+                new ReplicationQuotas(
+                        settings::overridesOf,
+                        () -> settings.current().getLong("leader.replication.throttled.rate"),
+                        () -> settings.current().getLong("follower.replication.throttled.rate")));
+        replicaManager.setRecoveryThreads(
+                settings.current().getInt("num.recovery.threads.per.data.dir"));
+        settings.onTopicConfigChanged(replicaManager::reconfigure);
+        settings.onBrokerConfigChanged(_ -> replicaManager.reconfigureAll());
+        node.quorum().follow(replicaManager::start, replicaManager::onPublished);
+        return replicaManager;
+    }
+
+    private void startMaintenance() {
+        node.components()
+                .add(
+                        MaintenanceScheduler.start(
+                                replicaManager.all(),
+                                replicaManager.logManager(),
+                                shards,
+                                node.clock(),
+                                node.config().getLong("log.retention.check.interval.ms"),
+                                node.config().getLong("log.flush.offset.checkpoint.interval.ms")));
+    }
+
+    private void startScrubber() {
+        node.components()
+                .add(
+                        ScrubScheduler.start(
+                                replicaManager.all(),
+                                replicaManager.logManager(),
+                                node.clock(),
+                                node.config().getLong("log.scrub.interval.ms"),
+                                node.config().getLong("log.scrub.bytes.per.second")));
+    }
+
+    private void watchDisks() {
+        var descriptors = new FileDescriptorWarning(FileDescriptors.limit());
+        node.components()
+                .add(
+                        DiskMonitor.start(
+                                directories.watched(),
+                                node.clock(),
+                                () -> replicaManager.image().nodes().size() <= 1,
+                                directory -> {
+                                    replicaManager.onDiskStateChanged(directory);
+                                    directories
+                                            .fatalError(directory)
+                                            .ifPresent(node.failure()::complete);
+                                },
+                                () -> descriptors.check(FileDescriptors.used())));
+    }
+
+    private void startCleaner() {
+        if (node.config().getBoolean("log.cleaner.enable")) {
+            var cleaner =
+                    new LogCleanerManager(
+                            replicaManager.all(),
+                            replicaManager.logManager(),
+                            shards,
+                            node.clock(),
+                            () ->
+                                    CleanerLimits.read(
+                                            node.settings().current()::getLong,
+                                            node.settings().current()::getDouble));
+            node.components().add(cleaner).start();
+        }
+    }
+
+    ReplicaManager replicaManager() {
+        return replicaManager;
+    }
+
+    LogStats logStats() {
+        return LogStats.of(replicaManager.logManager(), Clock.system().monotonicNanos());
+    }
+
+    @Override
+    public List<MetricSource> metrics() {
+        var logs = replicaManager.logManager();
+        return List.of(
+                new PartitionMetrics(
+                        node.nodeId(), () -> Subsystem.await(PartitionStats.of(replicaManager))),
+                new TrafficMetrics(replicaManager.traffic()::snapshot),
+                new LogMetrics(
+                        this::logStats,
+                        logs::strayCount,
+                        logs::corruptionsDetected,
+                        logs::repairsStarted),
+                new DiskMetrics(
+                        () -> directories.watched().stream().map(DiskStats::of).toList(),
+                        () -> replicaManager.all().stream().filter(Partition::isOffline).count()),
+                new ProcessMetrics(
+                        shards::busyNanos, FileDescriptors::used, FileDescriptors::limit));
+    }
+
+    @Override
+    public List<Route> routes() {
+        return List.of(SegmentPage.route(node.nodeId(), node.quorum()::image, this::segments));
+    }
+
+    private List<PartitionReport> segments(String topic) {
+        long checkIntervalMs = node.settings().current().getLong("log.retention.check.interval.ms");
+        return Subsystem.await(PartitionReport.of(replicaManager, topic, checkIntervalMs));
+    }
+}
