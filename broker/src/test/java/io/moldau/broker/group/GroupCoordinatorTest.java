@@ -11,20 +11,11 @@ import io.moldau.broker.group.classic.GroupResponse.LeaveGroupResult;
 import io.moldau.broker.group.classic.GroupResponse.SyncGroupResult;
 import io.moldau.broker.group.common.GroupView;
 import io.moldau.broker.group.consumer.ConsumerGroupSettings;
-import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.MetadataCommand.CommitOffsets;
-import io.moldau.metadata.MetadataCommand.InitProducerId;
-import io.moldau.metadata.MetadataCommand.PartitionCommit;
-import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
-import io.moldau.metadata.MetadataCommand.TopicCommits;
 import io.moldau.metadata.MetadataCommand.TopicPartitions;
-import io.moldau.metadata.MetadataCommand.TxnOffsetCommit;
-import io.moldau.metadata.OffsetBlock;
 import io.moldau.metadata.Outcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
@@ -375,160 +366,6 @@ class GroupCoordinatorTest {
         assertThat(store.offsets().get("orders", "t", 0).offset()).isEqualTo(42);
     }
 
-    // ---- expiry ----
-
-    @Test
-    void anEmptyGroupAndItsOffsetsExpireAfterTheRetentionPeriod() {
-        // given
-        var joined = resultOf(join("orders", 10_000));
-        resultOf(sync("orders", joined));
-        resultOf(commit("orders", 42, joined.memberId(), joined.generation()));
-        resultOf(leave("orders", joined.memberId()));
-
-        // when
-        expire(WEEK_MS - 60_000);
-        var before = store.offsets().all("orders");
-        expire(WEEK_MS + 60_000);
-
-        // then
-        assertThat(before).hasSize(1);
-        assertThat(store.offsets().all("orders")).isEmpty();
-        assertThat(store.image().group("orders")).isNull();
-    }
-
-    @Test
-    void offsetsOfAClientWithoutAGroupExpireAWeekAfterTheCommit() {
-        // given
-        resultOf(commit("simple", 42, "", -1));
-
-        // when
-        expire(WEEK_MS + 60_000);
-
-        // then
-        assertThat(store.offsets().groups()).isEmpty();
-    }
-
-    @Test
-    void aPendingTransactionalOffsetKeepsItsPartitionAndGroupFromExpiring() {
-        // given
-        store.apply(new RaiseFeatureLevel("", ClusterImage.FEATURE_LEVEL));
-        resultOf(commit("simple", 42, "", -1));
-        var producer =
-                ((Outcome.ProducerEpochAssigned)
-                                store.apply(new InitProducerId("x", 60_000, null, 1)))
-                        .producer();
-        var pending = new CommitOffsets("simple", fixture.clock.wallMs(), -1, topics(43), -1);
-        store.apply(new TxnOffsetCommit("x", producer, true, OffsetBlock.of(pending), 1));
-
-        // when
-        expire(WEEK_MS + 60_000);
-
-        // then
-        assertThat(store.offsets().all("simple")).hasSize(1);
-        assertThat(store.image().transactions().hasPendingOffsets("simple")).isTrue();
-    }
-
-    @Test
-    void offsetsExpireAtTheirExplicitExpireTimestamp() {
-        // given
-        var commit =
-                new CommitOffsets(
-                        "simple",
-                        fixture.clock.wallMs(),
-                        fixture.clock.wallMs() + 1_000,
-                        topics(42),
-                        -1);
-        resultOf(groups.commit(commit, "", Optional.empty(), -1, true));
-
-        // when
-        expire(2_000);
-
-        // then
-        assertThat(store.offsets().groups()).isEmpty();
-    }
-
-    @Test
-    void offsetsOfSubscribedTopicsNeverExpire() {
-        // given
-        var joined = resultOf(join("orders", 10_000));
-        resultOf(sync("orders", joined));
-        resultOf(commit("orders", 42, joined.memberId(), joined.generation()));
-
-        // when
-        expire(2 * WEEK_MS);
-
-        // then
-        assertThat(store.offsets().all("orders")).hasSize(1);
-    }
-
-    @Test
-    void offsetsOfAnUnsubscribedTopicExpire() {
-        // given
-        var other = store.withTopic("u", 1);
-        var joined = resultOf(join("orders", 10_000));
-        resultOf(sync("orders", joined));
-        var commits =
-                List.of(
-                        topics(42).getFirst(),
-                        new TopicCommits(other, "u", List.of(new PartitionCommit(0, 7, -1, ""))));
-        resultOf(
-                groups.commit(
-                        new CommitOffsets("orders", fixture.clock.wallMs(), -1, commits, -1),
-                        joined.memberId(),
-                        Optional.empty(),
-                        joined.generation(),
-                        true));
-
-        // when
-        expire(WEEK_MS + 60_000);
-
-        // then
-        assertThat(store.offsets().all("orders")).hasSize(1);
-        assertThat(store.offsets().get("orders", "t", 0).offset()).isEqualTo(42);
-    }
-
-    /// Classic bug 15, KAFKA-13636: offsets expired during a rebalance, when the group appeared to
-    /// have no subscriptions.
-    @Test
-    void offsetsDoNotExpireWhileTheGroupRebalances() {
-        // given
-        var joined = resultOf(join("orders", 10_000));
-        resultOf(sync("orders", joined));
-        resultOf(commit("orders", 42, joined.memberId(), joined.generation()));
-        var second = join("orders", 10_000);
-        awaitState("orders", "PreparingRebalance");
-
-        // when
-        expire(2 * WEEK_MS);
-
-        // then
-        assertThat(second).isNotDone();
-        assertThat(store.offsets().all("orders")).hasSize(1);
-    }
-
-    @Test
-    void offsetsDoNotExpireWhileACommitIsInFlight() {
-        // given
-        resultOf(commit("simple", 42, "", -1));
-        fixture.wallAheadMs.set(WEEK_MS + 60_000);
-        store.hold();
-        var renewed = commit("simple", 43, "", -1);
-        await().until(() -> store.heldCount() == 1);
-
-        // when
-        expire(WEEK_MS + 60_000);
-        store.release();
-
-        // then
-        assertThat(resultOf(renewed)).isInstanceOf(Outcome.Accepted.class);
-        assertThat(store.offsets().get("simple", "t", 0).offset()).isEqualTo(43);
-    }
-
-    /// Runs the offset expiry as if `aheadMs` had elapsed, and waits for it to complete.
-    private void expire(long aheadMs) {
-        fixture.expireOffsets(aheadMs, groups);
-    }
-
     // ---- requests ----
 
     private void awaitState(String group, String state) {
@@ -558,10 +395,6 @@ class GroupCoordinatorTest {
     private CompletableFuture<Outcome> commit(
             String group, long offset, String memberId, int generation) {
         return client().commit(group, offset, -1, memberId, generation);
-    }
-
-    private List<TopicCommits> topics(long offset) {
-        return client().topics(offset, -1);
     }
 
     private static Errors error(Outcome outcome) {

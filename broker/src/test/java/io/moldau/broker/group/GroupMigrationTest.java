@@ -4,13 +4,6 @@ import static io.moldau.broker.group.ClassicGroupClient.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.google.protobuf.ByteString;
-import io.moldau.broker.group.classic.ClassicAssignments;
-import io.moldau.broker.group.classic.GroupEvent;
-import io.moldau.broker.group.classic.GroupResponse.HeartbeatResult;
-import io.moldau.broker.group.classic.GroupResponse.JoinGroupResult;
-import io.moldau.broker.group.classic.GroupResponse.LeaveGroupResult;
-import io.moldau.broker.group.classic.GroupResponse.SyncGroupResult;
 import io.moldau.broker.group.consumer.Assignors;
 import io.moldau.broker.group.consumer.ConsumerGroupSettings;
 import io.moldau.broker.group.consumer.ConsumerHeartbeat;
@@ -21,17 +14,12 @@ import io.moldau.broker.group.history.RebalanceReason.Kind;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionId;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.UUID;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.ConsumerProtocolAssignment;
-import org.apache.kafka.common.message.ConsumerProtocolSubscription;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.protocol.MessageUtil;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -99,116 +87,12 @@ class GroupMigrationTest {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /// A member that uses the classic protocol.
-    private final class ClassicClient {
-        final Optional<String> instance;
-        String id = "";
-        int generation;
-        JoinGroupResult joined;
-
-        ClassicClient(String instance) {
-            this.instance = Optional.ofNullable(instance);
-        }
-
-        ClassicClient joins(Integer... owned) {
-            var subscription = new ConsumerProtocolSubscription().setTopics(List.of("t"));
-            subscription
-                    .ownedPartitions()
-                    .add(
-                            new ConsumerProtocolSubscription.TopicPartition()
-                                    .setTopic("t")
-                                    .setPartitions(List.of(owned)));
-            var metadata = MessageUtil.toVersionPrefixedByteBuffer((short) 3, subscription);
-            joined =
-                    resultOf(
-                            groups.handleClassicRequest(
-                                    "orders",
-                                    JoinGroupResult.class,
-                                    caller ->
-                                            new GroupEvent.Join(
-                                                    caller,
-                                                    id,
-                                                    "c-" + UUID.randomUUID(),
-                                                    instance,
-                                                    "c",
-                                                    "/127.0.0.1",
-                                                    10_000,
-                                                    30_000,
-                                                    "consumer",
-                                                    List.of(
-                                                            new GroupEvent.Protocol(
-                                                                    "range",
-                                                                    ByteString.copyFrom(metadata))),
-                                                    false,
-                                                    true,
-                                                    "")));
-            id = joined.memberId();
-            generation = joined.generation();
-            return this;
-        }
-
-        /// @param all the partitions that it assigns to itself if it is the leader and only member
-        SyncGroupResult syncs(Integer... all) {
-            var assignment = new ConsumerProtocolAssignment();
-            assignment
-                    .assignedPartitions()
-                    .add(
-                            new ConsumerProtocolAssignment.TopicPartition()
-                                    .setTopic("t")
-                                    .setPartitions(List.of(all)));
-            var bytes = MessageUtil.toVersionPrefixedByteBuffer((short) 3, assignment);
-            return resultOf(
-                    groups.handleClassicRequest(
-                            "orders",
-                            SyncGroupResult.class,
-                            caller ->
-                                    new GroupEvent.Sync(
-                                            caller,
-                                            id,
-                                            instance,
-                                            generation,
-                                            Optional.of("consumer"),
-                                            Optional.of("range"),
-                                            Map.of(id, ByteString.copyFrom(bytes)))));
-        }
-
-        Set<Integer> partitionsOf(SyncGroupResult synced) {
-            assertThat(synced.error()).isEqualTo(Errors.NONE);
-            return ClassicAssignments.read(synced.assignment()).stream()
-                    .flatMap(topic -> topic.partitions().stream())
-                    .collect(Collectors.toCollection(TreeSet::new));
-        }
-
-        Errors heartbeats() {
-            return resultOf(
-                            groups.handleClassicRequest(
-                                    "orders",
-                                    HeartbeatResult.class,
-                                    caller ->
-                                            new GroupEvent.Heartbeat(
-                                                    caller, id, instance, generation)))
-                    .error();
-        }
-
-        Errors leaves() {
-            var leaving = new GroupEvent.LeavingMember(id, instance, "");
-            return resultOf(
-                            groups.handleClassicRequest(
-                                    "orders",
-                                    LeaveGroupResult.class,
-                                    caller -> new GroupEvent.Leave(caller, List.of(leaving))))
-                    .members()
-                    .getFirst()
-                    .error();
-        }
-    }
-
-    private ClassicClient classicClient() {
-        return new ClassicClient(null);
+    private MigratingClassicMember classicClient() {
+        return new MigratingClassicMember(() -> groups, null);
     }
 
     /// Creates a stable classic group with one member that owns all partitions.
-    private ClassicClient stableClassicMember() {
+    private MigratingClassicMember stableClassicMember() {
         var classic = classicClient().joins();
         classic.syncs(0, 1, 2, 3);
         return classic;
@@ -216,7 +100,7 @@ class GroupMigrationTest {
 
     /// Adds a consumer protocol member and reconciles until each of the two members owns half of
     /// the partitions.
-    private int addConsumerMember(ClassicClient classic) {
+    private int addConsumerMember(MigratingClassicMember classic) {
         int epoch = heartbeat("anne", 0).memberEpoch();
         classic.joins();
         classic.syncs();
@@ -394,7 +278,7 @@ class GroupMigrationTest {
     @Test
     void aStaticMemberKeepsItsPartitionsWhenItRestartsWithTheConsumerProtocol() {
         // given
-        var classic = new ClassicClient("one").joins();
+        var classic = new MigratingClassicMember(() -> groups, "one").joins();
         classic.syncs(0, 1, 2, 3);
 
         // when

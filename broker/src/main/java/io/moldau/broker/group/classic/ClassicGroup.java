@@ -93,7 +93,7 @@ public final class ClassicGroup implements Group {
             case Saved(var saveId) -> onSaved(saveId, nowMs);
             case NotSaved(var saveId, var error) -> onNotSaved(saveId, error, nowMs);
         }
-        state.checkInvariants(generationBefore);
+        ClassicGroupInvariants.verify(state, generationBefore);
         return state.takeEffects();
     }
 

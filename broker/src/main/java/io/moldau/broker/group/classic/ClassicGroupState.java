@@ -1,7 +1,5 @@
 package io.moldau.broker.group.classic;
 
-import static io.moldau.env.Invariant.check;
-
 import com.google.protobuf.ByteString;
 import io.moldau.broker.group.classic.GroupResponse.JoinGroupResult;
 import io.moldau.broker.group.classic.GroupResponse.JoinedMember;
@@ -361,35 +359,6 @@ final class ClassicGroupState {
     /// @return the response that waited for this save, or `null`
     GroupEffect.@Nullable Respond takeResponseAwaitingSave(long saveId) {
         return responsesAwaitingSave.remove(saveId);
-    }
-
-    /// Checks the invariants that hold between steps, regardless of the requests.
-    void checkInvariants(int generationBefore) {
-        check(
-                generation >= generationBefore,
-                "generation decreased from %s to %s",
-                generationBefore,
-                generation);
-        int size = members.size();
-        switch (phase) {
-            case ClassicGroupPhase.Empty() ->
-                    check(size == 0, "an empty group has %s members", size);
-            case ClassicGroupPhase.CompletingRebalance _ -> checkGenerationFormed();
-            case ClassicGroupPhase.Stable() -> checkGenerationFormed();
-            case ClassicGroupPhase.InitialRebalanceDelay _,
-                    ClassicGroupPhase.PreparingRebalance _,
-                    ClassicGroupPhase.Dead() -> {}
-        }
-    }
-
-    private void checkGenerationFormed() {
-        check(members.hasLeader(), "generation %s has no leader", generation);
-        int awaitingJoin = members.rejoinedCount();
-        check(
-                awaitingJoin == 0,
-                "%s members still await a join response although generation %s is formed",
-                awaitingJoin,
-                generation);
     }
 
     List<GroupEffect> takeEffects() {
