@@ -9,8 +9,11 @@ import java.util.Optional;
 public record ClassifiedSetting(
         String name, Optional<String> value, String source, SettingEffect effect) {
 
+    static final String OVERRIDE = "--override";
+    static final String FILE = "the settings file";
+
     public boolean isFromFile() {
-        return source.equals(StaticSettings.FILE);
+        return source.equals(FILE);
     }
 
     Optional<String> message(SettingEffect.Status status) {

@@ -50,6 +50,6 @@ final class SecretsDirectory {
     /// name ends in `SSL`. With other names users set the settings themselves, and those must stay.
     private boolean replaces(String setting) {
         return merged.text("advertised.listeners").contains("SSL://")
-                && !merged.find(setting).orElseThrow().source().equals(StaticSettings.OVERRIDE);
+                && !merged.find(setting).orElseThrow().source().equals(ClassifiedSetting.OVERRIDE);
     }
 }

@@ -1,5 +1,8 @@
 package io.moldau.broker.config;
 
+import static io.moldau.broker.config.ClassifiedSetting.FILE;
+import static io.moldau.broker.config.ClassifiedSetting.OVERRIDE;
+
 import io.moldau.broker.config.MergedSettings.SourcedValue;
 import io.moldau.broker.config.SettingEffect.Status;
 import io.moldau.broker.config.definition.ClusterSettingParser;
@@ -28,9 +31,6 @@ record StaticSettings(
         List<ClassifiedSetting> classified,
         List<InitialUser> initialUsers,
         DynamicSecrets dynamicSecrets) {
-
-    static final String OVERRIDE = "--override";
-    static final String FILE = "the settings file";
 
     private static final Pattern DURATION = Pattern.compile("(\\d{1,9})\\s*(ms|s|m|h|d)");
     private static final Map<String, Long> UNIT_MS =
