@@ -148,10 +148,11 @@ public final class ClusterSettings {
                                     "The address of the HTTP admin endpoint, as HOST:PORT; none"
                                             + " disables it. It serves /livez, /readyz, /safe-to-stop,"
                                             + " /metrics and /segments, and, only to clients on the"
-                                            + " same machine, /clients, /admins, /denials, /groups,"
-                                            + " /past and /expiring. The default is 127.0.0.1:9644; if"
-                                            + " that port is in use, the node runs without the"
-                                            + " endpoint.")
+                                            + " same machine, /clients, /admins, /acl-denials,"
+                                            + " /expiring-offsets, /groups/{group}/rebalances and"
+                                            + " /groups/{group}/offset-history. The default is"
+                                            + " 127.0.0.1:9644; if that port is in use, the node"
+                                            + " runs without the endpoint.")
                             .withValidator(ClusterSettingParser.ADDRESS_OR_NONE),
                     ofType(
                             "admin.allowed.hosts",
