@@ -37,8 +37,10 @@ public final class ClientPage {
                         "requests",
                         "receivedBytes",
                         "sentBytes",
-                        "tells");
+                        "tells", // The legacy name of the next column.
+                        "clientMetrics");
         for (var client : clients) {
+            var summary = clientMetrics.getOrDefault(client.address(), "");
             page.row(
                     nodeId,
                     client.connection(),
@@ -51,7 +53,8 @@ public final class ClientPage {
                     client.requests(),
                     client.receivedBytes(),
                     client.sentBytes(),
-                    clientMetrics.getOrDefault(client.address(), ""));
+                    summary,
+                    summary);
         }
         return page.text();
     }

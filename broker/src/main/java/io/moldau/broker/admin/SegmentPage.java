@@ -48,7 +48,8 @@ public final class SegmentPage {
                         "active",
                         "next",
                         "dueMs",
-                        "why");
+                        "why", // The legacy name of the next column.
+                        "reason");
         for (var partition : partitions) {
             for (var report : partition.segments()) {
                 var segment = report.segment();
@@ -66,6 +67,7 @@ public final class SegmentPage {
                         report.active(),
                         report.next().name().toLowerCase(Locale.ROOT),
                         report.dueMs() == Long.MAX_VALUE ? "" : report.dueMs(),
+                        report.reason(),
                         report.reason());
             }
         }

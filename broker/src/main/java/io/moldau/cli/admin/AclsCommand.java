@@ -224,7 +224,8 @@ public final class AclsCommand extends CommandGroup {
             object.put("resource", AclOptions.displayName(request.resource().type()));
             object.put("name", request.resource().name());
             object.put("allowed", result.isAllowed());
-            object.put("why", explanation.reason());
+            object.put("reason", explanation.reason());
+            object.put("why", explanation.reason()); // Legacy name.
             object.put("remedy", explanation.remedy().isEmpty() ? null : explanation.remedy());
             return object;
         }

@@ -127,7 +127,7 @@ public final class ClientsCommand extends AdminCommand {
                         : List.of("requests", "in", "out"));
         // The text table has this column only if a client pushes metrics.
         if (asJson() || rows.stream().anyMatch(row -> row.get("tells") != null)) {
-            columns.add("tells");
+            columns.add("clientMetrics");
         }
         return columns;
     }
@@ -138,12 +138,16 @@ public final class ClientsCommand extends AdminCommand {
             double elapsedSeconds) {
         var columns = columns(rows);
         var table = new Table(columns.toArray(String[]::new));
+        if (asJson()) {
+            table.withLegacyField("tells", "clientMetrics");
+        }
         for (var row : rows) {
             var earlier = before.get(key(row));
             long requests = Math.round(rate(row, earlier, "requests", elapsedSeconds));
             long in = Math.round(rate(row, earlier, "receivedBytes", elapsedSeconds));
             long out = Math.round(rate(row, earlier, "sentBytes", elapsedSeconds));
             var cells = new HashMap<>(row);
+            cells.put("clientMetrics", row.get("tells"));
             cells.put("requestsPerSecond", requests);
             cells.put("receivedBytesPerSecond", in);
             cells.put("sentBytesPerSecond", out);

@@ -64,7 +64,8 @@ public final class ClusterCommand extends CommandGroup {
             var security = NodeSecurityStatus.read(admin, cluster.nodes().get());
             if (asJson()) {
                 fields.put("certificateDaysLeft", security.daysLeft().orElse(null));
-                fields.put("nodesWithoutAccessRules", security.unprotectedNodes());
+                fields.put("nodesWithoutAuthorizer", security.unprotectedNodes());
+                fields.put("nodesWithoutAccessRules", security.unprotectedNodes()); // Legacy name.
                 printJson(fields);
             } else {
                 var table = new Table(fields.keySet().toArray(String[]::new));
@@ -101,7 +102,9 @@ public final class ClusterCommand extends CommandGroup {
         @Override
         protected void run(Admin admin) throws Exception {
             var quorum = admin.describeMetadataQuorum().quorumInfo().get();
-            var table = new Table("node", "role", "term", "logEnd", "lag", "lastCaughtUpMs");
+            var table =
+                    new Table("node", "role", "term", "logEndOffset", "lag", "lastCaughtUpMs")
+                            .withLegacyField("logEnd", "logEndOffset");
             for (var voter : quorum.voters()) {
                 var role = voter.replicaId() == quorum.leaderId() ? "leader" : "voter";
                 row(table, quorum, voter, role);

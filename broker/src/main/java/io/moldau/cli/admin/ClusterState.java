@@ -95,7 +95,7 @@ public record ClusterState(
         if (id == quorum.leaderId()) {
             return "leader";
         }
-        return voter(id).isPresent() ? "voter" : observer(id).isPresent() ? "listener" : "none";
+        return voter(id).isPresent() ? "voter" : observer(id).isPresent() ? "observer" : "none";
     }
 
     long replicaCount(int id) {

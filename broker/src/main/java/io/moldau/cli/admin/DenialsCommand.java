@@ -56,7 +56,7 @@ final class DenialsCommand extends AdminCommand {
                 new Table(
                         "node",
                         asJson() ? "lastAtMs" : "last",
-                        "times",
+                        "count",
                         "principal",
                         "host",
                         "clientId",
@@ -64,7 +64,8 @@ final class DenialsCommand extends AdminCommand {
                         "operation",
                         "resource",
                         "name",
-                        "why");
+                        "reason");
+        table.withLegacyField("times", "count").withLegacyField("why", "reason");
         for (var row : rows) {
             var cells = new ArrayList<Object>(row);
             long atMs = Long.parseLong(row.get(TIME_COLUMN));

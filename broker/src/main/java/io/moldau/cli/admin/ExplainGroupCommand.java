@@ -151,6 +151,7 @@ final class ExplainGroupCommand extends AdminCommand {
     private static Map<String, Object> asObject(Rebalance rebalance) {
         var object = new LinkedHashMap<String, Object>();
         NUMERIC_FIELDS.forEach(field -> object.put(field, rebalance.number(field)));
+        object.put("pausedMs", rebalance.number("stoodStillMs"));
         object.put(
                 "moved",
                 rebalance.get("moved").isEmpty()
@@ -158,16 +159,28 @@ final class ExplainGroupCommand extends AdminCommand {
                         : List.of(rebalance.get("moved").split(" ")));
         object.put(
                 "causes",
-                rebalance.reasons().stream()
-                        .map(reason -> {
-                            var fields = new LinkedHashMap<String, Object>();
-                            for (var field : List.of("kind", "member", "client", "why", "advice")) {
-                                fields.put(field, reason.get(field));
-                            }
-                            return fields;
-                        })
-                        .toList());
+                rebalance.reasons().stream().map(ExplainGroupCommand::reasonAsObject).toList());
         return object;
+    }
+
+    /// `kind` and `why` are the legacy names of `type` and `reason`.
+    private static Map<String, Object> reasonAsObject(Map<String, String> reason) {
+        var fields = new LinkedHashMap<String, Object>();
+        for (var field : List.of("kind", "member", "client", "why", "advice")) {
+            fields.put(field, reason.get(field));
+        }
+        fields.put("type", reasonType(reason.get("kind")));
+        fields.put("reason", reason.get("why"));
+        return fields;
+    }
+
+    private static String reasonType(String kind) {
+        return switch (kind) {
+            case "came_back" -> "rejoined";
+            case "called_back" -> "rejoin_requested";
+            case "silent" -> "timed_out";
+            default -> kind;
+        };
     }
 
     private void printRebalances(List<Rebalance> rebalances, Node node) {

@@ -175,17 +175,20 @@ final class ExplainTopicCommand extends AdminCommand {
                             "active",
                             "next",
                             "dueMs",
-                            "why");
+                            "reason");
+            all.withLegacyField("why", "reason");
             rows.forEach(row -> {
                 var fields = all.columns().stream().map(row::get).toArray();
                 fields[all.columns().indexOf("active")] = "true".equals(row.get("active"));
+                fields[all.columns().indexOf("reason")] = row.get("why");
                 all.row(fields);
             });
             print(all, "");
             return;
         }
         var table =
-                new Table("partition", "node", "segment", "offsets", "size", "age", "next", "why");
+                new Table(
+                        "partition", "node", "segment", "offsets", "size", "age", "next", "reason");
         rows.forEach(row ->
                 table.row(
                         row.get("partition"),

@@ -34,8 +34,16 @@ final class GroupHistoryCommand extends AdminCommand {
                 emptyMessage);
     }
 
+    private static Table historyTable(String... columns) {
+        return new Table(columns)
+                .withLegacyField(
+                        "place",
+                        "resetTarget",
+                        target -> GroupOffsetHistory.toLegacyTarget(target.toString()));
+    }
+
     private static Table partitions(GroupOffsetHistory history) {
-        var table = new Table("place", "topic", "partition", "offset");
+        var table = historyTable("resetTarget", "topic", "partition", "offset");
         history.entries()
                 .forEach((atMs, offsets) ->
                         offsets.forEach((partition, offset) ->
@@ -62,7 +70,9 @@ final class GroupHistoryCommand extends AdminCommand {
 
     /// Shows how far the group has advanced since each entry, which helps to choose one.
     private static Table topics(GroupOffsetHistory history, Map<TopicPartition, Long> current) {
-        var table = new Table("place", "topic", "partitions", "readSince");
+        var table =
+                historyTable("resetTarget", "topic", "partitions", "consumedSince")
+                        .withLegacyField("readSince", "consumedSince");
         history.entries()
                 .forEach((atMs, offsets) -> {
                     var counts = new TreeMap<String, Integer>();

@@ -2,6 +2,7 @@ package io.moldau.cli.admin;
 
 import io.moldau.cli.common.AdminEndpointClient;
 import io.moldau.cli.common.CliException;
+import io.moldau.cli.common.OffsetTarget;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -9,6 +10,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
@@ -20,8 +22,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param entries the committed offsets of each partition, by commit time
 record GroupOffsetHistory(SortedMap<Long, SortedMap<TopicPartition, Long>> entries) {
-    /// The prefix that selects a history entry on the command line: `was@TIME`.
-    static final String TARGET_PREFIX = "was@";
+    /// The prefix that selects a history entry on the command line: `history@TIME`.
+    private static final String TARGET_PREFIX = "history@";
+
+    /// The prefix of earlier releases, which is still accepted.
+    private static final String LEGACY_TARGET_PREFIX = "was@";
 
     private static final Comparator<TopicPartition> BY_NAME =
             Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
@@ -62,6 +67,22 @@ record GroupOffsetHistory(SortedMap<Long, SortedMap<TopicPartition, Long>> entri
     /// Returns the value of `reset-offsets --to` that selects this entry.
     static String resetTarget(long atMs) {
         return TARGET_PREFIX + Instant.ofEpochMilli(atMs);
+    }
+
+    static String toLegacyTarget(String resetTarget) {
+        return resetTarget.replace(TARGET_PREFIX, LEGACY_TARGET_PREFIX);
+    }
+
+    /// Returns the timestamp in a value of `reset-offsets --to`, or empty if the value does not
+    /// select a history entry.
+    static OptionalLong timestampOf(String resetTarget) {
+        for (var prefix : List.of(TARGET_PREFIX, LEGACY_TARGET_PREFIX)) {
+            if (resetTarget.startsWith(prefix)) {
+                return OptionalLong.of(
+                        OffsetTarget.timestamp(resetTarget.substring(prefix.length())));
+            }
+        }
+        return OptionalLong.empty();
     }
 
     /// Returns the latest entry at or before the timestamp.

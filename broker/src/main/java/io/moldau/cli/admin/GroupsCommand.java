@@ -256,7 +256,7 @@ public final class GroupsCommand extends CommandGroup {
                     "earliest, latest, an offset,",
                     "+N or -N relative to the committed offset,",
                     "@TIME, such as @2026-01-31T12:00:00Z or @1767225600000,",
-                    "was@TIME for the group's offsets at that time; see groups history"
+                    "history@TIME for the group's offsets at that time; see groups history"
                 })
         private String resetTarget;
 
@@ -302,11 +302,9 @@ public final class GroupsCommand extends CommandGroup {
                     topics.isEmpty()
                             ? Set.<TopicPartition>of()
                             : OffsetLookups.selectPartitions(admin, topics);
-            if (resetTarget.startsWith(GroupOffsetHistory.TARGET_PREFIX)) {
-                long atMs =
-                        OffsetTarget.timestamp(
-                                resetTarget.substring(GroupOffsetHistory.TARGET_PREFIX.length()));
-                var entry = GroupOffsetHistory.of(admin, group).at(atMs, selected);
+            var historyMs = GroupOffsetHistory.timestampOf(resetTarget);
+            if (historyMs.isPresent()) {
+                var entry = GroupOffsetHistory.of(admin, group).at(historyMs.getAsLong(), selected);
                 return OffsetLookups.clampToLog(admin, entry);
             }
             var target = OffsetTarget.parse(resetTarget);

@@ -52,12 +52,17 @@ public final class NodesCommand extends CommandGroup {
                             "port",
                             "rack",
                             "alive",
-                            "role",
+                            "quorumRole",
                             "lag",
-                            "leads",
+                            "leaders",
                             "replicas",
                             "disks",
                             "broker");
+            table.withLegacyField("leads", "leaders")
+                    .withLegacyField(
+                            "role",
+                            "quorumRole",
+                            role -> role.equals("observer") ? "listener" : role);
             var alive =
                     cluster.nodes().stream()
                             .filter(node -> !node.isFenced())

@@ -227,7 +227,8 @@ public final class TopicsCommand extends CommandGroup {
             object.put("topicId", topic.topicId().toString());
             object.put("internal", topic.isInternal());
             object.put("configs", configs);
-            object.put("durable", durability);
+            object.put("durability", durability);
+            object.put("durable", durability); // Legacy name.
             object.put("partitions", partitions(topic).asObjects());
             return object;
         }

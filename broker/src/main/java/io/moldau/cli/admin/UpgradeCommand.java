@@ -43,7 +43,10 @@ final class UpgradeCommand extends CommandGroup {
                             .nodes()
                             .get();
             int finalized = finalizedLevel(features(admin, new DescribeFeaturesOptions()));
-            var table = new Table("node", "knows", "inUse");
+            var table =
+                    new Table("node", "supportedLevel", "finalizedLevel")
+                            .withLegacyField("knows", "supportedLevel")
+                            .withLegacyField("inUse", "finalizedLevel");
             int commonLevel = Integer.MAX_VALUE;
             for (var node : nodes.stream().sorted(Comparator.comparingInt(Node::id)).toList()) {
                 var supported =

@@ -2,6 +2,7 @@ package io.moldau.cli.top;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,7 @@ final class TopNodeTable {
             List.of(
                     new TopColumn("node", "NODE", ColumnUnit.COUNT),
                     new TopColumn("address", "ADDRESS", ColumnUnit.TEXT),
-                    new TopColumn("state", "STATE", ColumnUnit.TEXT),
+                    new TopColumn("status", "STATUS", ColumnUnit.TEXT),
                     new TopColumn("requestsPerSecond", "REQUESTS", ColumnUnit.PER_SECOND),
                     new TopColumn("receivedBytesPerSecond", "IN", ColumnUnit.BYTES_PER_SECOND),
                     new TopColumn("sentBytesPerSecond", "OUT", ColumnUnit.BYTES_PER_SECOND),
@@ -40,7 +41,7 @@ final class TopNodeTable {
             return Arrays.asList(
                     node.id(),
                     node.address(),
-                    node.alive() ? "silent" : "away",
+                    node.alive() ? "no-metrics" : "fenced",
                     null,
                     null,
                     null,
@@ -53,7 +54,7 @@ final class TopNodeTable {
         return Arrays.asList(
                 node.id(),
                 node.address(),
-                state(metrics),
+                status(metrics),
                 perSecond(node, p -> p.sum(TopMetricNames.REQUESTS)),
                 perSecond(node, p -> p.value(TopMetricNames.BYTES_IN)),
                 perSecond(node, p -> p.value(TopMetricNames.BYTES_OUT)),
@@ -64,8 +65,21 @@ final class TopNodeTable {
                 diskFree(metrics));
     }
 
-    private static String state(ScrapedMetrics metrics) {
-        return metrics.sum(TopMetricNames.CONTROLLERS) > 0 ? "controller" : "serves";
+    /// Adds `state` to a row of the JSON output: the `status` as earlier releases printed it.
+    static void addLegacyState(Map<String, @Nullable Object> row) {
+        var status = String.valueOf(row.get("status"));
+        row.put(
+                "state",
+                switch (status) {
+                    case "serving" -> "serves";
+                    case "no-metrics" -> "silent";
+                    case "fenced" -> "away";
+                    default -> status;
+                });
+    }
+
+    private static String status(ScrapedMetrics metrics) {
+        return metrics.sum(TopMetricNames.CONTROLLERS) > 0 ? "controller" : "serving";
     }
 
     private @Nullable Object perSecond(NodeScrape node, ToDoubleFunction<ScrapedMetrics> counter) {

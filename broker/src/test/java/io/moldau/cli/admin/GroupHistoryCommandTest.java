@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class GroupHistoryCommandTest {
-    private static final Pattern RESET_TARGET = Pattern.compile("was@\\S+Z");
+    private static final Pattern RESET_TARGET = Pattern.compile("history@\\S+Z");
 
     private static final TopicPartition ZERO = new TopicPartition("orders", 0);
 
@@ -62,6 +62,12 @@ class GroupHistoryCommandTest {
             assertThat(node.run("groups", "history", "billing", "--partitions"))
                     .containsPattern("orders +0 +4\\b");
 
+            var legacyTarget = entry.group().replace("history@", "was@");
+            assertThat(node.run("groups", "history", "billing", "--format", "json"))
+                    .contains("\"resetTarget\":\"" + entry.group(), "\"place\":\"" + legacyTarget);
+            assertThat(node.run("groups", "reset-offsets", "billing", "--to", legacyTarget))
+                    .containsPattern("orders +0 +9 +4\\b");
+
             node.run("groups", "reset-offsets", "billing", "--to", entry.group(), "--execute");
 
             assertThat(node.run("groups", "describe", "billing"))
@@ -86,6 +92,6 @@ class GroupHistoryCommandTest {
         assertThat(history.at(2_000, List.of())).isEqualTo(Map.of(ZERO, 20L));
         assertThat(history.at(2_000, List.of(one))).isEmpty();
         assertThatThrownBy(() -> history.at(999, List.of()))
-                .hasMessageContaining("the oldest entry is was@1970-01-01T00:00:01Z");
+                .hasMessageContaining("the oldest entry is history@1970-01-01T00:00:01Z");
     }
 }

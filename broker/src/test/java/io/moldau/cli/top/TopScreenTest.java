@@ -73,9 +73,9 @@ class TopScreenTest {
                         ! 1 partition has an out-of-sync replica
                         ! Node 2 is fenced
 
-                        NODE  ADDRESS     STATE        REQUESTS         IN        OUT    CPU
+                        NODE  ADDRESS     STATUS       REQUESTS         IN        OUT    CPU
                            1  node1:9092  controller       20/s     3 KB/s      0 B/s   25 %
-                           2  node2:9092  away                -          -          -      -
+                           2  node2:9092  fenced              -          -          -      -
 
                         REQUEST       RATE        P50        P99      P99.9
                         Produce       20/s     0.5 ms     1.0 ms     1.0 ms

@@ -11,12 +11,12 @@ final class FaultInjectors {
             case ROLLING -> ProcessFaultInjector::rollingRestart;
             case PAUSE -> ProcessFaultInjector::pause;
             case CLOCK -> ProcessFaultInjector::skewClock;
-            case CUT_ONE_WAY -> NetworkFaultInjector::partitionOneWay;
-            case CUT -> NetworkFaultInjector::partition;
+            case PARTITION_ONE_WAY -> NetworkFaultInjector::partitionOneWay;
+            case PARTITION -> NetworkFaultInjector::partition;
             case ISOLATE -> NetworkFaultInjector::isolate;
             case DELAY -> NetworkFaultInjector::delay;
             case THROTTLE -> NetworkFaultInjector::throttle;
-            case SWALLOW -> NetworkFaultInjector::blackhole;
+            case BLACKHOLE -> NetworkFaultInjector::blackhole;
             case RESET -> NetworkFaultInjector::reset;
             case VOTERS -> AdminFaultInjector::voters;
             case REASSIGN -> AdminFaultInjector::reassign;
@@ -34,7 +34,7 @@ final class FaultInjectors {
                                     fault,
                                     false,
                                     (data, active) -> LogCorruptor.flipBits(data, active.random()));
-            case OLD_PIECE -> DiskFaultInjector::staleLog;
+            case STALE_LOG -> DiskFaultInjector::staleLog;
             case DELETE_INDEX ->
                     fault ->
                             DiskFaultInjector.corrupt(

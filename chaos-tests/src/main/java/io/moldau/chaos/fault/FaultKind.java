@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -24,9 +25,9 @@ public enum FaultKind {
     CLOCK(Family.PROCESS, 3_000, 8_000),
 
     /// Blocks the traffic from one node to another, but not in the opposite direction.
-    CUT_ONE_WAY(Family.LINK, 1_000, 10_000),
+    PARTITION_ONE_WAY(Family.LINK, 1_000, 10_000),
     /// Partitions two nodes from each other.
-    CUT(Family.LINK, 1_000, 10_000),
+    PARTITION(Family.LINK, 1_000, 10_000),
     /// Partitions a group of nodes from all other nodes, but not from the clients.
     ISOLATE(Family.LINK, 1_000, 10_000),
     /// Adds latency between nodes.
@@ -34,7 +35,7 @@ public enum FaultKind {
     /// Limits the bandwidth between nodes.
     THROTTLE(Family.LINK, 3_000, 10_000),
     /// Accepts connections between nodes but discards all data (a black hole).
-    SWALLOW(Family.LINK, 1_000, 8_000),
+    BLACKHOLE(Family.LINK, 1_000, 8_000),
     /// Resets the connections between nodes repeatedly.
     RESET(Family.LINK, 500, 5_000),
 
@@ -53,7 +54,7 @@ public enum FaultKind {
     /// Flips bits in log segments of a stopped node.
     FLIP_BITS(Family.DISK, 0, 1_500),
     /// Replaces logs of a stopped node with a stale copy.
-    OLD_PIECE(Family.DISK, 1_500, 3_000),
+    STALE_LOG(Family.DISK, 1_500, 3_000),
     /// Deletes log indexes of a stopped node.
     DELETE_INDEX(Family.DISK, 0, 1_500),
     /// Simulates a power failure, in which any part of the unsynced data may be lost.
@@ -62,6 +63,17 @@ public enum FaultKind {
     DISK_LOSS(Family.DISK, 0, 1_500),
     /// Fills the disk of a node.
     DISK_FULL(Family.DISK, 3_000, 8_000);
+
+    private static final Map<String, String> LEGACY_LABELS =
+            Map.of(
+                    "partition-one-way",
+                    "cut-one-way",
+                    "partition",
+                    "cut",
+                    "blackhole",
+                    "swallow",
+                    "stale-log",
+                    "old-piece");
 
     private final Family family;
     private final long durationMsMin;
@@ -115,17 +127,17 @@ public enum FaultKind {
         return switch (this) {
             case KILL, FAST_RESTART, TERM, ROLLING, PAUSE, REASSIGN, ELECT, CLIENT_CRASH -> true;
             case CLOCK,
-                    CUT_ONE_WAY,
-                    CUT,
+                    PARTITION_ONE_WAY,
+                    PARTITION,
                     ISOLATE,
                     DELAY,
                     THROTTLE,
-                    SWALLOW,
+                    BLACKHOLE,
                     RESET,
                     VOTERS,
                     TRUNCATE,
                     FLIP_BITS,
-                    OLD_PIECE,
+                    STALE_LOG,
                     DELETE_INDEX,
                     POWER_LOSS,
                     DISK_LOSS,
@@ -139,6 +151,12 @@ public enum FaultKind {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
+    /// Returns the name that earlier releases used for a label. It is still accepted on the command
+    /// line, and history files and the JSON field `faults` still contain it.
+    public static String legacyLabel(String label) {
+        return LEGACY_LABELS.getOrDefault(label, label);
+    }
+
     /// @param labels the names of fault kinds, or of families such as `links` and `disks`
     /// @throws IllegalArgumentException if a name is unknown; the message lists the valid names
     public static Set<FaultKind> of(List<String> labels) {
@@ -147,7 +165,9 @@ public enum FaultKind {
             var found =
                     Arrays.stream(values())
                             .filter(kind ->
-                                    kind.label().equals(label) || familyLabel(kind).equals(label))
+                                    kind.label().equals(label)
+                                            || legacyLabel(kind.label()).equals(label)
+                                            || familyLabel(kind).equals(label))
                             .toList();
             if (found.isEmpty()) {
                 throw new IllegalArgumentException(

@@ -122,20 +122,20 @@ public final class FaultSchedule {
                                     FaultTarget.LEADER,
                                     FaultTarget.CONTROLLER,
                                     FaultTarget.CONTROLLER);
-                    case ISOLATE, DELAY, THROTTLE, SWALLOW, RESET ->
+                    case ISOLATE, DELAY, THROTTLE, BLACKHOLE, RESET ->
                             List.of(
                                     FaultTarget.ONE,
                                     FaultTarget.MINORITY,
                                     FaultTarget.MAJORITY,
                                     FaultTarget.LEADER,
                                     FaultTarget.CONTROLLER);
-                    case CUT_ONE_WAY,
-                            CUT,
+                    case PARTITION_ONE_WAY,
+                            PARTITION,
                             CLOCK,
                             VOTERS,
                             TRUNCATE,
                             FLIP_BITS,
-                            OLD_PIECE,
+                            STALE_LOG,
                             DELETE_INDEX,
                             POWER_LOSS,
                             DISK_LOSS ->

@@ -2,6 +2,7 @@ package io.moldau.chaos.harness;
 
 import io.moldau.broker.text.Json;
 import io.moldau.chaos.check.HistoryCheckResult.UnavailableInterval;
+import io.moldau.chaos.fault.FaultKind;
 import io.moldau.chaos.timeline.FaultSpan;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
@@ -9,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// Formats the result of a run as one line of JSON.
@@ -25,7 +27,7 @@ final class ChaosRunJson {
         fields.put("nodes", info.nodes());
         fields.put("seconds", info.duration().toSeconds());
         fields.put("passed", report.passed());
-        fields.put("faults", new TreeMap<>(byKind(report.faults())));
+        fields.put("faultCounts", countBy(report.faults(), FaultSpan::kind));
         var operations = new TreeMap<String, Object>();
         checkResult
                 .operations()
@@ -46,16 +48,21 @@ final class ChaosRunJson {
         fields.put("recoveryP99S", seconds(checkResult.recoveryNanos(0.99)));
         fields.put("recoveryMaxS", seconds(checkResult.recoveryNanos(1)));
         fields.put("longestStallS", seconds(result.longestStallNanos()));
-        fields.put("wholeAgain", result.recoveries());
+        fields.put("isrRecovery", result.recoveries());
         fields.put("problems", report.problems());
         fields.put("skipped", info.skipped());
         fields.put("replay", info.replay());
+        // The names that earlier releases used.
+        fields.put(
+                "faults", countBy(report.faults(), fault -> FaultKind.legacyLabel(fault.kind())));
+        fields.put("wholeAgain", result.recoveries());
         return Json.of(fields);
     }
 
-    private static Map<String, Long> byKind(List<FaultSpan> faults) {
+    private static Map<String, Long> countBy(
+            List<FaultSpan> faults, Function<FaultSpan, String> label) {
         return faults.stream()
-                .collect(Collectors.groupingBy(FaultSpan::kind, Collectors.counting()));
+                .collect(Collectors.groupingBy(label, TreeMap::new, Collectors.counting()));
     }
 
     private static BigDecimal seconds(long nanos) {

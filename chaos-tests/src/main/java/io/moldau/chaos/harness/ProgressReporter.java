@@ -37,17 +37,24 @@ final class ProgressReporter implements Nemesis.Listener {
 
     @Override
     public void onStarted(FaultKind kind, String target) {
-        print("%-13s %s".formatted(kind.label(), target));
+        print("%-17s %s".formatted(kind.label(), target));
     }
 
     @Override
     public void onEnded(FaultSpan span) {
         spans.add(span);
-        history.accept(span);
+        // The history is a stored format, so it keeps the fault names of earlier releases.
+        history.accept(
+                new FaultSpan(
+                        FaultKind.legacyLabel(span.kind()),
+                        span.target(),
+                        span.startNanos(),
+                        span.endNanos(),
+                        span.details()));
         print(
                 String.format(
                         Locale.ROOT,
-                        "%-13s %s: reverted after %.1f s%s",
+                        "%-17s %s: reverted after %.1f s%s",
                         span.kind(),
                         span.target(),
                         (span.endNanos() - span.startNanos()) / 1e9,
@@ -57,7 +64,7 @@ final class ProgressReporter implements Nemesis.Listener {
     @Override
     public void onFailed(FaultKind kind, FaultTarget target, String reason) {
         failures.add(kind.label() + ": " + reason);
-        print("%-13s FAILED: %s".formatted(kind.label(), reason));
+        print("%-17s FAILED: %s".formatted(kind.label(), reason));
     }
 
     @Override
@@ -66,7 +73,7 @@ final class ProgressReporter implements Nemesis.Listener {
             skipCounts.merge(kind, 1, Integer::sum);
             lastSkipReasons.put(kind, reason);
         }
-        print("%-13s skipped: %s".formatted(kind.label(), reason));
+        print("%-17s skipped: %s".formatted(kind.label(), reason));
     }
 
     void print(String text) {

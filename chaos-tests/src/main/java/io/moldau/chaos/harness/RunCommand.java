@@ -86,10 +86,10 @@ public final class RunCommand implements Callable<Integer> {
             description = {
                 "Inject only these faults, by name or by family (processes, links, admin, clients,"
                         + " disks):",
-                "kill, fast-restart, term, rolling, pause, clock, cut-one-way, cut, isolate, delay,"
-                        + " throttle, swallow, reset, voters, reassign, elect, client-crash,"
-                        + " truncate, flip-bits, old-piece, delete-index, power-loss, disk-loss,"
-                        + " disk-full."
+                "kill, fast-restart, term, rolling, pause, clock, partition-one-way, partition,"
+                        + " isolate, delay, throttle, blackhole, reset, voters, reassign, elect,"
+                        + " client-crash, truncate, flip-bits, stale-log, delete-index, power-loss,"
+                        + " disk-loss, disk-full."
             })
     private List<String> faults = List.of();
 

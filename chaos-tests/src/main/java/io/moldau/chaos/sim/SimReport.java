@@ -1,9 +1,13 @@
 package io.moldau.chaos.sim;
 
+import io.moldau.broker.text.Json;
 import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.chaos.sim.world.SimFault;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.util.EnumSet;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -55,7 +59,7 @@ final class SimReport {
     String text(Optional<SeedResult> failure) {
         var text = new StringBuilder(summaryLine()).append('\n');
         text.append("seeds: %s to %s%n".formatted(firstSeed, runner.lastSeed()));
-        text.append("faults: ").append(faults(runner.faultCounts(), "%s %s", ", ")).append('\n');
+        text.append("faults: ").append(faults(runner.faultCounts())).append('\n');
         if (runner.seeds() == 0) {
             text.append("chaos: FAILED  no seed was run\n");
         }
@@ -75,35 +79,34 @@ final class SimReport {
     }
 
     String json(Optional<SeedResult> failure) {
-        return String.format(
-                Locale.ROOT,
-                """
-                {"seeds":%s,"from":%s,"seconds":%.1f,"seedsWithGroups":%s,\
-                "seedsWithTransactions":%s,"failedSeeds":%s,\
-                "virtualHours":%.2f,"events":%s,"reigns":%s,"acknowledged":%s,"commits":%s,\
-                "takeovers":%s,"violations":%s,"faults":{%s}%s}
-                """,
-                runner.seeds(),
-                firstSeed,
-                seconds(),
-                runner.seedsWith(OptionalWorkload.GROUPS),
-                runner.seedsWith(OptionalWorkload.TRANSACTIONS),
-                runner.failedSeeds(),
-                runner.virtualHours(),
-                runner.events(),
-                runner.leaderEpochs(),
-                runner.acknowledgedRecords(),
-                runner.acknowledgedCommits(),
-                runner.takeovers(),
-                runner.failedSeeds().size(),
-                faults(runner.faultCounts(), "\"%s\":%s", ","),
-                failure.map(SimReport::failureJson).orElse(""));
+        var fields = new LinkedHashMap<String, Object>();
+        fields.put("seeds", runner.seeds());
+        fields.put("from", firstSeed);
+        fields.put("seconds", rounded(seconds(), 1));
+        fields.put("seedsWithGroups", runner.seedsWith(OptionalWorkload.GROUPS));
+        fields.put("seedsWithTransactions", runner.seedsWith(OptionalWorkload.TRANSACTIONS));
+        fields.put("failedSeeds", runner.failedSeeds());
+        fields.put("virtualHours", rounded(runner.virtualHours(), 2));
+        fields.put("events", runner.events());
+        fields.put("leaderEpochs", runner.leaderEpochs());
+        fields.put("reigns", runner.leaderEpochs()); // Legacy name.
+        fields.put("acknowledged", runner.acknowledgedRecords());
+        fields.put("commits", runner.acknowledgedCommits());
+        fields.put("takeovers", runner.takeovers());
+        fields.put("violations", runner.failedSeeds().size());
+        fields.put("faults", runner.faultCounts());
+        failure.ifPresent(shrunk -> putFailure(shrunk, fields));
+        return Json.of(fields) + "\n";
     }
 
-    private static String failureJson(SeedResult shrunk) {
-        return ",\"seed\":%s,\"failure\":\"%s\",\"replay\":\"%s\""
-                .formatted(
-                        shrunk.scenario().seed(), escaped(shrunk.failure()), replayCommand(shrunk));
+    private static BigDecimal rounded(double value, int decimals) {
+        return BigDecimal.valueOf(value).setScale(decimals, RoundingMode.HALF_UP);
+    }
+
+    private static void putFailure(SeedResult shrunk, Map<String, Object> fields) {
+        fields.put("seed", shrunk.scenario().seed());
+        fields.put("failure", shrunk.failure());
+        fields.put("replay", replayCommand(shrunk));
     }
 
     /// Formats the result of a replayed seed.
@@ -124,35 +127,31 @@ final class SimReport {
     }
 
     static String json(SeedResult result) {
-        return """
-        {"seed":%s,"events":%s,"reigns":%s,"acknowledged":%s,"commits":%s,"takeovers":%s,\
-        "traceHash":"%s","violations":%s,"faults":{%s}%s}
-        """
-                .formatted(
-                        result.scenario().seed(),
-                        result.events(),
-                        result.leaderEpochs(),
-                        result.acknowledgedRecords(),
-                        result.acknowledgedCommits(),
-                        result.takeovers(),
-                        HexFormat.of().toHexDigits(result.traceHash()),
-                        result.failed() ? 1 : 0,
-                        faults(result.faultCounts(), "\"%s\":%s", ","),
-                        result.failed() ? failureJson(result) : "");
+        var fields = new LinkedHashMap<String, Object>();
+        fields.put("seed", result.scenario().seed());
+        fields.put("events", result.events());
+        fields.put("leaderEpochs", result.leaderEpochs());
+        fields.put("reigns", result.leaderEpochs()); // Legacy name.
+        fields.put("acknowledged", result.acknowledgedRecords());
+        fields.put("commits", result.acknowledgedCommits());
+        fields.put("takeovers", result.takeovers());
+        fields.put("traceHash", HexFormat.of().toHexDigits(result.traceHash()));
+        fields.put("violations", result.failed() ? 1 : 0);
+        fields.put("faults", result.faultCounts());
+        if (result.failed()) {
+            putFailure(result, fields);
+        }
+        return Json.of(fields) + "\n";
     }
 
-    private static String faults(Map<SimFault, Long> faultCounts, String format, String separator) {
+    private static String faults(Map<SimFault, Long> faultCounts) {
         return faultCounts.entrySet().stream()
-                .map(entry -> String.format(Locale.ROOT, format, entry.getKey(), entry.getValue()))
-                .collect(Collectors.joining(separator));
+                .map(entry -> entry.getKey() + " " + entry.getValue())
+                .collect(Collectors.joining(", "));
     }
 
     private static long total(Map<SimFault, Long> faultCounts) {
         return faultCounts.values().stream().mapToLong(Long::longValue).sum();
-    }
-
-    private static String escaped(String text) {
-        return text.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
     }
 
     /// Returns the command that replays the shrunk failure.

@@ -263,7 +263,7 @@ class NodesCommandIT {
 
     private int observerId() {
         return listNodes().entrySet().stream()
-                .filter(row -> row.getValue().contains("listener"))
+                .filter(row -> row.getValue().contains("observer"))
                 .mapToInt(Map.Entry::getKey)
                 .findFirst()
                 .orElseThrow();

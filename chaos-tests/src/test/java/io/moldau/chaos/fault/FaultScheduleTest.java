@@ -103,7 +103,7 @@ class FaultScheduleTest {
     /// network fault sometimes precedes the process fault.
     @Test
     void networkFaultsStartBothBeforeAndAfterProcessFaults() {
-        var kinds = EnumSet.of(FaultKind.CUT, FaultKind.KILL);
+        var kinds = EnumSet.of(FaultKind.PARTITION, FaultKind.KILL);
         var schedule = FaultSchedule.of(5, kinds);
         long before =
                 IntStream.range(0, 100)
@@ -117,7 +117,7 @@ class FaultScheduleTest {
     private static int starts(FaultKind kind) {
         return switch (kind) {
             case ROLLING -> 3;
-            case OLD_PIECE, CLOCK -> 2;
+            case STALE_LOG, CLOCK -> 2;
             case PAUSE, REASSIGN, VOTERS, DISK_FULL -> 0;
             default -> kind.removesReplicas() ? 1 : 0;
         };
@@ -143,9 +143,22 @@ class FaultScheduleTest {
     }
 
     @Test
+    void acceptsTheNamesOfEarlierReleases() {
+        assertThat(FaultKind.of(List.of("cut-one-way", "cut", "swallow", "old-piece")))
+                .isEqualTo(
+                        FaultKind.of(
+                                List.of(
+                                        "partition-one-way",
+                                        "partition",
+                                        "blackhole",
+                                        "stale-log")))
+                .hasSize(4);
+    }
+
+    @Test
     void parsesKindsByNameOrByFamily() {
-        assertThat(FaultKind.of(List.of("cut-one-way", "kill")))
-                .containsExactlyInAnyOrder(FaultKind.KILL, FaultKind.CUT_ONE_WAY);
+        assertThat(FaultKind.of(List.of("partition-one-way", "kill")))
+                .containsExactlyInAnyOrder(FaultKind.KILL, FaultKind.PARTITION_ONE_WAY);
         assertThat(FaultKind.of(List.of("disks")))
                 .contains(FaultKind.FLIP_BITS, FaultKind.DISK_FULL)
                 .allMatch(kind -> kind.family() == Family.DISK);

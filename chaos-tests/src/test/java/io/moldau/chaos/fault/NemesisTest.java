@@ -198,7 +198,7 @@ class NemesisTest {
     void skipsUnsupportedFaultsOnAnExternalCluster() {
         assertThat(
                         runEpisode(
-                                fault(FaultKind.CUT, FaultTarget.ONE, 0),
+                                fault(FaultKind.PARTITION, FaultTarget.ONE, 0),
                                 fault(FaultKind.DISK_LOSS, FaultTarget.ONE, 0)))
                 .isEmpty();
         assertThat(listener.events)

@@ -39,7 +39,7 @@ class ChaosRunJsonTest {
                         List.of("disk-full: no\nreason"));
         var faults =
                 List.of(
-                        new FaultSpan("pause", "node 1", SECOND, 2 * SECOND, ""),
+                        new FaultSpan("partition", "node 1", SECOND, 2 * SECOND, ""),
                         new FaultSpan("kill", "node 1", SECOND, 2 * SECOND, ""),
                         new FaultSpan("kill", "node 2", SECOND, 2 * SECOND, ""));
         return new RunReport(info, faults, List.of(), List.of(), checkResult, problems);
@@ -59,16 +59,17 @@ class ChaosRunJsonTest {
         assertThat(line)
                 .isEqualTo(
                         "{\"broker\":\"Moldau 0.1.0\",\"seed\":42,\"nodes\":3,\"seconds\":61,"
-                                + "\"passed\":false,\"faults\":{\"kill\":2,\"pause\":1},"
+                                + "\"passed\":false,\"faultCounts\":{\"kill\":2,\"partition\":1},"
                                 + "\"operations\":{\"poll\":{\"ok\":7},\"send\":{\"info\":2,\"ok\":41}},"
                                 + "\"acknowledged\":300,\"read\":299,\"unseen\":1,"
                                 + "\"anomalies\":{\"lost-write\":1},"
                                 + "\"worstUnavailabilityS\":2.250,\"recoveryP50S\":1.000,"
                                 + "\"recoveryP99S\":2.000,\"recoveryMaxS\":2.000,"
                                 + "\"longestStallS\":3.000,"
-                                + "\"wholeAgain\":\"never\",\"problems\":[\"x\"],"
+                                + "\"isrRecovery\":\"never\",\"problems\":[\"x\"],"
                                 + "\"skipped\":[\"disk-full: no\\nreason\"],"
-                                + "\"replay\":\"moldau chaos run --target-name 'a \\\"good\\\" one'\"}");
+                                + "\"replay\":\"moldau chaos run --target-name 'a \\\"good\\\" one'\","
+                                + "\"faults\":{\"cut\":1,\"kill\":2},\"wholeAgain\":\"never\"}");
     }
 
     @Test
