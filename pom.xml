@@ -86,6 +86,8 @@
       <!-- Metrics in the Prometheus exposition format. -->
       <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId><version>1.17.2</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>1.7.0</version></dependency>
+      <!-- OTLP messages, for the metrics exporter and client telemetry. Every release has the suffix "alpha"; the metrics schema is stable. -->
+      <dependency><groupId>io.opentelemetry.proto</groupId><artifactId>opentelemetry-proto</artifactId><version>1.11.0-alpha</version></dependency>
       <!-- Structured logging. -->
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <!-- Annotations of Error Prone, used by several libraries. -->

@@ -1,7 +1,11 @@
 package io.moldau.broker.metrics;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.peer.HostNames;
+import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsPartialSuccess;
+import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
+import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceResponse;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
@@ -10,10 +14,6 @@ import java.net.URI;
 import java.util.Optional;
 import java.util.zip.GZIPOutputStream;
 import javax.net.ssl.HttpsURLConnection;
-import org.apache.kafka.shaded.com.google.protobuf.InvalidProtocolBufferException;
-import org.apache.kafka.shaded.io.opentelemetry.proto.collector.metrics.v1.ExportMetricsPartialSuccess;
-import org.apache.kafka.shaded.io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
-import org.apache.kafka.shaded.io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceResponse;
 
 /// An OpenTelemetry collector that receives metrics over OTLP/HTTP.
 public final class OtlpCollector {

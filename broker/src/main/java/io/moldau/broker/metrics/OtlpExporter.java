@@ -3,15 +3,15 @@ package io.moldau.broker.metrics;
 import static io.moldau.broker.metrics.OtlpMetricSink.attribute;
 
 import io.moldau.env.Tasks;
+import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsPartialSuccess;
+import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
+import io.opentelemetry.proto.resource.v1.Resource;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.shaded.io.opentelemetry.proto.collector.metrics.v1.ExportMetricsPartialSuccess;
-import org.apache.kafka.shaded.io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
-import org.apache.kafka.shaded.io.opentelemetry.proto.resource.v1.Resource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -93,7 +93,7 @@ public final class OtlpExporter implements AutoCloseable {
                 LOGGER.atWarn()
                         .addKeyValue("endpoint", collector.address())
                         .addKeyValue(
-                                "why",
+                                "reason",
                                 failure instanceof UncheckedIOException
                                         ? failure.getCause()
                                         : failure)
@@ -121,7 +121,7 @@ public final class OtlpExporter implements AutoCloseable {
         LOGGER.atWarn()
                 .addKeyValue("endpoint", collector.address())
                 .addKeyValue("rejectedDataPoints", partial.getRejectedDataPoints())
-                .addKeyValue("why", partial.getErrorMessage())
+                .addKeyValue("reason", partial.getErrorMessage())
                 .log("the OTLP collector reported a partial success");
     }
 

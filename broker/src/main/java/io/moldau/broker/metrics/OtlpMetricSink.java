@@ -1,5 +1,21 @@
 package io.moldau.broker.metrics;
 
+import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
+import io.opentelemetry.proto.common.v1.AnyValue;
+import io.opentelemetry.proto.common.v1.InstrumentationScope;
+import io.opentelemetry.proto.common.v1.KeyValue;
+import io.opentelemetry.proto.metrics.v1.AggregationTemporality;
+import io.opentelemetry.proto.metrics.v1.Gauge;
+import io.opentelemetry.proto.metrics.v1.Histogram;
+import io.opentelemetry.proto.metrics.v1.HistogramDataPoint;
+import io.opentelemetry.proto.metrics.v1.Metric;
+import io.opentelemetry.proto.metrics.v1.NumberDataPoint;
+import io.opentelemetry.proto.metrics.v1.ResourceMetrics;
+import io.opentelemetry.proto.metrics.v1.ScopeMetrics;
+import io.opentelemetry.proto.metrics.v1.Sum;
+import io.opentelemetry.proto.metrics.v1.Summary;
+import io.opentelemetry.proto.metrics.v1.SummaryDataPoint;
+import io.opentelemetry.proto.resource.v1.Resource;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
@@ -13,22 +29,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.ToDoubleFunction;
-import org.apache.kafka.shaded.io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
-import org.apache.kafka.shaded.io.opentelemetry.proto.common.v1.AnyValue;
-import org.apache.kafka.shaded.io.opentelemetry.proto.common.v1.InstrumentationScope;
-import org.apache.kafka.shaded.io.opentelemetry.proto.common.v1.KeyValue;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.AggregationTemporality;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.Gauge;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.Histogram;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.HistogramDataPoint;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.Metric;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.NumberDataPoint;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.ResourceMetrics;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.ScopeMetrics;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.Sum;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.Summary;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.SummaryDataPoint;
-import org.apache.kafka.shaded.io.opentelemetry.proto.resource.v1.Resource;
 
 /// Converts metrics to OTLP export requests that are small enough for a collector to accept. The
 /// names are those of `/metrics`; a collector that forwards them to Prometheus adds `_total`

@@ -1,17 +1,17 @@
 package io.moldau.broker.telemetry;
 
-import static org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.AggregationTemporality.AGGREGATION_TEMPORALITY_DELTA;
+import static io.opentelemetry.proto.metrics.v1.AggregationTemporality.AGGREGATION_TEMPORALITY_DELTA;
 
+import io.opentelemetry.proto.common.v1.AnyValue;
+import io.opentelemetry.proto.common.v1.KeyValue;
+import io.opentelemetry.proto.metrics.v1.Metric;
+import io.opentelemetry.proto.metrics.v1.MetricsData;
+import io.opentelemetry.proto.metrics.v1.NumberDataPoint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import org.apache.kafka.shaded.io.opentelemetry.proto.common.v1.AnyValue;
-import org.apache.kafka.shaded.io.opentelemetry.proto.common.v1.KeyValue;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.Metric;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.MetricsData;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.NumberDataPoint;
 
 /// Converts the OTLP payload of a push to samples. Clients send only gauges and sums; other types,
 /// such as histograms, are ignored.
@@ -121,7 +121,7 @@ final class ClientMetricsParser {
             case INT_VALUE -> Long.toString(value.getIntValue());
             case BOOL_VALUE -> Boolean.toString(value.getBoolValue());
             case DOUBLE_VALUE -> Double.toString(value.getDoubleValue());
-            case ARRAY_VALUE, KVLIST_VALUE, BYTES_VALUE, VALUE_NOT_SET -> "";
+            case ARRAY_VALUE, KVLIST_VALUE, BYTES_VALUE, STRING_VALUE_STRINDEX, VALUE_NOT_SET -> "";
         };
     }
 

@@ -1,11 +1,13 @@
 package io.moldau.broker.telemetry;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.moldau.env.Clock;
 import io.moldau.log.batch.CodecMissingException;
 import io.moldau.log.batch.Decompressor;
 import io.moldau.log.batch.MalformedBatchException;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.ImageListener;
+import io.opentelemetry.proto.metrics.v1.MetricsData;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,8 +18,6 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.CompressionType;
-import org.apache.kafka.shaded.com.google.protobuf.InvalidProtocolBufferException;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.MetricsData;
 
 /// Serves client metrics subscriptions and stores the latest values that clients push. The
 /// counterpart of Kafka's `ClientMetricsManager`.
