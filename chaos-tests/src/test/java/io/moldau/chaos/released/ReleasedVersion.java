@@ -10,6 +10,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -126,6 +127,14 @@ public final class ReleasedVersion {
     /// Returns the executable, which runs the version that is selected when a node starts.
     public Path executable() {
         return directory.resolve("moldau");
+    }
+
+    /// Returns the class path on which a version runs.
+    List<Path> classPath(Version version) {
+        var current = AcceptanceSupport.executable();
+        return version == Version.RELEASED
+                ? List.of(directory.resolve(CLASSES), current)
+                : List.of(current);
     }
 
     public void select(Version version) throws IOException {

@@ -1,0 +1,126 @@
+package io.moldau.chaos.released;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.moldau.chaos.released.InterfaceNames.Kind;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/// Collects the [InterfaceNames] of one running node and of its version's command line.
+final class InterfaceProbe {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Pattern SUBCOMMAND = Pattern.compile("(?m)^  ([a-z][a-z-]*)\\b");
+    private static final Pattern OPTION =
+            Pattern.compile("(?m)^ {1,7}\\*? ?(?:(-\\w)\\b,? ?)?(--[\\w-]+)?");
+
+    private final VersionedCli cli;
+    private final String bootstrap;
+    private final int adminPort;
+    private final InterfaceNames names = new InterfaceNames();
+    private final Set<String> linesRun = new TreeSet<>();
+
+    InterfaceProbe(VersionedCli cli, String bootstrap, int adminPort) {
+        this.cli = cli;
+        this.bootstrap = bootstrap;
+        this.adminPort = adminPort;
+    }
+
+    InterfaceNames names() {
+        return names;
+    }
+
+    /// Adds a command, its flags and its subcommands from their help texts.
+    ///
+    /// @param command empty for `moldau` itself
+    void readHelp(String command) throws ReflectiveOperationException {
+        var help = cli.run(command + " --help");
+        assertThat(help.exitStatus()).as("%s --help: %s", command, help.err()).isZero();
+        names.of(Kind.COMMAND).add(command);
+        for (var option : OPTION.matcher(help.out()).results().toList()) {
+            for (int group = 1; group <= 2; group++) {
+                if (option.group(group) != null) {
+                    names.of(Kind.FLAG).add(command + " " + option.group(group));
+                }
+            }
+        }
+        int list = help.out().indexOf("\nCommands:\n");
+        if (list >= 0) {
+            var section = help.out().substring(list).split("\n\n", -1)[0];
+            for (var subcommand : SUBCOMMAND.matcher(section).results().toList()) {
+                // The stored release does not contain the classes of this command.
+                if (!subcommand.group(1).equals("chaos")) {
+                    readHelp((command + " " + subcommand.group(1)).strip());
+                }
+            }
+        }
+    }
+
+    /// Returns the commands that have `--format` and have not been run.
+    Set<String> commandsNotRun() {
+        var commands = new TreeSet<>(names.of(Kind.COMMAND));
+        commands.removeIf(command ->
+                !names.of(Kind.FLAG).contains(command + " --format")
+                        || linesRun.stream()
+                                .anyMatch(line -> (line + " ").startsWith(command + " ")));
+        return commands;
+    }
+
+    /// Runs a command that must succeed and may print nothing.
+    void run(String line) throws Exception {
+        record(line, cli.run(line + " --format json -b " + bootstrap));
+    }
+
+    /// Repeats a command until it prints a field, because an empty result would compare nothing.
+    void query(String line) {
+        await(line)
+                .atMost(TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .untilAsserted(() ->
+                        assertThat(record(line, cli.run(line + " --format json -b " + bootstrap)))
+                                .as(line)
+                                .isTrue());
+    }
+
+    /// Runs a command that cannot succeed in a cluster of one node.
+    void runRejected(String line) throws ReflectiveOperationException {
+        var result = cli.run(line + " --format json -b " + bootstrap);
+        assertThat(result.exitStatus()).as("%s: %s", line, result).isEqualTo(1);
+        linesRun.add(line);
+    }
+
+    private boolean record(String line, VersionedCli.Result result) throws IOException {
+        assertThat(result.exitStatus()).as("%s: %s", line, result).isZero();
+        linesRun.add(line);
+        // File names differ between the two versions' runs.
+        return names.addJsonFields(line.replaceAll(" /\\S+", ""), result.out());
+    }
+
+    /// Requests a route and adds it with its status and content type.
+    void request(String route) throws IOException, InterruptedException {
+        var uri = URI.create("http://127.0.0.1:" + adminPort + route);
+        try (var client = HttpClient.newHttpClient()) {
+            var response =
+                    client.send(
+                            HttpRequest.newBuilder(uri).timeout(TIMEOUT).build(),
+                            HttpResponse.BodyHandlers.ofString());
+            assertThat(response.statusCode()).as("%s: %s", route, response.body()).isIn(200, 503);
+            var type = response.headers().firstValue("Content-Type").orElseThrow();
+            names.of(Kind.ROUTE).add("%s: %s %s".formatted(route, response.statusCode(), type));
+            if (route.equals("/metrics")) {
+                names.addMetrics(response.body());
+            } else if (type.contains("json")) {
+                names.addJsonFields(route, response.body());
+            } else if (response.body().contains("\t")) {
+                names.addColumns(route, response.body());
+            }
+        }
+    }
+}

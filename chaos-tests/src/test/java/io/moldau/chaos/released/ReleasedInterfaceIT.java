@@ -1,0 +1,267 @@
+package io.moldau.chaos.released;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.SoftAssertions.assertSoftly;
+import static org.awaitility.Awaitility.await;
+
+import io.moldau.chaos.released.InterfaceNames.Kind;
+import io.moldau.chaos.released.ReleasedVersion.Release;
+import io.moldau.chaos.released.ReleasedVersion.Version;
+import io.moldau.chaos.run.AcceptanceSupport;
+import io.moldau.chaos.run.BrokerProcess;
+import io.moldau.chaos.run.BrokerProcess.Launch;
+import io.moldau.testing.Tier;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.security.scram.ScramLoginModule;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// Creates the same state on a node of commit 45460381 and on a current node, and checks that every
+/// command, flag, JSON field, route, column, metric and label of the release still exists.
+@Tag(Tier.FULL)
+@Timeout(600)
+class ReleasedInterfaceIT {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final String PASSWORD = "password-of-alice";
+
+    private static final List<String> QUERIES =
+            List.of(
+                    "topics list",
+                    "topics describe orders",
+                    "topics explain orders",
+                    "groups list",
+                    "groups describe billing",
+                    "groups explain billing",
+                    "groups history billing",
+                    "groups history billing --partitions",
+                    "groups reset-offsets billing --to earliest",
+                    "groups reset-offsets billing --to was@2999-01-01T00:00:00Z",
+                    "consume orders --count 1",
+                    "configs describe topic orders",
+                    "cluster info",
+                    "cluster nodes",
+                    "cluster quorum",
+                    "cluster upgrade status",
+                    "nodes list",
+                    "transactions list",
+                    "transactions describe payments",
+                    "clients --seconds 0.1",
+                    "top --seconds 0.2",
+                    "users list",
+                    "acls list",
+                    "acls explain --principal alice --operation Read --topic orders",
+                    "acls denials");
+
+    private static final List<String> ROUTES =
+            List.of(
+                    "/livez",
+                    "/readyz",
+                    "/safe-to-stop",
+                    "/metrics",
+                    "/clients",
+                    "/admins",
+                    "/denials",
+                    "/expiring",
+                    "/segments?topic=orders",
+                    "/groups?group=billing",
+                    "/past?group=billing");
+
+    @Test
+    void nothingThatProgramsSeeInTheReleaseIsMissing() throws Exception {
+        var versions = ReleasedVersion.install("interface", Release.LEVEL_4);
+
+        var released = collect(versions, Version.RELEASED);
+        var current = collect(versions, Version.CURRENT);
+
+        var report = new StringBuilder();
+        for (var kind : Kind.values()) {
+            report.append(
+                    "%s: %s released, %s current%n"
+                            .formatted(kind, released.of(kind).size(), current.of(kind).size()));
+            current.of(kind)
+                    .forEach(name ->
+                            report.append(released.of(kind).contains(name) ? "    " : "  + ")
+                                    .append(name)
+                                    .append('\n'));
+        }
+        Files.writeString(AcceptanceSupport.report("released-interface.txt"), report);
+        assertSoftly(softly -> {
+            for (var kind : Kind.values()) {
+                var missing = new TreeSet<>(released.of(kind));
+                missing.removeAll(current.of(kind));
+                softly.assertThat(released.of(kind)).as("released: %s", kind).isNotEmpty();
+                softly.assertThat(missing).as("missing: %s", kind).isEmpty();
+            }
+        });
+    }
+
+    private static InterfaceNames collect(ReleasedVersion versions, Version version)
+            throws Exception {
+        var home = AcceptanceSupport.workDirectory().resolve("interface-" + version);
+        Files.createDirectories(AcceptanceSupport.cleanDirectory(home));
+        int port = AcceptanceSupport.freePort();
+        int saslPort = AcceptanceSupport.freePort();
+        int adminPort = AcceptanceSupport.freePort();
+        var settings =
+                Files.writeString(
+                        home.resolve("node.properties"),
+                        settings(home.resolve("data"), port, saslPort, adminPort));
+        var passwordFile = Files.writeString(home.resolve("password"), PASSWORD);
+        versions.select(version);
+        var launch =
+                Launch.bare(versions.executable(), home, port, Map.of())
+                        .withArguments("--config", settings.toString());
+        try (var node = BrokerProcess.of(launch);
+                var cli = new VersionedCli(versions.classPath(version))) {
+            node.launch();
+            var probe = new InterfaceProbe(cli, node.bootstrap(), adminPort);
+            probe.readHelp("");
+            node.awaitServing();
+            createState(probe, node.bootstrap(), passwordFile);
+            sendDeniedRequest(saslPort);
+            queryWithClientsConnected(probe, node.bootstrap());
+            runRemainingCommands(probe, passwordFile);
+            if (version == Version.RELEASED) {
+                assertThat(probe.commandsNotRun()).isEmpty();
+            }
+            return probe.names();
+        }
+    }
+
+    private static String settings(Path data, int port, int saslPort, int adminPort) {
+        return """
+        node.id=1
+        log.dirs=%s
+        listeners=PLAINTEXT://127.0.0.1:%s,SASL_PLAINTEXT://127.0.0.1:%s
+        cluster.listen=127.0.0.1:%s
+        admin.listen=127.0.0.1:%s
+        sasl.enabled.mechanisms=SCRAM-SHA-512
+        authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+        super.users=User:ANONYMOUS
+        group.initial.rebalance.delay.ms=0
+        """
+                .formatted(data, port, saslPort, AcceptanceSupport.freePort(), adminPort);
+    }
+
+    private static void createState(InterfaceProbe probe, String bootstrap, Path passwordFile)
+            throws Exception {
+        // Waits until the offset history is available, which needs the finalized feature level.
+        await().atMost(TIMEOUT).untilAsserted(() -> probe.run("groups history billing"));
+        probe.run("topics create orders --partitions 2 --config retention.ms=3600000");
+        probe.run("topics create compacted --config cleanup.policy=compact");
+        probe.run("users add alice --password-file " + passwordFile);
+        probe.run("acls allow --principal alice --operation Read --topic orders");
+        probe.run("acls deny --principal alice --operation Write --topic orders");
+        try (var admin = Admin.create(Map.<String, Object>of("bootstrap.servers", bootstrap))) {
+            var anonymous = new ClientQuotaEntity(Map.of(ClientQuotaEntity.USER, "ANONYMOUS"));
+            var limit = new ClientQuotaAlteration.Op("producer_byte_rate", 1e7);
+            admin.alterClientQuotas(List.of(new ClientQuotaAlteration(anonymous, List.of(limit))))
+                    .all()
+                    .get();
+        }
+    }
+
+    private static void sendDeniedRequest(int saslPort) {
+        var jaas =
+                "%s required username=alice password=\"%s\";"
+                        .formatted(ScramLoginModule.class.getName(), PASSWORD);
+        var config =
+                Map.<String, Object>of(
+                        "bootstrap.servers",
+                        "127.0.0.1:" + saslPort,
+                        "security.protocol",
+                        "SASL_PLAINTEXT",
+                        "sasl.mechanism",
+                        "SCRAM-SHA-512",
+                        "sasl.jaas.config",
+                        jaas);
+        try (var admin = Admin.create(config)) {
+            var result = admin.createTopics(List.of(new NewTopic("denied", 1, (short) 1))).all();
+            assertThatThrownBy(result::get).hasCauseInstanceOf(TopicAuthorizationException.class);
+        }
+    }
+
+    /// Runs the queries while the group has a member and a transaction is open.
+    private static void queryWithClientsConnected(InterfaceProbe probe, String bootstrap)
+            throws Exception {
+        var producerConfig =
+                Map.<String, Object>of(
+                        "bootstrap.servers",
+                        bootstrap,
+                        "transactional.id",
+                        "payments",
+                        "transaction.timeout.ms",
+                        600_000);
+        var consumerConfig =
+                Map.<String, Object>of(
+                        "bootstrap.servers",
+                        bootstrap,
+                        "group.id",
+                        "billing",
+                        "auto.offset.reset",
+                        "earliest");
+        try (var producer =
+                        new KafkaProducer<>(
+                                producerConfig, new StringSerializer(), new StringSerializer());
+                var consumer =
+                        new KafkaConsumer<>(
+                                consumerConfig,
+                                new StringDeserializer(),
+                                new StringDeserializer())) {
+            var record = new ProducerRecord<>("orders", 0, "key", "value");
+            record.headers().add("header", new byte[] {'h'});
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(record).get();
+            producer.commitTransaction();
+            consumer.subscribe(List.of("orders"));
+            await().atMost(TIMEOUT)
+                    .pollInSameThread()
+                    .until(() -> !consumer.poll(Duration.ofMillis(200)).isEmpty());
+            consumer.commitSync();
+            consumer.commitSync(); // The second commit adds the first to the offset history.
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("orders", 0, "key", "open")).get();
+
+            QUERIES.forEach(probe::query);
+            for (var route : ROUTES) {
+                probe.request(route);
+            }
+            probe.run("transactions abort payments");
+        }
+    }
+
+    private static void runRemainingCommands(InterfaceProbe probe, Path passwordFile)
+            throws Exception {
+        probe.run("topics alter orders --partitions 3");
+        probe.run("configs set topic orders retention.ms=7200000");
+        probe.run("configs delete topic orders retention.ms");
+        probe.run("users password alice --password-file " + passwordFile);
+        probe.run("acls remove --principal alice --operation Read --topic orders");
+        probe.run("users remove alice");
+        probe.run("groups delete billing");
+        probe.run("topics delete compacted");
+        probe.run("cluster upgrade finalize");
+        probe.runRejected("nodes add 2");
+        probe.runRejected("nodes drain 2");
+        probe.runRejected("nodes remove 2");
+        probe.runRejected("nodes replace 2 3");
+    }
+}
