@@ -73,6 +73,6 @@ public final class RateLimitedLogger {
     private LoggingEventBuilder emit() {
         var event = logger.atLevel(level);
         long skipped = suppressed.getAndSet(0);
-        return skipped == 0 ? event : event.addKeyValue("leftOut", skipped);
+        return skipped == 0 ? event : event.addKeyValue("suppressed", skipped);
     }
 }

@@ -240,7 +240,7 @@ final class LogLoader {
         LOGGER.atWarn()
                 .addKeyValue("file", segment.file().path())
                 .addKeyValue("position", result.validBytes())
-                .addKeyValue("cutBytes", result.truncatedBytes())
+                .addKeyValue("truncatedBytes", result.truncatedBytes())
                 .addKeyValue(
                         "reason",
                         result.error() == null

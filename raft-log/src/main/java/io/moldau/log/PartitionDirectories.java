@@ -115,7 +115,7 @@ final class PartitionDirectories {
             }
             if (storedTopicId.equals(Uuid.ZERO_UUID) && wasFlushed(partition)) {
                 LOGGER.atError()
-                        .addKeyValue("folder", directory)
+                        .addKeyValue("directory", directory)
                         .addKeyValue("topicId", topicId)
                         .log("partition.metadata is corrupt; matching the topic by name");
                 PartitionMetadata.write(disk, directory, topicId, true);

@@ -68,7 +68,7 @@ final class ProducerStore {
                     throw e;
                 }
                 LOGGER.atWarn()
-                        .addKeyValue("folder", directory)
+                        .addKeyValue("directory", directory)
                         .setCause(e)
                         .log("records are corrupt; continuing without producer state");
                 states = new ProducerStates(); // Unknown producers are safer than stale state.
@@ -207,7 +207,7 @@ final class ProducerStore {
             statesAtOffset = rebuildState(segments, offset, nowMs);
         } catch (CorruptLogException e) {
             LOGGER.atWarn()
-                    .addKeyValue("folder", directory)
+                    .addKeyValue("directory", directory)
                     .setCause(e)
                     .log(
                             "cannot rebuild producer snapshot from corrupt records; their producer"

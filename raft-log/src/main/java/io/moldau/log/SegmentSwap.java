@@ -110,7 +110,7 @@ final class SegmentSwap {
         swap.files().rename("");
         swap.files().abandon(); // The loader reopens it under its final name.
         LOGGER.atInfo()
-                .addKeyValue("folder", directory)
+                .addKeyValue("directory", directory)
                 .addKeyValue("baseOffset", base)
                 .log("completed interrupted segment swap");
     }

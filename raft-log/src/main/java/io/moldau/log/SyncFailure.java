@@ -32,7 +32,7 @@ final class SyncFailure {
             }
         } catch (UncheckedIOException e) { // The next start will trust the page cache.
             LOGGER.atWarn()
-                    .addKeyValue("folder", directory)
+                    .addKeyValue("directory", directory)
                     .setCause(e)
                     .log("failed to mark partition directory after an fsync failure");
         }
@@ -49,7 +49,7 @@ final class SyncFailure {
             long recoveryPoint,
             EpochCache epochs) {
         LOGGER.atWarn()
-                .addKeyValue("folder", directory)
+                .addKeyValue("directory", directory)
                 .log("rewriting data after an earlier fsync failure");
         for (int i = 0; i < segments.count(); i++) {
             if (i + 1 == segments.count() || segments.get(i + 1).baseOffset() > recoveryPoint) {

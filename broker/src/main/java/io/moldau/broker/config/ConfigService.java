@@ -109,8 +109,8 @@ public final class ConfigService implements ImageListener {
         overridden.forEach((local, effective) -> {
             if (!effective.equals(loggedOverrides.get(local))) {
                 LOGGER.atWarn()
-                        .addKeyValue("here", local)
-                        .addKeyValue("cluster", effective)
+                        .addKeyValue("staticValue", local)
+                        .addKeyValue("clusterValue", effective)
                         .log("static setting overridden by the cluster's value");
             }
         });
@@ -126,7 +126,7 @@ public final class ConfigService implements ImageListener {
                         initialConfig.nodeId(), initialConfig.staticConfig(), image);
         if (!withAuthorizer.isEmpty() && !loggedMissingAuthorizer) {
             LOGGER.atWarn()
-                    .addKeyValue("others", withAuthorizer)
+                    .addKeyValue("nodesWithAuthorizer", withAuthorizer)
                     .log(
                             "this node allows all requests while other nodes enforce ACLs; set"
                                     + " authorizer.class.name on this node too");

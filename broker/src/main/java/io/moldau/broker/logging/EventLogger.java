@@ -81,14 +81,15 @@ final class EventLogger extends LegacyAbstractLogger implements LoggingEventAwar
 
     private void write(
             Level level, String message, List<KeyValuePair> keyValues, Throwable failure) {
+        var text = String.valueOf(message);
         output.write(
                 new LogEvent(
                         System.currentTimeMillis(),
                         level,
                         name,
                         Thread.currentThread().getName(),
-                        String.valueOf(message),
-                        keyValues,
+                        text,
+                        LegacyLogKeys.addTo(name, text, keyValues),
                         Optional.ofNullable(failure)));
     }
 }

@@ -27,9 +27,9 @@ final class SeriesLimit {
         droppedByKind.put(kind, dropped);
         if (dropped > 0 && before == 0) {
             LOGGER.atWarn()
-                    .addKeyValue("what", kind)
-                    .addKeyValue("shown", exported)
-                    .addKeyValue("leftOut", dropped)
+                    .addKeyValue("kind", kind)
+                    .addKeyValue("exported", exported)
+                    .addKeyValue("suppressed", dropped)
                     .log("dropping metric series: the limit is exceeded");
         }
     }

@@ -150,7 +150,7 @@ final class ConnectionShutdown {
             REJECTIONS
                     .event()
                     .addKeyValue("client", ctx.channel().remoteAddress())
-                    .addKeyValue("silentMs", idleTracker.idleMs())
+                    .addKeyValue("idleMs", idleTracker.idleMs())
                     .log(
                             "closing the connection: its incomplete request holds memory that other"
                                     + " connections are waiting for");

@@ -237,7 +237,7 @@ public final class ReplicaLogHandle {
                 .addKeyValue("position", detected.position())
                 .addKeyValue("offset", detected.fromOffset())
                 .addKeyValue("reason", detected.reason())
-                .addKeyValue("cut", truncated)
+                .addKeyValue("truncated", truncated)
                 .log("log corruption detected");
         logProvider.onCorruption();
         if (!truncated) {

@@ -73,7 +73,7 @@ class UnauthenticatedConnectionsIT {
     private static final Pattern WARNING =
             Pattern.compile(
                     ".* WARN +(peer|broker\\.net) +(?:.* reason=)?\"?(.+?)\"?(?:"
-                            + " (?:leftOut|address)=.*)?");
+                            + " (?:suppressed|address)=.*)?");
 
     @TempDir Path directory;
     private final ByteArrayOutputStream log = new ByteArrayOutputStream();

@@ -174,7 +174,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
             case NodeAdmission.Decision.Replace(var replaced, var peer) -> {
                 LOGGER.atWarn()
                         .addKeyValue("nodeId", peer.nodeId())
-                        .addKeyValue("goneDirectory", replaced.directoryId())
+                        .addKeyValue("previousDirectory", replaced.directoryId())
                         .addKeyValue("directory", peer.directoryId())
                         .log("node is rejoining with a new metadata directory");
                 yield awaitChange(members.replace(replaced, peer), "replace", peer, cluster);

@@ -36,7 +36,7 @@ final class NodeEventLogger {
 
     private static void log(NodeImage node, String event) {
         LOGGER.atInfo()
-                .addKeyValue("node", node.id())
+                .addKeyValue("nodeId", node.id())
                 .addKeyValue("nodeEpoch", node.nodeEpoch())
                 .log(event);
     }

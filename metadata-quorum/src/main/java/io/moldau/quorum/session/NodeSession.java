@@ -348,7 +348,7 @@ public final class NodeSession implements AutoCloseable {
         attempt = null;
         (ended.responded ? LOGGER.atInfo() : LOGGER.atDebug())
                 .addKeyValue("controller", ended.host)
-                .addKeyValue("why", reason)
+                .addKeyValue("reason", reason)
                 .log("session with the controller ended");
         switch (reason) {
             case UNKNOWN_NODE -> onUnknownNode();

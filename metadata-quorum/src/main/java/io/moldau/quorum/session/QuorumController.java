@@ -96,7 +96,7 @@ public final class QuorumController implements SessionHost, AutoCloseable {
             run(() -> {
                 if (sessions.remove(sessionId) != null) {
                     step(new ControllerEvent.SessionBroken(sessionId));
-                    LOGGER.atInfo().addKeyValue("node", sessionNodeId).log("node session ended");
+                    LOGGER.atInfo().addKeyValue("nodeId", sessionNodeId).log("node session ended");
                 }
             });
         }
@@ -318,7 +318,7 @@ public final class QuorumController implements SessionHost, AutoCloseable {
             return;
         }
         LOGGER.atDebug()
-                .addKeyValue("node", probe.nodeId())
+                .addKeyValue("nodeId", probe.nodeId())
                 .log("probing a node that has no session");
         var address = new PeerAddress(probe.address().host(), probe.address().port());
         var _ =
@@ -353,7 +353,7 @@ public final class QuorumController implements SessionHost, AutoCloseable {
                 change.whenComplete((_, failure) ->
                         run(() -> {
                             LOGGER.atInfo()
-                                    .addKeyValue("node", member.nodeId())
+                                    .addKeyValue("nodeId", member.nodeId())
                                     .setCause(failure)
                                     .log(
                                             failure == null

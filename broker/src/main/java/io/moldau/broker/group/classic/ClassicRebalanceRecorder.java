@@ -36,7 +36,7 @@ final class ClassicRebalanceRecorder {
                 .addKeyValue("leader", rebalanced.leaderId())
                 .addKeyValue("tookMs", rebalanced.tookMs())
                 .addKeyValue(
-                        "why",
+                        "reason",
                         RebalanceRecorder.describeReasons(
                                 rebalanced.reasons(), rebalanced.omittedReasons()))
                 .log(rebalanced.memberCount() == 0 ? "group is empty" : "group rebalanced");

@@ -33,7 +33,7 @@ public final class RebalanceRecorder {
                     .addKeyValue("epoch", event.epoch())
                     .addKeyValue("members", event.memberCount())
                     .addKeyValue("partitionsMoved", event.moved().count())
-                    .addKeyValue("why", describeReasons(event.reasons(), event.omittedReasons()))
+                    .addKeyValue("reason", describeReasons(event.reasons(), event.omittedReasons()))
                     .log(event.memberCount() == 0 ? "group is empty" : "group reassigned");
             history.add(groupId, event);
         }
