@@ -15,6 +15,7 @@ import io.moldau.metadata.MetadataCommand.IssueToken;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.TopicImage;
+import java.lang.ref.WeakReference;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +37,8 @@ public final class LimitedStore implements MetadataStore {
         private final ToLongFunction<ClusterImage> counter;
         private long used;
         private int inFlight;
+        private WeakReference<ClusterImage> countedImage = new WeakReference<>(null);
+        private long counted;
 
         Usage(ToLongFunction<ClusterImage> counter) {
             this.counter = counter;
@@ -43,9 +46,15 @@ public final class LimitedStore implements MetadataStore {
 
         /// Recounts from the image only while no command is in flight, because the image may or may
         /// not include such a command.
+        @SuppressWarnings("ReferenceEquality") // Images are immutable.
         long usedIn(ClusterImage image) {
             if (inFlight == 0) {
-                used = counter.applyAsLong(image);
+                // At a limit, every entry of a request is rejected against the same image.
+                if (countedImage.get() != image) {
+                    counted = counter.applyAsLong(image);
+                    countedImage = new WeakReference<>(image);
+                }
+                used = counted;
             }
             return used;
         }

@@ -82,8 +82,15 @@ public final class RequestAdmission {
 
     private Outcome.@Nullable Rejected checkCost(ApiMessage request) {
         var config = settings.get();
+        if (RequestCost.topics(request) > ResourceLimit.REQUEST_TOPICS.valueIn(config)) {
+            return ResourceLimit.REQUEST_TOPICS.reject(config);
+        }
         if (RequestCost.resources(request) > ResourceLimit.REQUEST_RESOURCES.valueIn(config)) {
             return ResourceLimit.REQUEST_RESOURCES.reject(config);
+        }
+        if (RequestCost.topicNameBytes(request)
+                > ResourceLimit.REQUEST_FIELD_BYTES.valueIn(config)) {
+            return ResourceLimit.REQUEST_FIELD_BYTES.reject(config);
         }
         return RequestCost.repetitions(request) > REPETITIONS_MAX
                 ? new Outcome.Rejected(

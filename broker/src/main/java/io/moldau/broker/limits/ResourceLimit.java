@@ -21,7 +21,9 @@ enum ResourceLimit {
     TOKENS("max.delegation.tokens"),
     QUOTAS("max.quota.entities"),
     CONFIG_RESOURCES("max.config.resources"),
-    REQUEST_RESOURCES("max.request.resources");
+    REQUEST_TOPICS("max.request.topics"),
+    REQUEST_RESOURCES("max.request.resources"),
+    REQUEST_FIELD_BYTES("max.request.field.bytes");
 
     private static final RateLimitedLogger REJECTIONS =
             new RateLimitedLogger(LoggerFactory.getLogger(ResourceLimit.class), Level.WARN);

@@ -10,7 +10,7 @@ import java.util.function.ToIntFunction;
 /// @param fieldBytes `max.request.field.bytes`: strings, byte arrays and unknown tagged fields,
 ///   which are copied to the heap
 public record RequestLimits(int entries, int keyedEntries, int fieldBytes) {
-    public static final RequestLimits DEFAULTS = new RequestLimits(200_000, 12_000, 32 << 20);
+    public static final RequestLimits DEFAULTS = new RequestLimits(120_000, 12_000, 32 << 20);
 
     public static RequestLimits read(ToIntFunction<String> settings) {
         return new RequestLimits(

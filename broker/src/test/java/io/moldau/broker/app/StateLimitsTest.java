@@ -237,6 +237,15 @@ class StateLimitsTest {
     }
 
     @Test
+    void aRequestWithTooManyTopicsIsRejected() throws Exception {
+        start("max.request.topics");
+
+        assertThatThrownBy(admin.deleteTopics(List.of("t0", "t1", "t2")).all()::get)
+                .hasMessageContaining("max.request.topics=2");
+        assertThat(admin.listTopics().names().get()).contains("t0");
+    }
+
+    @Test
     void stateBeyondTheLimitsOpensAndStaysUsable() throws Exception {
         start();
         for (var limit : LIMITS) {

@@ -147,7 +147,11 @@ record LargeRequest(ApiKeys key, short version, String path) {
         private Object scalar(String type, String field, int index) {
             boolean distinct = index >= 0 && entries == Entries.DISTINCT;
             if (type.endsWith("STRING")) {
-                return distinct ? "n" + index : index >= 0 && entries == Entries.EMPTY ? "" : NAME;
+                // Metadata auto-creates its topics; CreateTopics must name others.
+                var prefix = key == ApiKeys.METADATA ? "m" : "n";
+                return distinct
+                        ? prefix + index
+                        : index >= 0 && entries == Entries.EMPTY ? "" : NAME;
             }
             return switch (type) {
                 case "BOOLEAN" -> field.startsWith("allow") || field.startsWith("include");

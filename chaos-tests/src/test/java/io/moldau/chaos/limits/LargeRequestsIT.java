@@ -1,6 +1,7 @@
 package io.moldau.chaos.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
@@ -11,11 +12,13 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -32,20 +35,25 @@ import org.junit.jupiter.api.Test;
 ///
 /// By default the node's limits are scaled down and only outcomes are checked. With
 /// `-Dmoldau.limits.full=true` the node has the default limits, and the times are checked and
-/// printed.
+/// printed. `-Dmoldau.limits.apis=OffsetFetch,Metadata` selects APIs.
 @Tag(Tier.FULL)
 class LargeRequestsIT {
     private static final boolean FULL = Boolean.getBoolean("moldau.limits.full");
+    private static final String APIS = System.getProperty("moldau.limits.apis", "");
     private static final int FRAME_BYTES = FULL ? 100 << 20 : 1 << 20;
-    private static final int ENTRIES = FULL ? 200_000 : 2_000;
+    private static final int ENTRIES = FULL ? 120_000 : 2_000;
     private static final int KEYED_ENTRIES = FULL ? 12_000 : 1_000;
     private static final int RESOURCES = FULL ? 10_000 : 200;
+    private static final int TOPICS = FULL ? 1_000 : 100;
+    private static final Set<ApiKeys> TOPIC_CHANGES =
+            Set.of(ApiKeys.CREATE_TOPICS, ApiKeys.DELETE_TOPICS, ApiKeys.CREATE_PARTITIONS);
 
     /// The number of entries reserved for the elements that enclose the large array.
     private static final int ENCLOSING = 3;
 
     private static final long REQUEST_MS_MAX = 2_000;
     private static final long OTHER_CLIENT_MS_MAX = 1_000;
+    private static final long PRINTED_MS_MIN = 500;
     private static final int TIMEOUT_MS = 60_000;
 
     private final ByteBuffer buffer = ByteBuffer.allocate(FRAME_BYTES);
@@ -59,7 +67,10 @@ class LargeRequestsIT {
     private final List<Result> slow = new ArrayList<>();
     private BrokerProcess broker;
 
-    private record Result(String request, boolean served, long ms, long otherClientMs) {}
+    /// @param cpuMs the CPU time of the node's process, including compilation and garbage
+    ///   collection
+    private record Result(
+            String request, boolean served, long ms, long otherClientMs, long cpuMs) {}
 
     @Test
     void noRequestStopsTheNode() throws Exception {
@@ -80,6 +91,7 @@ class LargeRequestsIT {
                             "max.request.entries=" + ENTRIES,
                             "max.request.keyed.entries=" + KEYED_ENTRIES,
                             "max.request.resources=" + RESOURCES,
+                            "max.request.topics=" + TOPICS,
                             "auto.create.topics.max.in.flight=20");
         }
         try (var started = BrokerProcess.start(launch)) {
@@ -111,6 +123,9 @@ class LargeRequestsIT {
         if (!request.isTags() && !send(request, ENTRIES - ENCLOSING, entries)) {
             send(request, KEYED_ENTRIES, entries);
         }
+        if (TOPIC_CHANGES.contains(request.key())) {
+            send(request, TOPICS, entries);
+        }
         boolean served = send(request, RESOURCES, entries);
         assertThat(served || entries == LargeRequest.Entries.REPEATED)
                 .as("%s is served", request)
@@ -127,6 +142,9 @@ class LargeRequestsIT {
         for (var api :
                 new ApiVersionsResponseData(new ByteBufferAccessor(body), (short) 0).apiKeys()) {
             var key = ApiKeys.forId(api.apiKey());
+            if (!APIS.isEmpty() && !List.of(APIS.split(",", -1)).contains(key.name)) {
+                continue;
+            }
             short oldest = (short) Math.max(api.minVersion(), key.oldestVersion());
             Stream.of(oldest, api.maxVersion())
                     .distinct()
@@ -139,22 +157,33 @@ class LargeRequestsIT {
     private boolean send(LargeRequest request, int count, LargeRequest.Entries entries)
             throws Exception {
         var frame = request.write(buffer, count, entries);
+        var name = "%s, %s %s".formatted(request, count, entries);
+        long startCpuMs = cpuMs();
         long startNs = System.nanoTime();
         var sent = new FutureTask<>(() -> exchange(buffer.array(), frame.limit()) != null);
         Thread.ofPlatform().start(sent);
         long otherClientMs = 0;
         do {
             long probed = System.nanoTime();
-            assertThat(exchange(probe, probe.length)).isNotNull();
+            assertThatCode(() -> assertThat(exchange(probe, probe.length)).isNotNull())
+                    .as("another client is served during %s", name)
+                    .doesNotThrowAnyException();
             otherClientMs = Math.max(otherClientMs, msSince(probed));
         } while (!awaitBriefly(sent));
-        results.add(
-                new Result(
-                        "%s, %s %s".formatted(request, count, entries),
-                        sent.get(),
-                        msSince(startNs),
-                        otherClientMs));
-        return sent.get();
+        var result =
+                new Result(name, sent.get(), msSince(startNs), otherClientMs, cpuMs() - startCpuMs);
+        results.add(result);
+        if (FULL && Math.max(result.ms(), result.cpuMs()) >= PRINTED_MS_MIN) {
+            System.out.println(result);
+        }
+        return result.served();
+    }
+
+    private long cpuMs() {
+        return ProcessHandle.of(broker.pid())
+                .flatMap(process -> process.info().totalCpuDuration())
+                .map(Duration::toMillis)
+                .orElse(0L);
     }
 
     private static boolean awaitBriefly(Future<?> sent) throws Exception {

@@ -1,18 +1,22 @@
 package io.moldau.broker.api.authz;
 
 import io.moldau.broker.access.Resource;
+import io.moldau.broker.api.KeyedCollections;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.utils.internals.ImplicitLinkedHashCollection;
 import org.jspecify.annotations.Nullable;
 
 /// Factory methods for the checks in [RequiredPermissions].
@@ -156,28 +160,27 @@ final class AuthorizationChecks {
                 return next.apply(request);
             }
             var allowedRequest = copy(request);
-            requestParts
-                    .apply(allowedRequest)
-                    .removeIf(part -> denied.contains(resolver.resolve(context, part)));
+            removeIf(
+                    requestParts.apply(allowedRequest),
+                    part -> denied.contains(resolver.resolve(context, part)));
             return next.apply(allowedRequest)
                     .thenApply(response -> {
-                        var merged = copy(response);
+                        var merged = withMutableParts(response, responseParts);
+                        var parts = new ArrayList<A>(responseParts.apply(merged));
                         for (var error : errors(denied)) {
                             var deniedRequest = copy(request);
-                            requestParts
-                                    .apply(deniedRequest)
-                                    .removeIf(part ->
+                            removeIf(
+                                    requestParts.apply(deniedRequest),
+                                    part ->
                                             !isDenied(
                                                     resolver.resolve(context, part),
                                                     denied,
                                                     error));
-                            move(
+                            parts.addAll(
                                     responseParts.apply(
-                                            copy(
-                                                    errorResponses.create(
-                                                            context, deniedRequest, error))),
-                                    responseParts.apply(merged));
+                                            errorResponses.create(context, deniedRequest, error)));
                         }
+                        replace(responseParts.apply(merged), parts);
                         return merged;
                     });
         };
@@ -218,12 +221,34 @@ final class AuthorizationChecks {
         return resource != null && resource.error() == error && denied.contains(resource);
     }
 
-    /// Removes the elements before adding them, because an element of a generated keyed collection
-    /// can belong to only one collection.
-    private static <A> void move(Collection<A> from, Collection<A> into) {
-        var elements = new ArrayList<A>(from.size());
-        from.removeIf(elements::add);
-        into.addAll(elements);
+    /// A keyed collection is always mutable, and expensive to copy: see [KeyedCollections].
+    private static <S extends ApiMessage> S withMutableParts(
+            S response, Function<S, ? extends Collection<?>> parts) {
+        return parts.apply(response) instanceof ImplicitLinkedHashCollection
+                ? response
+                : copy(response);
+    }
+
+    private static <A> void removeIf(Collection<A> parts, Predicate<A> filter) {
+        replace(parts, parts.stream().filter(filter.negate()).toList());
+    }
+
+    /// Replaces the contents of `parts`; the former collections of the elements become unusable.
+    ///
+    /// Removing from a generated keyed collection, or growing it, takes cubic time in the number of
+    /// equal keys, such as the null names of topics that are identified by id.
+    private static <A> void replace(Collection<A> parts, List<A> elements) {
+        if (parts instanceof ImplicitLinkedHashCollection<?> keyed) {
+            keyed.clear(KeyedCollections.capacityFor(elements.size()));
+            for (var element : elements) {
+                var linked = (ImplicitLinkedHashCollection.Element) element;
+                linked.setPrev(ImplicitLinkedHashCollection.INVALID_INDEX);
+                linked.setNext(ImplicitLinkedHashCollection.INVALID_INDEX);
+            }
+        } else {
+            parts.clear();
+        }
+        parts.addAll(elements);
     }
 
     /// Removes the parts of the response for which the client is not authorized.
@@ -245,11 +270,10 @@ final class AuthorizationChecks {
                                             isVisible(context, operation, resolver, part))) {
                                 return response;
                             }
-                            var filtered = copy(response);
-                            responseParts
-                                    .apply(filtered)
-                                    .removeIf(
-                                            part -> !isVisible(context, operation, resolver, part));
+                            var filtered = withMutableParts(response, responseParts);
+                            removeIf(
+                                    responseParts.apply(filtered),
+                                    part -> !isVisible(context, operation, resolver, part));
                             return filtered;
                         });
     }

@@ -103,11 +103,9 @@ final class MetadataAuthorization {
             Function<MetadataRequestData, CompletableFuture<MetadataResponseData>> next) {
         return allowed.topics().isEmpty()
                 ? next.apply(allowed)
-                        .thenApply(response -> {
-                            var withoutTopics = AuthorizationChecks.copy(response);
-                            withoutTopics.topics().clear();
-                            return withoutTopics;
-                        })
+                        .thenApply(response ->
+                                response.setTopics(
+                                        new MetadataResponseData.MetadataResponseTopicCollection()))
                 : next.apply(allowed);
     }
 }

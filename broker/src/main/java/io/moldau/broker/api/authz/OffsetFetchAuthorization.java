@@ -9,6 +9,7 @@ import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
 import io.moldau.broker.access.Resource;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartition;
@@ -93,13 +94,13 @@ final class OffsetFetchAuthorization {
             OffsetFetchRequestData request,
             OffsetFetchResponseData response) {
         var filtered = AuthorizationChecks.copy(response);
+        var withAllTopics =
+                request.groups().stream()
+                        .filter(group -> group.topics() == null)
+                        .map(group -> group.groupId())
+                        .collect(Collectors.toSet());
         for (var group : filtered.groups()) {
-            boolean isAllTopics =
-                    request.groups().stream()
-                            .anyMatch(requestGroup ->
-                                    requestGroup.groupId().equals(group.groupId())
-                                            && requestGroup.topics() == null);
-            if (isAllTopics) {
+            if (withAllTopics.contains(group.groupId())) {
                 group.topics().removeIf(topic -> !isVisible(context, topic));
             } else {
                 group.topics().forEach(topic -> authorize(context, topic));

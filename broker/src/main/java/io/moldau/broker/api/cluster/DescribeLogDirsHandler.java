@@ -2,6 +2,7 @@ package io.moldau.broker.api.cluster;
 
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
+import java.util.HashSet;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -56,10 +57,12 @@ public final class DescribeLogDirsHandler
         if (topics == null) {
             return _ -> true;
         }
-        return name -> {
-            var topic = topics.find(name.topic());
-            return topic != null && topic.partitions().contains(name.partition());
-        };
+        var requested = new HashSet<TopicPartition>();
+        for (var topic : topics) {
+            topic.partitions()
+                    .forEach(index -> requested.add(new TopicPartition(topic.topic(), index)));
+        }
+        return requested::contains;
     }
 
     private static DescribeLogDirsResult result(LogDirs.View view) {

@@ -80,12 +80,12 @@ public interface LogDirs {
         }
     }
 
-    /// Segments may be deleted concurrently; the size counted so far is then returned.
+    /// Segments may be deleted concurrently; they are then not counted.
     private static long sizeOf(Path partitionDirectory) {
         long bytes = 0;
         try (var segments = Files.newDirectoryStream(partitionDirectory, "*.log")) {
             for (var segment : segments) {
-                bytes += Files.size(segment);
+                bytes += sizeOfSegment(segment);
             }
         } catch (NoSuchFileException deleted) {
             return bytes;
@@ -93,5 +93,13 @@ public interface LogDirs {
             throw new UncheckedIOException(e);
         }
         return bytes;
+    }
+
+    private static long sizeOfSegment(Path segment) throws IOException {
+        try {
+            return Files.size(segment);
+        } catch (NoSuchFileException deleted) {
+            return 0;
+        }
     }
 }

@@ -13,8 +13,8 @@ import io.moldau.metadata.decision.MetadataMachine;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -58,12 +58,12 @@ public final class AlterClientQuotasHandler
                 request.entries().stream()
                         .collect(
                                 Collectors.groupingBy(
-                                        entry -> Set.copyOf(entry.entity()),
+                                        entry -> new HashSet<>(entry.entity()),
                                         Collectors.counting()));
         var results = new ArrayList<CompletableFuture<EntryData>>();
         for (var entry : request.entries()) {
             var outcome =
-                    occurrences.get(Set.copyOf(entry.entity())) == 1
+                    occurrences.get(new HashSet<>(entry.entity())) == 1
                             ? alter(entry, request.validateOnly())
                             : CompletableFuture.completedFuture(DUPLICATE_ENTITY);
             results.add(outcome.thenApply(applied -> result(entry, applied)));

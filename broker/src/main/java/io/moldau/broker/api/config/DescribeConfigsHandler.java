@@ -9,8 +9,10 @@ import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ConfigEntry;
 import io.moldau.broker.config.ResourceSettings;
 import io.moldau.broker.security.CertificateValidity;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -111,17 +113,15 @@ public final class DescribeConfigsHandler
         if (rejection.isPresent()) {
             return resourceError(requested, rejection.get().error(), rejection.get().message());
         }
-        var keys = requested.configurationKeys();
+        var keys =
+                new HashSet<>(Objects.requireNonNullElse(requested.configurationKeys(), List.of()));
         return new DescribeConfigsResult()
                 .setErrorMessage("")
                 .setResourceType(requested.resourceType())
                 .setResourceName(requested.resourceName())
                 .setConfigs(
                         entries(resource, groupDefaults).stream()
-                                .filter(entry ->
-                                        keys == null
-                                                || keys.isEmpty()
-                                                || keys.contains(entry.name()))
+                                .filter(entry -> keys.isEmpty() || keys.contains(entry.name()))
                                 .map(entry -> withAdmins(entry))
                                 .map(entry -> result(request, entry))
                                 .toList());

@@ -3,7 +3,9 @@ package io.moldau.broker.api.config;
 import io.moldau.broker.api.ItemResult;
 import io.moldau.broker.config.ConfigAlteration;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeSet;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.config.LogLevelConfig;
 import org.apache.kafka.common.protocol.Errors;
@@ -20,8 +22,9 @@ final class RuntimeLoggerManager {
 
     /// Validates all steps before it applies any.
     ItemResult change(List<ConfigAlteration.Operation> steps, boolean validateOnly) {
+        var loggers = new TreeSet<>(levels.levels().keySet());
         for (var step : steps) {
-            var rejection = validate(step);
+            var rejection = validate(step, loggers);
             if (rejection.isPresent()) {
                 return rejection.get();
             }
@@ -36,8 +39,9 @@ final class RuntimeLoggerManager {
         return ItemResult.OK;
     }
 
-    private Optional<ItemResult> validate(ConfigAlteration.Operation step) {
-        if (!exists(step.name())) {
+    private static Optional<ItemResult> validate(
+            ConfigAlteration.Operation step, NavigableSet<String> loggers) {
+        if (!exists(step.name(), loggers)) {
             return reject(Errors.INVALID_CONFIG, "Unknown logger " + step.name() + ".");
         }
         return switch (step.op()) {
@@ -65,9 +69,10 @@ final class RuntimeLoggerManager {
     }
 
     /// A package prefix counts as a logger; it selects all loggers below it.
-    private boolean exists(String name) {
-        return levels.levels().keySet().stream()
-                .anyMatch(logger -> logger.equals(name) || logger.startsWith(name + "."));
+    private static boolean exists(String name, NavigableSet<String> loggers) {
+        var prefix = name + ".";
+        var next = loggers.ceiling(prefix);
+        return loggers.contains(name) || (next != null && next.startsWith(prefix));
     }
 
     private static Optional<ItemResult> reject(Errors error, String message) {

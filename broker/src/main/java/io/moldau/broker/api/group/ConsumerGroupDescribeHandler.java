@@ -63,6 +63,11 @@ public final class ConsumerGroupDescribeHandler
                             Errors.UNSUPPORTED_VERSION,
                             ConsumerGroupHeartbeatHandler.DISABLED));
         }
+        return Futures.offloadIfMany(request.groupIds().size(), () -> describeAll(request));
+    }
+
+    private CompletableFuture<ConsumerGroupDescribeResponseData> describeAll(
+            ConsumerGroupDescribeRequestData request) {
         var described =
                 request.groupIds().stream()
                         .map(groupId -> describe(groupId, request.includeAuthorizedOperations()))
@@ -83,7 +88,7 @@ public final class ConsumerGroupDescribeHandler
                                 groupId,
                                 Errors.GROUP_ID_NOT_FOUND,
                                 store.image().group(groupId) == null
-                                        ? "Group %s not found.".formatted(groupId)
+                                        ? "Group " + groupId + " not found."
                                         : "Group %s is not a consumer group.".formatted(groupId));
                     }
                     var group = describe(view.get(), store.image());

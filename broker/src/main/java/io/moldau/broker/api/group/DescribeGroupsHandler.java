@@ -55,6 +55,11 @@ public final class DescribeGroupsHandler
     @Override
     public CompletableFuture<DescribeGroupsResponseData> handle(
             RequestContext context, DescribeGroupsRequestData request) {
+        return Futures.offloadIfMany(request.groups().size(), () -> describeAll(context, request));
+    }
+
+    private CompletableFuture<DescribeGroupsResponseData> describeAll(
+            RequestContext context, DescribeGroupsRequestData request) {
         var described =
                 request.groups().stream()
                         .map(groupId ->
@@ -90,7 +95,7 @@ public final class DescribeGroupsHandler
                     .setErrorMessage(
                             view.isPresent()
                                     ? "Group %s is not a classic group.".formatted(groupId)
-                                    : "Group %s not found.".formatted(groupId));
+                                    : "Group " + groupId + " not found.");
         }
         return unknown;
     }

@@ -7,7 +7,9 @@ import io.moldau.broker.group.common.GroupView;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
@@ -42,11 +44,13 @@ public final class ListGroupsHandler
 
     private static ListGroupsResponseData response(
             ListGroupsRequestData request, Collection<GroupView> views) {
+        var types = filterOf(request.typesFilter());
+        var states = filterOf(request.statesFilter());
         return new ListGroupsResponseData()
                 .setGroups(
                         views.stream()
-                                .filter(view -> matches(request.typesFilter(), view.type()))
-                                .filter(view -> matches(request.statesFilter(), view.state()))
+                                .filter(view -> types.test(view.type()))
+                                .filter(view -> states.test(view.state()))
                                 .sorted(Comparator.comparing(GroupView::groupId))
                                 .map(view ->
                                         new ListedGroup()
@@ -57,8 +61,10 @@ public final class ListGroupsHandler
                                 .toList());
     }
 
-    private static boolean matches(List<String> filter, String value) {
-        return filter.isEmpty() || filter.stream().anyMatch(value::equalsIgnoreCase);
+    private static Predicate<String> filterOf(List<String> values) {
+        var accepted = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        accepted.addAll(values);
+        return value -> accepted.isEmpty() || accepted.contains(value);
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.OffsetAndMetadata;
 import io.moldau.metadata.PartitionId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,6 +67,12 @@ public final class OffsetFetchHandler
     @Override
     public CompletableFuture<OffsetFetchResponseData> handle(
             RequestContext context, OffsetFetchRequestData request) {
+        return Futures.offloadIfMany(
+                request.groups().size(), () -> validateAndFetch(context, request));
+    }
+
+    private CompletableFuture<OffsetFetchResponseData> validateAndFetch(
+            RequestContext context, OffsetFetchRequestData request) {
         var groupsWithMember =
                 request.groups().stream()
                         .filter(group -> group.memberId() != null || group.memberEpoch() >= 0)
@@ -89,13 +96,16 @@ public final class OffsetFetchHandler
             OffsetFetchResponseData response,
             List<OffsetFetchRequestGroup> groups,
             List<Errors> errors) {
+        var errorsByGroup = new HashMap<String, Errors>();
         for (int i = 0; i < groups.size(); i++) {
             if (errors.get(i) != Errors.NONE) {
-                var rejectedGroupId = groups.get(i).groupId();
-                short code = errors.get(i).code();
-                response.groups().stream()
-                        .filter(group -> group.groupId().equals(rejectedGroupId))
-                        .forEach(group -> group.setErrorCode(code).setTopics(List.of()));
+                errorsByGroup.put(groups.get(i).groupId(), errors.get(i));
+            }
+        }
+        for (var group : response.groups()) {
+            var error = errorsByGroup.get(group.groupId());
+            if (error != null) {
+                group.setErrorCode(error.code()).setTopics(List.of());
             }
         }
         return response;

@@ -6,8 +6,10 @@ import io.moldau.metadata.MetadataCommand.TopicCommits;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.TopicImage;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
@@ -120,14 +122,15 @@ public final class ParsedOffsetCommit {
 
     /// Fails the topics that were deleted before the command was applied.
     private void failDeletedTopics(List<Uuid> deletedTopics) {
-        for (var commit : valid) {
-            if (deletedTopics.contains(commit.topicId())) {
-                response.topics().stream()
-                        .filter(topic ->
-                                byId
-                                        ? topic.topicId().equals(commit.topicId())
-                                        : topic.name().equals(commit.topic()))
-                        .forEach(topic -> fail(topic, unknownTopicError()));
+        var ids = new HashSet<>(deletedTopics);
+        var names =
+                valid.stream()
+                        .filter(commit -> ids.contains(commit.topicId()))
+                        .map(TopicCommits::topic)
+                        .collect(Collectors.toSet());
+        for (var topic : response.topics()) {
+            if (byId ? ids.contains(topic.topicId()) : names.contains(topic.name())) {
+                fail(topic, unknownTopicError());
             }
         }
     }

@@ -6,6 +6,7 @@ import io.moldau.metadata.TokenImage;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.message.DescribeDelegationTokenRequestData;
 import org.apache.kafka.common.message.DescribeDelegationTokenResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -59,11 +60,13 @@ public final class DescribeDelegationTokenHandler
                                 .map(owner ->
                                         new KafkaPrincipal(
                                                 owner.principalType(), owner.principalName()))
-                                .toList();
+                                .collect(Collectors.toSet());
         return tokens.metadata().image().tokens().values().stream()
                 .filter(token ->
                         owners == null
-                                || owners.stream().anyMatch(token::isOwnerRequesterOrRenewer))
+                                || owners.contains(token.owner())
+                                || owners.contains(token.requester())
+                                || token.renewers().stream().anyMatch(owners::contains))
                 .sorted(Comparator.comparingLong(TokenImage::issueTimestampMs))
                 .map(this::toDelegationToken)
                 .toList();

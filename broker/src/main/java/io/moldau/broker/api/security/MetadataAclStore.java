@@ -15,12 +15,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.server.authorizer.AclCreateResult;
 import org.apache.kafka.server.authorizer.AclDeleteResult;
 import org.apache.kafka.server.authorizer.AclDeleteResult.AclBindingDeleteResult;
@@ -81,10 +83,21 @@ public record MetadataAclStore(MetadataAccess metadata, int nodeId, boolean isEn
 
     private CompletableFuture<List<AclDeleteResult>> deleteAll(List<AclBindingFilter> filters) {
         var acls = metadata.image().acls().sorted();
+        var byName = acls.stream().collect(Collectors.groupingBy(acl -> acl.pattern().name()));
+        var byPrincipal =
+                acls.stream().collect(Collectors.groupingBy(acl -> acl.entry().principal()));
         var matches = new ArrayList<List<AclBinding>>();
         long total = 0;
         for (var filter : filters) {
-            matches.add(acls.stream().filter(filter::matches).toList());
+            var name = filter.patternFilter().name();
+            var principal = filter.entryFilter().principal();
+            var candidates =
+                    principal == null ? acls : byPrincipal.getOrDefault(principal, List.of());
+            if (name != null && filter.patternFilter().patternType() != PatternType.MATCH) {
+                var named = byName.getOrDefault(name, List.of());
+                candidates = named.size() < candidates.size() ? named : candidates;
+            }
+            matches.add(candidates.stream().filter(filter::matches).toList());
             total += matches.getLast().size();
             if (total > (long) acls.size() + REPEATED_MATCHES_MAX) {
                 var rejected =

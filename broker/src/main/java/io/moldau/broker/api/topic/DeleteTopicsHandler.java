@@ -1,6 +1,7 @@
 package io.moldau.broker.api.topic;
 
 import io.moldau.broker.api.Futures;
+import io.moldau.broker.api.KeyedCollections;
 import io.moldau.broker.api.MetadataAccess;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
@@ -199,6 +200,8 @@ public final class DeleteTopicsHandler
     /// Unknown topic ids all have a null name, and growing a table of equal keys takes cubic time.
     private static DeleteTopicsResponseData responseFor(int topics) {
         return new DeleteTopicsResponseData()
-                .setResponses(new DeleteTopicsResponseData.DeletableTopicResultCollection(topics));
+                .setResponses(
+                        new DeleteTopicsResponseData.DeletableTopicResultCollection(
+                                KeyedCollections.capacityFor(topics)));
     }
 }

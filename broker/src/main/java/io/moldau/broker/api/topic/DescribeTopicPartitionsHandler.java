@@ -1,6 +1,7 @@
 package io.moldau.broker.api.topic;
 
 import io.moldau.broker.api.AuthorizedOperations;
+import io.moldau.broker.api.KeyedCollections;
 import io.moldau.broker.api.MetadataAccess;
 import io.moldau.broker.api.NodeAddresses;
 import io.moldau.broker.api.ReachableNodes;
@@ -88,6 +89,7 @@ public final class DescribeTopicPartitionsHandler
             String startTopic) {
         var nodes = new ReachableNodes(image, addresses, context);
         var response = new DescribeTopicPartitionsResponseData();
+        response.topics().clear(KeyedCollections.capacityFor(request.topics().size()));
         int remaining = Math.clamp(request.responsePartitionLimit(), 1, partitionsMax);
         while (names.hasNext()) {
             var name = names.next();

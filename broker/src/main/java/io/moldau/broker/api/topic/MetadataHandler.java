@@ -3,6 +3,7 @@ package io.moldau.broker.api.topic;
 import io.moldau.broker.api.AuthorizedOperations;
 import io.moldau.broker.api.CoordinatorTopic;
 import io.moldau.broker.api.Futures;
+import io.moldau.broker.api.KeyedCollections;
 import io.moldau.broker.api.LeaderElectionWait;
 import io.moldau.broker.api.MetadataAccess;
 import io.moldau.broker.api.NodeAddresses;
@@ -114,6 +115,7 @@ public final class MetadataHandler
             RequestContext context, MetadataRequestData request) {
         if (isForAllTopics(context, request)) {
             var builder = new ResponseBuilder(context, request, metadata.image(), Map.of());
+            builder.expectTopics(builder.image.topics().size());
             builder.image.topics().forEach(builder::add);
             return CompletableFuture.completedFuture(builder.response);
         }
@@ -136,8 +138,7 @@ public final class MetadataHandler
                     var builder =
                             new ResponseBuilder(context, request, metadata.image(), creationErrors);
                     // Presized, because growing the table would cost more than filling it.
-                    builder.response.setTopics(
-                            new MetadataResponseData.MetadataResponseTopicCollection(names.size()));
+                    builder.expectTopics(names.size());
                     names.forEach(builder::addByName);
                     return builder.response;
                 });
@@ -158,6 +159,7 @@ public final class MetadataHandler
                     request, Errors.INVALID_REQUEST, "Topic ids require version 12 or later.");
         }
         var builder = new ResponseBuilder(context, request, metadata.image(), Map.of());
+        builder.expectTopics(request.topics().size());
         request.topics().stream()
                 .map(MetadataRequestTopic::topicId)
                 .filter(id -> !id.equals(Uuid.ZERO_UUID))
@@ -288,6 +290,10 @@ public final class MetadataHandler
             }
         }
 
+        void expectTopics(int count) {
+            response.topics().clear(KeyedCollections.capacityFor(count));
+        }
+
         void addByName(String name) {
             var topic = image.topic(name);
             if (topic != null) {
@@ -359,7 +365,7 @@ public final class MetadataHandler
         if (request.topics() != null) {
             response.setTopics(
                     new MetadataResponseData.MetadataResponseTopicCollection(
-                            request.topics().size()));
+                            KeyedCollections.capacityFor(request.topics().size())));
             var names = new HashSet<String>();
             int repeated = 0;
             for (var topic : request.topics()) {

@@ -1,16 +1,18 @@
 package io.moldau.broker.api.txn;
 
+import com.google.re2j.PatternSyntaxException;
+import io.moldau.broker.api.Futures;
 import io.moldau.broker.api.MetadataAccess;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.coordinator.ClientRegex;
 import io.moldau.broker.txn.TransactionCoordinator;
 import io.moldau.env.Clock;
 import io.moldau.metadata.TransactionImage;
+import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
-import java.util.regex.PatternSyntaxException;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.message.ListTransactionsResponseData.TransactionState;
@@ -21,7 +23,7 @@ import org.apache.kafka.common.protocol.Errors;
 /// coordinates. Tools send the request to every node.
 ///
 /// - v1: filter by the minimum duration of the open transaction (KIP-994)
-/// - v2: filter by a regular expression on the transactional id (KIP-1152)
+/// - v2: filter by an RE2 regular expression on the transactional id (KIP-1152)
 public final class ListTransactionsHandler
         implements RequestHandler<ListTransactionsRequestData, ListTransactionsResponseData> {
     private static final List<String> STATES =
@@ -64,7 +66,11 @@ public final class ListTransactionsHandler
         // Another node may have acknowledged records of a transaction that is not applied here yet.
         return transactions
                 .barrier()
-                .thenApplyAsync(_ -> list(request, predicate), context.connection().eventLoop());
+                .thenApplyAsync(
+                        _ -> list(request, predicate),
+                        hasPattern(request)
+                                ? Futures.BACKGROUND_EXECUTOR
+                                : context.connection().eventLoop());
     }
 
     private ListTransactionsResponseData list(
@@ -74,11 +80,10 @@ public final class ListTransactionsHandler
         request.stateFilters().stream()
                 .filter(state -> !STATES.contains(state))
                 .forEach(response.unknownStateFilters()::add);
+        var states = new HashSet<>(request.stateFilters());
         for (var transaction : transactions.ownedTransactions()) {
             var state = all.stateOf(transaction);
-            if (predicate.test(transaction)
-                    && (request.stateFilters().isEmpty()
-                            || request.stateFilters().contains(state))) {
+            if (predicate.test(transaction) && (states.isEmpty() || states.contains(state))) {
                 response.transactionStates()
                         .add(
                                 new TransactionState()
@@ -90,8 +95,13 @@ public final class ListTransactionsHandler
         return response;
     }
 
+    private static boolean hasPattern(ListTransactionsRequestData request) {
+        return request.transactionalIdPattern() != null
+                && !request.transactionalIdPattern().isEmpty();
+    }
+
     private Predicate<TransactionImage> filter(ListTransactionsRequestData request) {
-        var producers = request.producerIdFilters();
+        var producers = new HashSet<>(request.producerIdFilters());
         long startedBefore = clock.wallMs() - request.durationFilter();
         Predicate<TransactionImage> predicate =
                 transaction ->
@@ -103,10 +113,9 @@ public final class ListTransactionsHandler
                             transaction.open() != null
                                     && transaction.open().startedAtMs() < startedBefore);
         }
-        var pattern = request.transactionalIdPattern();
-        if (pattern != null && !pattern.isEmpty()) {
-            var ids = Pattern.compile(pattern).asMatchPredicate();
-            predicate = predicate.and(transaction -> ids.test(transaction.transactionalId()));
+        if (hasPattern(request)) {
+            var ids = ClientRegex.compile(request.transactionalIdPattern());
+            predicate = predicate.and(transaction -> ids.matches(transaction.transactionalId()));
         }
         return predicate;
     }

@@ -13,7 +13,7 @@ public final class LimitSettings {
             List.of(
                     ofInt(
                                     "max.request.entries",
-                                    200_000,
+                                    120_000,
                                     "The maximum number of array elements and tagged fields in one"
                                             + " request, including nested ones.")
                             .withValidator(Range.atLeast(1000)),
@@ -33,8 +33,14 @@ public final class LimitSettings {
                     ofInt(
                                     "max.request.resources",
                                     10_000,
-                                    "The maximum number of topics, ACLs, users, quotas, groups or"
+                                    "The maximum number of ACLs, users, quotas, groups or"
                                             + " configuration resources that one request may change.")
+                            .withValidator(Range.atLeast(1))
+                            .clusterWide(),
+                    ofInt(
+                                    "max.request.topics",
+                                    1_000,
+                                    "The maximum number of topics that one request may create, delete or add partitions to.")
                             .withValidator(Range.atLeast(1))
                             .clusterWide(),
                     ofInt(

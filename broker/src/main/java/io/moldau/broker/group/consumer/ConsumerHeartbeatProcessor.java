@@ -1,7 +1,7 @@
 package io.moldau.broker.group.consumer;
 
-import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
+import io.moldau.broker.coordinator.ClientRegex;
 import io.moldau.broker.group.history.RebalanceReason;
 import io.moldau.broker.group.history.RebalanceReason.Kind;
 import java.util.Optional;
@@ -133,7 +133,7 @@ final class ConsumerHeartbeatProcessor {
                                                     " and ", state.settings.assignors().names()))));
         }
         try {
-            heartbeat.topicRegex().ifPresent(Pattern::compile);
+            heartbeat.topicRegex().ifPresent(ClientRegex::compile);
             return Optional.empty();
         } catch (PatternSyntaxException invalid) {
             return Optional.of(

@@ -1,7 +1,7 @@
 package io.moldau.broker.group.consumer;
 
-import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
+import io.moldau.broker.coordinator.ClientRegex;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.TopicChange;
@@ -79,7 +79,7 @@ public final class TopicsSnapshot {
 
     private Set<String> match(String regex) {
         try {
-            var pattern = Pattern.compile(regex);
+            var pattern = ClientRegex.compile(regex);
             return Collections.unmodifiableSet(
                     image.topics().stream()
                             .map(TopicImage::name)

@@ -12,6 +12,7 @@ import io.moldau.broker.partition.ReplicaManagerFixture;
 import io.moldau.log.AppendResult;
 import io.moldau.metadata.MetadataCommand;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -263,6 +264,27 @@ class LogHandlersTest {
         assertThat(view.path()).isEqualTo(directory.toString());
         assertThat(view.totalBytes()).isGreaterThanOrEqualTo(view.usableBytes()).isPositive();
         assertThat(view.partitions()).containsEntry(new TopicPartition("t", 0), bytes);
+    }
+
+    /// A dangling link is listed but has no size, like a segment that is deleted during the
+    /// listing.
+    @Test
+    void aDeletedSegmentDoesNotHideTheOthers() throws Exception {
+        fixture.createTopic("t", 1);
+        var batch = ReplicaManagerFixture.batch("a");
+        long bytes = batch.remaining();
+        append("t", batch);
+        var partition = directory.resolve("t-0");
+        for (int i = 0; i < 20; i++) {
+            Files.write(partition.resolve("kept" + i + ".log"), new byte[1]);
+            Files.createSymbolicLink(
+                    partition.resolve("deleted" + i + ".log"), partition.resolve("missing"));
+        }
+
+        var views = LogDirs.of(fixture.replicaManager()).describe(_ -> true).join();
+
+        assertThat(views.getFirst().partitions())
+                .containsEntry(new TopicPartition("t", 0), bytes + 20);
     }
 
     private void append(String topic, ByteBuffer batch) {

@@ -5,6 +5,8 @@ import static io.moldau.broker.api.HandlerFixture.error;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.broker.api.CountingList;
+import io.moldau.broker.api.FakeConnection;
 import io.moldau.broker.api.HandlerFixture;
 import io.moldau.broker.api.MetadataAccess;
 import io.moldau.broker.api.NodeAddresses;
@@ -599,6 +601,46 @@ class TransactionHandlersTest {
     }
 
     /// Here `__transaction_state` does not exist, so the id has no coordinator.
+    @Test
+    void transactionalIdPatternsHaveRe2Syntax() {
+        begin();
+        var handler = new ListTransactionsHandler(fixture.transactions, metadata, Clock.system());
+        var request = new ListTransactionsRequestData();
+
+        assertThat(call(handler, 2, request.setTransactionalIdPattern("b.*")).transactionStates())
+                .hasSize(1);
+        assertThat(call(handler, 2, request.setTransactionalIdPattern("b")).transactionStates())
+                .isEmpty();
+        for (var rejected : List.of("(b)\\1", "((b{1000}){1000}){1000}")) {
+            assertThat(call(handler, 2, request.setTransactionalIdPattern(rejected)).errorCode())
+                    .isEqualTo(Errors.INVALID_REGULAR_EXPRESSION.code());
+        }
+    }
+
+    @Test
+    void listFiltersAreNotScannedForEachTransaction() {
+        var ids = new ProducerIdManager(TransactionFixture.NODE, metadata);
+        for (int i = 0; i < CountingList.SIZE; i++) {
+            call(
+                    new InitProducerIdHandler(ids, fixture.transactions),
+                    5,
+                    new InitProducerIdRequestData()
+                            .setTransactionalId("t" + i)
+                            .setTransactionTimeoutMs(60_000));
+        }
+        var producers = new CountingList<>(i -> -1L - i);
+        var handler = new ListTransactionsHandler(fixture.transactions, metadata, Clock.system());
+
+        var response =
+                handler.handle(
+                                FakeConnection.context(handler.key(), 1),
+                                new ListTransactionsRequestData().setProducerIdFilters(producers))
+                        .join();
+
+        assertThat(response.transactionStates()).isEmpty();
+        producers.assertLinearReads();
+    }
+
     @Test
     void aSecondTransactionIsListedFromItsFirstRecordOn() {
         // given
