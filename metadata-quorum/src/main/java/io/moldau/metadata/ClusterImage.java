@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
@@ -43,7 +44,8 @@ public final class ClusterImage {
     /// The initial feature level, which every release supports.
     static final int FIRST_FEATURE_LEVEL = 1;
 
-    static final ClusterImage EMPTY = new ClusterImage(Parts.EMPTY, 0, NO_CONTROLLER);
+    static final ClusterImage EMPTY =
+            new ClusterImage(Parts.EMPTY, TopicEditHistory.EMPTY, 0, NO_CONTROLLER);
 
     /// The replicated part of the image. It is equal on any two nodes at the same applied index.
     ///
@@ -87,11 +89,13 @@ public final class ClusterImage {
     }
 
     private final Parts parts;
+    private final TopicEditHistory topicEdits;
     private final long appliedIndex;
     private final int controllerId;
 
-    ClusterImage(Parts parts, long appliedIndex, int controllerId) {
+    ClusterImage(Parts parts, TopicEditHistory topicEdits, long appliedIndex, int controllerId) {
         this.parts = parts;
+        this.topicEdits = topicEdits;
         this.appliedIndex = appliedIndex;
         this.controllerId = controllerId;
     }
@@ -103,13 +107,15 @@ public final class ClusterImage {
 
     /// Returns the same metadata with a later applied index.
     public ClusterImage at(long index) {
-        return index == appliedIndex ? this : new ClusterImage(parts, index, controllerId);
+        return index == appliedIndex
+                ? this
+                : new ClusterImage(parts, topicEdits, index, controllerId);
     }
 
     /// Returns the same metadata with `id` as the controller. The controller ID is not replicated:
     /// each node learns it from the quorum.
     public ClusterImage withController(int id) {
-        return id == controllerId ? this : new ClusterImage(parts, appliedIndex, id);
+        return id == controllerId ? this : new ClusterImage(parts, topicEdits, appliedIndex, id);
     }
 
     /// Returns false if at most the applied index differs. Compares by identity, because unchanged
@@ -119,26 +125,38 @@ public final class ClusterImage {
         return parts != other.parts || controllerId != other.controllerId;
     }
 
-    /// Returns the topics that were created, changed or deleted since `earlier`. Takes constant
-    /// time if there are none, and is otherwise linear in the number of topics.
+    /// Returns the topics that were created, changed or deleted since `earlier`. The time is linear
+    /// in the number of edits if `earlier` is a recent ancestor, otherwise in all topics.
     @SuppressWarnings("ReferenceEquality") // Unchanged structures are shared, not copied.
     public List<TopicChange> topicChangesSince(ClusterImage earlier) {
         if (parts.topics == earlier.parts.topics) {
             return List.of();
         }
+        var edited = topicEdits.topicsSince(earlier.topicEdits);
         var changes = new ArrayList<TopicChange>();
-        for (var topic : topics()) {
+        for (var topic : topicsNamed(edited)) {
             var before = earlier.topic(topic.name());
             if (before != topic) {
                 changes.add(new TopicChange(before, topic));
             }
         }
-        for (var before : earlier.topics()) {
+        for (var before : earlier.topicsNamed(edited)) {
             if (topic(before.name()) == null) {
                 changes.add(new TopicChange(before, null));
             }
         }
         return changes;
+    }
+
+    /// @param names null for all topics
+    private Iterable<TopicImage> topicsNamed(@Nullable Set<String> names) {
+        return names == null
+                ? topics()
+                : names.stream().map(parts.topics::get).filter(Objects::nonNull).toList();
+    }
+
+    TopicEditHistory topicEdits() {
+        return topicEdits;
     }
 
     /// Returns the resources whose overrides changed since `earlier`, including those whose last

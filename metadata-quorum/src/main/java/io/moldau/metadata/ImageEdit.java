@@ -20,6 +20,7 @@ public final class ImageEdit {
     private long nextProducerId;
     private PMap<Integer, NodeImage> nodes;
     private PMap<String, TopicImage> topics;
+    private TopicEditHistory topicEdits;
     private PMap<Uuid, TopicImage> topicsById;
     private PMap<String, String> namesByCollisionKey;
     private PMap<ConfigResource, PMap<String, String>> configs;
@@ -40,6 +41,7 @@ public final class ImageEdit {
         nextProducerId = parts.nextProducerId();
         nodes = parts.nodes();
         topics = parts.topics();
+        topicEdits = base.topicEdits();
         topicsById = parts.topicsById();
         namesByCollisionKey = parts.namesByCollisionKey();
         configs = parts.configs();
@@ -115,6 +117,7 @@ public final class ImageEdit {
             checkMonotonic(before, topic);
         }
         topics = topics.plus(topic.name(), topic);
+        topicEdits = topicEdits.plus(topic.name());
         topicsById = topicsById.plus(topic.id(), topic);
         var key = collisionKey(topic.name());
         if (key != null && !Objects.equals(namesByCollisionKey.get(key), topic.name())) {
@@ -156,6 +159,7 @@ public final class ImageEdit {
 
     public ImageEdit remove(TopicImage topic) {
         topics = topics.minus(topic.name());
+        topicEdits = topicEdits.plus(topic.name());
         topicsById = topicsById.minus(topic.id());
         var key = collisionKey(topic.name());
         if (key != null) {
@@ -266,6 +270,6 @@ public final class ImageEdit {
                         tokens,
                         acls,
                         quotas);
-        return new ClusterImage(parts, base.appliedIndex(), base.controllerId());
+        return new ClusterImage(parts, topicEdits, base.appliedIndex(), base.controllerId());
     }
 }
