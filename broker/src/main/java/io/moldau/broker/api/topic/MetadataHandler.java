@@ -65,6 +65,9 @@ public final class MetadataHandler
     /// The maximum time that a response waits for auto-creation. Clients retry for missing topics.
     private static final long CREATION_WAIT_MS = 1_000;
 
+    /// A request that names more topics is slow enough without waiting for their creation.
+    private static final int WAITING_REQUEST_TOPICS_MAX = 10_000;
+
     private final MetadataAccess metadata;
     private final NodeAddresses addresses;
     private final TopicCreator topicCreator;
@@ -189,8 +192,9 @@ public final class MetadataHandler
                         missing.size(), () -> createAll(missing, quota, creationErrors));
         var _ = created.whenComplete((_, _) -> creationsInFlight.addAndGet(-missing.size()));
         // Build the response on the event loop, not on the thread that applies metadata.
+        long waitMs = names.size() > WAITING_REQUEST_TOPICS_MAX ? 0 : CREATION_WAIT_MS;
         return created.copy()
-                .completeOnTimeout(null, CREATION_WAIT_MS, TimeUnit.MILLISECONDS)
+                .completeOnTimeout(null, waitMs, TimeUnit.MILLISECONDS)
                 .thenApplyAsync(_ -> creationErrors, context.connection().eventLoop());
     }
 
