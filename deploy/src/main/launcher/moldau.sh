@@ -2,7 +2,7 @@
 # The launcher of the single-file executable: finds a Java runtime, sizes the JVM for the machine and runs the jar that
 # is appended to this script.
 #
-# Exit status 7 means that no supported Java version was found. README.md lists the other statuses.
+# Exit status 7 means that no supported Java version was found. docs/commands.md lists the other statuses.
 #
 #   MOLDAU_JAVA_HOME     the Java installation to use; takes precedence over JAVA_HOME, PATH and the default directories
 #   MOLDAU_JAVA_FOLDERS  directories to search for Java installations instead of the default ones

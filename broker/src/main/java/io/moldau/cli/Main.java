@@ -131,7 +131,7 @@ public final class Main implements Callable<Integer>, CliSessionProvider {
 
     /// Runs one command line in this process.
     ///
-    /// @return the exit status, see README.md
+    /// @return the exit status, see docs/commands.md
     public static int run(CliSession session, String... args) {
         if (new KafkaToolArgs(List.of(args)).isKafkaTool()) {
             return runKafkaTool(session, args);
@@ -139,16 +139,22 @@ public final class Main implements Callable<Integer>, CliSessionProvider {
         return execute(session, args);
     }
 
-    private static int execute(CliSession session, String... args) {
+    /// Returns the command line with all subcommands, including those of other modules.
+    public static CommandLine withAllCommands(CliSession session) {
         var commandLine = new CommandLine(new Main(session));
-        for (var name : isCommand(args) ? List.of(args[0]) : COMMANDS) {
-            commandLine.addSubcommand(name, command(name));
+        COMMANDS.forEach(name -> commandLine.addSubcommand(name, command(name)));
+        for (var extra : ServiceLoader.load(ExtraCommand.class)) {
+            commandLine.addSubcommand(extra.name(), extra.command());
         }
-        if (!isCommand(args)) {
-            for (var extra : ServiceLoader.load(ExtraCommand.class)) {
-                commandLine.addSubcommand(extra.name(), extra.command());
-            }
-        }
+        return commandLine;
+    }
+
+    private static int execute(CliSession session, String... args) {
+        var commandLine =
+                isCommand(args)
+                        ? new CommandLine(new Main(session))
+                                .addSubcommand(args[0], command(args[0]))
+                        : withAllCommands(session);
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
         commandLine.setOut(new PrintWriter(session.rawOut(), true, StandardCharsets.UTF_8));
         commandLine.setExecutionStrategy(parsed -> {

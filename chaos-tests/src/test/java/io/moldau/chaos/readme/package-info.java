@@ -1,3 +1,3 @@
-/// Tests that run the commands in README.md and docs/security.md, so that the documentation stays
-/// correct.
+/// Tests that keep the documentation correct: they run the commands in README.md and
+/// docs/security.md, generate docs/commands.md, and check the links of all pages.
 package io.moldau.chaos.readme;

@@ -1,0 +1,138 @@
+package io.moldau.cli;
+
+import static io.moldau.testing.GeneratedSection.code;
+import static io.moldau.testing.GeneratedSection.table;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.moldau.env.Clock;
+import io.moldau.testing.GeneratedSection;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Generates the tables of docs/metrics.md from the scrape of a node and from the alerting rules.
+class MetricsDocumentTest {
+    /// These metrics exist only on Linux, so the page describes them outside the table.
+    private static final String LINUX_ONLY = "kafka_server_kafkaserver_linux_";
+
+    private static final Pattern LABEL = Pattern.compile("(\\w+)=\"(?:[^\"\\\\]|\\\\.)*+\"");
+    private static final Pattern ALERT =
+            Pattern.compile(
+                    "- alert: (\\w+)\\s+expr: (?:[>|]-?)?(.*?)(?:\\s+for: (\\w+))?"
+                            + "\\s+labels: \\{severity: (\\w+)}",
+                    Pattern.DOTALL);
+
+    private record Family(String name, String type, String help, Set<String> labels) {
+        List<String> row() {
+            var names = labels.stream().map(GeneratedSection::code);
+            return List.of(code(name), type, names.collect(Collectors.joining(", ")), help);
+        }
+    }
+
+    private record AdvancedClock(AtomicLong aheadMs) implements Clock {
+        @Override
+        public long wallMs() {
+            return Clock.system().wallMs() + aheadMs.get();
+        }
+
+        @Override
+        public long monotonicNanos() {
+            return Clock.system().monotonicNanos();
+        }
+    }
+
+    @Test
+    void documentMatchesTheScrapeOfANode(@TempDir Path directory) throws Exception {
+        // given
+        var settings = Map.of("offsets.retention.check.interval.ms", "50");
+        var clock = new AdvancedClock(new AtomicLong());
+        try (var node = new MonitoredNodeFixture(directory, clock, settings)) {
+            node.run("topics", "create", "orders", "-p", "1");
+            node.produce("orders", 0, false);
+            node.commit("billing", "orders", 5);
+            // Offsets are reported as expiring during the last day of their retention.
+            clock.aheadMs().set(TimeUnit.HOURS.toMillis(6 * 24 + 12));
+
+            // when
+            await().atMost(1, TimeUnit.MINUTES)
+                    .untilAsserted(
+                            () -> assertThat(familiesWithoutSeries(node.metrics())).isEmpty());
+            var scrape = node.metrics();
+
+            // then
+            var rows =
+                    families(scrape).values().stream()
+                            .filter(family -> !family.name().startsWith(LINUX_ONLY))
+                            .map(Family::row)
+                            .toList();
+            new GeneratedSection("metrics.md", "metrics")
+                    .verify(table(List.of("Metric", "Type", "Labels", "Description"), rows));
+        }
+    }
+
+    @Test
+    void documentMatchesTheAlertingRules() throws Exception {
+        // given
+        var rules =
+                MonitoredNodeFixture.outputOf("generate", "alerts").replaceAll("(?m)^ *#.*", "");
+
+        // when
+        var rows =
+                ALERT.matcher(rules)
+                        .results()
+                        .map(alert ->
+                                List.of(
+                                        alert.group(1),
+                                        alert.group(4),
+                                        alert.group(3) == null ? "" : alert.group(3),
+                                        code(alert.group(2).strip().replaceAll("\\s+", " "))))
+                        .toList();
+
+        // then
+        assertThat(rows).hasSize(rules.split("- alert: ", -1).length - 1);
+        new GeneratedSection("metrics.md", "alerts")
+                .verify(table(List.of("Alert", "Severity", "For", "Expression"), rows));
+    }
+
+    /// The labels of a family are known only from its series.
+    private static List<String> familiesWithoutSeries(List<String> scrape) {
+        return IntStream.range(0, scrape.size())
+                .filter(i -> scrape.get(i).startsWith("# TYPE "))
+                .filter(i -> i + 1 == scrape.size() || scrape.get(i + 1).startsWith("#"))
+                .mapToObj(scrape::get)
+                .toList();
+    }
+
+    /// Parses the Prometheus text format, in which a family's series follow its HELP and TYPE
+    /// lines.
+    private static Map<String, Family> families(List<String> scrape) {
+        var families = new TreeMap<String, Family>();
+        var help = new HashMap<String, String>();
+        Set<String> labels = new TreeSet<>();
+        for (var line : scrape) {
+            var words = line.split(" ", 4);
+            if (line.startsWith("# HELP ")) {
+                help.put(words[2], words[3]);
+            } else if (line.startsWith("# TYPE ")) {
+                labels = new TreeSet<>();
+                var name = words[2];
+                families.put(name, new Family(name, words[3], help.getOrDefault(name, ""), labels));
+            } else {
+                LABEL.matcher(line).results().map(label -> label.group(1)).forEach(labels::add);
+            }
+        }
+        return families;
+    }
+}
