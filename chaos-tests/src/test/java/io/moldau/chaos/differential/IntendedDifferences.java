@@ -19,7 +19,7 @@ final class IntendedDifferences {
             Every build sends the same random requests to Apache Kafka 4.4.0 and to Moldau, and compares the
             responses field by field, except for ids and times. The differences below are intended; any other
             difference is a bug.
-            The README lists the unsupported features under *How it compares*.
+            [apis.md](apis.md#unsupported-apis) lists the unsupported APIs.
 
             | difference | responses to |
             |---|---|
