@@ -38,7 +38,7 @@ final class LogTruncation {
 
     /// Removes the records at and after `offset`, which must be within the log.
     ///
-    /// @throws DamagedLogException if the preceding batches are corrupt; the log is unchanged
+    /// @throws CorruptLogException if the preceding batches are corrupt; the log is unchanged
     void truncateTo(long offset, int indexIntervalBytes) {
         segments.deferredOps().runPending();
         int index = segments.floor(offset);

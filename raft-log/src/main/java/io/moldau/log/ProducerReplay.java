@@ -35,7 +35,7 @@ final class ProducerReplay {
     /// Replays all batches from `from`, which must be the base offset of a batch.
     ///
     /// @param to the base offset of a segment, or the log end offset
-    /// @throws DamagedLogException if the batches are corrupt
+    /// @throws CorruptLogException if the batches are corrupt
     static void replay(
             LogSegments segments, long from, long to, ProducerStates states, long nowMs) {
         for (int i = Math.max(0, segments.floor(from)); i < segments.count(); i++) {

@@ -58,7 +58,7 @@ final class ProducerStore {
         onlyCopy = isOnlyCopy;
     }
 
-    /// @throws DamagedLogException if the records are corrupt and another replica may have them
+    /// @throws CorruptLogException if the records are corrupt and another replica may have them
     ProducerStates load(LogSegments segments, long logEndOffset, long nowMs) {
         if (states == null) {
             try {

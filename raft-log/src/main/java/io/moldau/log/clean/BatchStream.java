@@ -41,7 +41,7 @@ final class BatchStream {
 
     /// Advances to the next batch. Returns false at the end of the segment.
     ///
-    /// @throws DamagedLogException if the batch is corrupt
+    /// @throws CorruptLogException if the batch is corrupt
     /// @throws java.io.UncheckedIOException on a disk error
     boolean next() {
         if (size > 0) {

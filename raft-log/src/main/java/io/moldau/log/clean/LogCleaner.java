@@ -69,7 +69,7 @@ public final class LogCleaner {
 
     /// @throws CleaningStoppedException if the compaction is cancelled or the log has changed
     ///   concurrently
-    /// @throws DamagedLogException if a segment is corrupt
+    /// @throws CorruptLogException if a segment is corrupt
     /// @throws java.io.UncheckedIOException on a disk error
     public Result clean() {
         job.checkpointRecoveryPoint().run();

@@ -311,7 +311,7 @@ public final class Segment {
 
     /// Visits the header of every batch, starting with the one that contains `fromOffset`.
     ///
-    /// @throws DamagedLogException if a batch header is invalid
+    /// @throws CorruptLogException if a batch header is invalid
     public void visit(long fromOffset, BatchVisitor visitor) {
         int start = positionOf(fromOffset);
         var scanner = scan(start, sizeBytes, ScratchBuffers.forLookup());
