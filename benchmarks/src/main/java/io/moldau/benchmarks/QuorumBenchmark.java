@@ -1,6 +1,6 @@
 package io.moldau.benchmarks;
 
-import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
@@ -81,8 +81,7 @@ public class QuorumBenchmark {
                     RegisterNode.standalone(
                             id, Uuid.randomUuid(), Uuid.randomUuid(), List.of(), null, -1));
         }
-        submitAndWait(
-                first, new RaiseFeatureLevel(QuorumNodes.CLUSTER, ClusterImage.FEATURE_LEVEL));
+        submitAndWait(first, new RaiseFeatureLevel(QuorumNodes.CLUSTER, FeatureLevel.NEWEST));
         submitAndWait(
                 first,
                 CreateTopic.withAutomaticPlacement("orders", TOPIC, partitions, 1, Map.of(), 1));

@@ -22,28 +22,6 @@ public final class ClusterImage {
     /// The number of producer IDs that one [MetadataCommand.AllocateProducerIds] allocates.
     public static final int PRODUCER_ID_BLOCK_SIZE = 1000;
 
-    /// The highest feature level that this build supports; see [FeatureLevel].
-    public static final int FEATURE_LEVEL = FeatureLevel.NEWEST;
-
-    /// The first feature level that supports transactions.
-    public static final int TRANSACTIONS_LEVEL = 2;
-
-    /// The first feature level that supports users, ACLs and quotas.
-    public static final int SECURITY_LEVEL = 3;
-
-    /// The first feature level that supports consumer groups (KIP-848).
-    public static final int CONSUMER_GROUPS_LEVEL = 3;
-
-    /// The first feature level at which the maximum size of a command is 8 MiB instead of 2 MiB.
-    public static final int LARGE_COMMANDS_LEVEL = 5;
-
-    /// The level from which every transaction starts with a command, and pending transactional
-    /// offsets are ordered with the other commands of their group.
-    public static final int ORDERED_TRANSACTIONS_LEVEL = 5;
-
-    /// The initial feature level, which every release supports.
-    static final int FIRST_FEATURE_LEVEL = 1;
-
     static final ClusterImage EMPTY =
             new ClusterImage(Parts.EMPTY, TopicEditHistory.EMPTY, 0, NO_CONTROLLER);
 
@@ -71,7 +49,7 @@ public final class ClusterImage {
         static final Parts EMPTY =
                 new Parts(
                         "",
-                        FIRST_FEATURE_LEVEL,
+                        FeatureLevel.INITIAL.number(),
                         0,
                         0,
                         HashTreePMap.empty(),
@@ -202,10 +180,16 @@ public final class ClusterImage {
         return nodes().values().stream().allMatch(node -> node.nodeEpoch() <= nodes().size());
     }
 
+    /// Returns true if the cluster has finalized the level of `feature`.
+    public boolean supports(FeatureLevel feature) {
+        return feature.isIn(featureLevel());
+    }
+
     /// Returns true if `level` will be finalized shortly: a new cluster raises its feature level
     /// automatically once its nodes have registered.
-    public boolean isAboutToReach(int level) {
-        return isNew() && nodes().values().stream().allMatch(node -> node.featureLevel() >= level);
+    public boolean isAboutToReach(FeatureLevel level) {
+        return isNew()
+                && nodes().values().stream().allMatch(node -> level.isIn(node.featureLevel()));
     }
 
     /// Returns the ID of the leader of the metadata quorum, or [#NO_CONTROLLER].

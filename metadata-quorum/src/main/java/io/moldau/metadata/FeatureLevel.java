@@ -1,19 +1,60 @@
 package io.moldau.metadata;
 
-/// Feature levels determine what nodes may write to the metadata log and snapshots and send to each
-/// other. A level's features are used only after the cluster has finalized that level.
+/// The features that depend on the cluster's feature level, each with the level that adds it.
 ///
-/// - 1: the first release
-/// - 2: [MetadataCommand.RaiseFeatureLevel], [MetadataCommand.CommitBlock],
-///   [MetadataCommand.AlterPartitionBatch], [OffsetBlock] in snapshots, transactions
-/// - 3: users, ACLs, quotas, consumer groups (KIP-848)
-/// - 4: expected partitions, in which a producer's next transaction starts without a command
-/// - 5: no expected partitions; later offset commits and deletions take precedence over pending
-///   transactional offsets; aborting a fenced producer's transaction uses a separate epoch;
-///   commands of up to 8 MiB
-final class FeatureLevel {
-    /// The highest level that this build supports. It also supports all lower levels.
-    static final int NEWEST = 5;
+/// Feature levels determine what nodes may write to the metadata log and snapshots and send to each
+/// other. A feature is used only after the cluster has finalized its level. The numbers are stored
+/// and transmitted, and must never change.
+public enum FeatureLevel {
+    /// The first release. Every release supports this level.
+    INITIAL(1),
 
-    private FeatureLevel() {}
+    /// [MetadataCommand.CommitBlock], and [OffsetBlock] in snapshots.
+    OFFSET_BLOCKS(2),
+
+    /// [MetadataCommand.AlterPartitionBatch].
+    ALTER_PARTITION_BATCHES(2),
+
+    /// Transactions.
+    TRANSACTIONS(2),
+
+    /// Users, ACLs and quotas.
+    SECURITY(3),
+
+    /// Consumer groups (KIP-848).
+    CONSUMER_GROUPS(3),
+
+    /// [OffsetHistory], which snapshots contain.
+    OFFSET_HISTORY(3),
+
+    /// Expected partitions, in which a producer's next transaction starts without a command. The
+    /// end of a transaction sets them only at exactly this level.
+    EXPECTED_PARTITIONS(4),
+
+    /// Every transaction starts with a command; later offset commits and deletions take precedence
+    /// over pending transactional offsets; aborting a fenced producer's transaction uses a separate
+    /// epoch.
+    ORDERED_TRANSACTIONS(5),
+
+    /// Commands of up to 8 MiB instead of 2 MiB.
+    LARGE_COMMANDS(5);
+
+    /// The highest level that this build supports. It also supports all lower levels.
+    public static final int NEWEST = 5;
+
+    private final int number;
+
+    FeatureLevel(int number) {
+        this.number = number;
+    }
+
+    /// Returns the level that adds this feature.
+    public int number() {
+        return number;
+    }
+
+    /// Returns true if this feature is available at `level`.
+    public boolean isIn(int level) {
+        return level >= number;
+    }
 }

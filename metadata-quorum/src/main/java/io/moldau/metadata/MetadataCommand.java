@@ -301,7 +301,7 @@ public sealed interface MetadataCommand {
             implements MetadataCommand {}
 
     /// A change to users, delegation tokens, ACLs or quotas. A cluster below
-    /// [ClusterImage#SECURITY_LEVEL] rejects these commands, and they must not be written to its
+    /// [FeatureLevel#SECURITY] rejects these commands, and they must not be written to its
     /// log.
     sealed interface SecurityCommand extends MetadataCommand {}
 

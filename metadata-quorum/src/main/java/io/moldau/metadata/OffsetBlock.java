@@ -38,9 +38,6 @@ import org.jspecify.annotations.Nullable;
 /// consecutive rows with the same timestamps and precedes its first row. The deltas of the first
 /// run are relative to the block's timestamps.
 public final class OffsetBlock {
-    /// The first feature level that uses this format.
-    public static final int SINCE_LEVEL = 2;
-
     private static final VarHandle LONG =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final int ID_BYTES = 16;

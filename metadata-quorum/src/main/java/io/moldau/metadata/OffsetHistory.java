@@ -20,10 +20,6 @@ import java.util.concurrent.TimeUnit;
 ///
 /// Only the apply thread writes to it.
 public final class OffsetHistory {
-    /// The first feature level that records a history. Snapshots contain it, and older nodes cannot
-    /// read such snapshots.
-    static final int SINCE_LEVEL = 3;
-
     private static final long INTERVAL_MS = TimeUnit.MINUTES.toMillis(1);
     private static final int ENTRIES_MAX = 40;
 

@@ -74,7 +74,7 @@ public final class OffsetTable implements CommittedOffsets {
     /// Records a history entry for a group that is about to become empty or lose its offsets.
     private void recordHistory(String group, ClusterImage before) {
         var topics = groups.get(group);
-        if (topics != null && before.featureLevel() >= OffsetHistory.SINCE_LEVEL) {
+        if (topics != null && before.supports(FeatureLevel.OFFSET_HISTORY)) {
             history.recordOffsets(group, topics);
         }
     }
@@ -137,7 +137,7 @@ public final class OffsetTable implements CommittedOffsets {
 
     private void commit(OffsetBlock block, ClusterImage image) {
         var existing = groups.get(block.group());
-        if (existing != null && image.featureLevel() >= OffsetHistory.SINCE_LEVEL) {
+        if (existing != null && image.supports(FeatureLevel.OFFSET_HISTORY)) {
             history.beforeCommit(block.group(), block.commitTimestampMs(), existing);
         }
         block.read((topicId, rows) -> {

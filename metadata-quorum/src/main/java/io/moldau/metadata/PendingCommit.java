@@ -8,7 +8,7 @@ import java.util.Set;
 ///
 /// @param block the offsets that take effect if the transaction commits
 /// @param sequence higher than that of every earlier pending commit of the group; 0 for a commit
-///   from before [ClusterImage#ORDERED_TRANSACTIONS_LEVEL]
+///   from before [FeatureLevel#ORDERED_TRANSACTIONS]
 /// @param partitions the partitions that are unstable until the transaction ends: those of `block`,
 ///   and those that a later commit has superseded
 public record PendingCommit(OffsetBlock block, long sequence, Set<PartitionId> partitions) {

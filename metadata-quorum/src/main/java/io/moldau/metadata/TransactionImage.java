@@ -26,9 +26,6 @@ public record TransactionImage(
         PSet<PartitionId> expected,
         @Nullable LastOperation past) {
 
-    /// The only feature level at which the end of a transaction sets `expected`.
-    public static final int EXPECTED_PARTITIONS_LEVEL = 4;
-
     public static final PSet<PartitionId> NONE_EXPECTED = HashTreePSet.empty();
 
     /// The producer's last operation, kept so that a retry gets the same response.

@@ -2,7 +2,7 @@ package io.moldau.quorum;
 
 import static io.moldau.env.Invariant.check;
 
-import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.codec.CommandCodec;
@@ -82,7 +82,7 @@ final class CommandSubmitter {
         var command = CommandCodec.forFeatureLevel(requested, featureLevel.getAsInt());
         var encoded = CommandCodec.encode(command);
         int maxBytes =
-                featureLevel.getAsInt() >= ClusterImage.LARGE_COMMANDS_LEVEL
+                FeatureLevel.LARGE_COMMANDS.isIn(featureLevel.getAsInt())
                         ? MAX_LARGE_COMMAND_BYTES
                         : MAX_COMMAND_BYTES;
         if (encoded.getSerializedSize() > maxBytes) {

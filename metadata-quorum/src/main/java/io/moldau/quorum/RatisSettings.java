@@ -17,8 +17,8 @@ final class RatisSettings {
     /// single command may fill it.
     static final int MAX_ENTRY_BYTES = 2 << 20;
 
-    /// The largest log entry from `ClusterImage.LARGE_COMMANDS_LEVEL` on. Ratis allocates a write
-    /// buffer of this size.
+    /// The largest log entry from `FeatureLevel.LARGE_COMMANDS` on. Ratis allocates a write buffer
+    /// of this size.
     static final int MAX_LARGE_ENTRY_BYTES = 8 << 20;
 
     /// The lower and upper bound on the log bytes between two snapshots.

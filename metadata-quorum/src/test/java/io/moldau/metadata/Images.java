@@ -43,7 +43,7 @@ public final class Images {
                                 "PLAINTEXT", "127.0.0.1", 9092 + id, SecurityProtocol.PLAINTEXT)),
                 new NodeAddress("127.0.0.1", 9192 + id),
                 rack,
-                ClusterImage.FEATURE_LEVEL,
+                FeatureLevel.NEWEST,
                 Long.MAX_VALUE,
                 clean);
     }

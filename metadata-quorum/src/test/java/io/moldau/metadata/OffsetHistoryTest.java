@@ -31,7 +31,7 @@ class OffsetHistoryTest {
     @BeforeEach
     void createTopic() {
         state.apply(node(1, 1, null));
-        state.apply(new RaiseFeatureLevel("", OffsetHistory.SINCE_LEVEL));
+        state.apply(new RaiseFeatureLevel("", FeatureLevel.OFFSET_HISTORY.number()));
         state.apply(topic("t", 1, 3, 1));
     }
 

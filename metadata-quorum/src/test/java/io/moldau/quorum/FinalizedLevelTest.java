@@ -8,6 +8,7 @@ import static io.moldau.metadata.Images.unfence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.MetadataCommand.PartitionCommit;
@@ -49,7 +50,7 @@ class FinalizedLevelTest {
                 submitAndWait(quorum, unfence(id, quorum.image()));
             }
             var cluster = quorum.image().clusterId();
-            submitAndWait(quorum, new RaiseFeatureLevel(cluster, ClusterImage.FEATURE_LEVEL));
+            submitAndWait(quorum, new RaiseFeatureLevel(cluster, FeatureLevel.NEWEST));
             submitAndWait(quorum, topic("t", 1, PARTITIONS, 3));
             for (int offset = 1; offset <= 5; offset++) {
                 submitAndWait(quorum, commit(offset));

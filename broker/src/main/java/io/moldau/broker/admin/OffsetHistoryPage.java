@@ -1,6 +1,7 @@
 package io.moldau.broker.admin;
 
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.OffsetHistoryEntry;
 import io.moldau.metadata.PartitionId;
 import java.util.Comparator;
@@ -26,7 +27,7 @@ public final class OffsetHistoryPage {
                         "/groups/{group}/offset-history",
                         request -> {
                             var group = request.parameter("group");
-                            if (image.get().featureLevel() < ClusterImage.CONSUMER_GROUPS_LEVEL) {
+                            if (!image.get().supports(FeatureLevel.CONSUMER_GROUPS)) {
                                 return AdminResponse.line(
                                         409,
                                         "Offset history is not recorded until every node runs this version and 'moldau cluster upgrade finalize' has been run.");

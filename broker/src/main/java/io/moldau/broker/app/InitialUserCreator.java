@@ -3,6 +3,7 @@ package io.moldau.broker.app;
 import io.moldau.broker.api.security.SaltedPasswords;
 import io.moldau.broker.config.InitialUser;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ImageListener;
 import io.moldau.metadata.MetadataCommand.EnsureUser;
 import io.moldau.metadata.Outcome;
@@ -88,8 +89,7 @@ final class InitialUserCreator implements ImageListener {
     }
 
     private void maybeCreateUsers(ClusterImage image) {
-        if (image.featureLevel() >= ClusterImage.SECURITY_LEVEL
-                && submitted.compareAndSet(false, true)) {
+        if (image.supports(FeatureLevel.SECURITY) && submitted.compareAndSet(false, true)) {
             var _ =
                     CompletableFuture.allOf(
                                     users.stream()

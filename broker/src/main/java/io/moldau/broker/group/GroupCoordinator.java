@@ -21,6 +21,7 @@ import io.moldau.broker.group.history.RebalanceEvent;
 import io.moldau.broker.shard.Shards;
 import io.moldau.env.Clock;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ImageListener;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
@@ -240,11 +241,11 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
 
     /// Returns true if the cluster's feature level supports consumer groups (KIP-848).
     public boolean supportsConsumerGroups() {
-        return store.image().featureLevel() >= ClusterImage.CONSUMER_GROUPS_LEVEL;
+        return store.image().supports(FeatureLevel.CONSUMER_GROUPS);
     }
 
     public boolean isAboutToSupportConsumerGroups() {
-        return store.image().isAboutToReach(ClusterImage.CONSUMER_GROUPS_LEVEL);
+        return store.image().isAboutToReach(FeatureLevel.CONSUMER_GROUPS);
     }
 
     /// Processes a ConsumerGroupHeartbeat on a node without an authorizer.

@@ -6,6 +6,7 @@ import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.broker.shard.Shard;
 import io.moldau.env.Clock;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ImageListener;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AddPartitionsToTxn;
@@ -105,11 +106,11 @@ public final class TransactionCoordinator implements ImageListener {
 
     /// Returns true if the cluster's feature level supports transactions.
     public boolean isSupported() {
-        return metadata.image().featureLevel() >= ClusterImage.TRANSACTIONS_LEVEL;
+        return metadata.image().supports(FeatureLevel.TRANSACTIONS);
     }
 
     public boolean isAboutToBeSupported() {
-        return metadata.image().isAboutToReach(ClusterImage.TRANSACTIONS_LEVEL);
+        return metadata.image().isAboutToReach(FeatureLevel.TRANSACTIONS);
     }
 
     public boolean isValidTimeout(int timeoutMs) {

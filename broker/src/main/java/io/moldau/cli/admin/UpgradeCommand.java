@@ -6,6 +6,7 @@ import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CommandGroup;
 import io.moldau.cli.text.Table;
+import io.moldau.metadata.FeatureLevel;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -28,9 +29,6 @@ import picocli.CommandLine.Command;
                         + " downgraded until the new level is finalized.",
         subcommands = {UpgradeCommand.Status.class, UpgradeCommand.Finalize.class})
 final class UpgradeCommand extends CommandGroup {
-    /// The level of nodes that do not report the feature.
-    private static final int FIRST_LEVEL = 1;
-
     @Command(
             name = "status",
             description =
@@ -116,11 +114,11 @@ final class UpgradeCommand extends CommandGroup {
 
     private static int supportedLevel(FeatureMetadata features) {
         var range = features.supportedFeatures().get(MOLDAU_VERSION);
-        return range == null ? FIRST_LEVEL : range.maxVersion();
+        return range == null ? FeatureLevel.INITIAL.number() : range.maxVersion();
     }
 
     private static int finalizedLevel(FeatureMetadata features) {
         var level = features.finalizedFeatures().get(MOLDAU_VERSION);
-        return level == null ? FIRST_LEVEL : level.maxVersionLevel();
+        return level == null ? FeatureLevel.INITIAL.number() : level.maxVersionLevel();
     }
 }

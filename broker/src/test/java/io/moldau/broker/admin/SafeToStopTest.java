@@ -1,5 +1,6 @@
 package io.moldau.broker.admin;
 
+import io.moldau.metadata.FeatureLevel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.metadata.ClusterImage;
@@ -90,7 +91,7 @@ class SafeToStopTest {
                             List.of(),
                             new NodeAddress("127.0.0.1", 9000 + id),
                             null,
-                            ClusterImage.FEATURE_LEVEL,
+                            FeatureLevel.NEWEST,
                             -1,
                             true);
             image = apply(register, image);

@@ -1,5 +1,6 @@
 package io.moldau.broker.fetch;
 
+import io.moldau.metadata.FeatureLevel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.metadata.ClusterImage;
@@ -36,7 +37,7 @@ class ReadReplicaSelectorTest {
                                 List.of(),
                                 new NodeAddress("host" + id, 9094),
                                 rack,
-                                ClusterImage.FEATURE_LEVEL,
+                                FeatureLevel.NEWEST,
                                 Long.MAX_VALUE,
                                 true));
         decide(new MetadataCommand.UnfenceNode(id, ((Outcome.NodeRegistered) outcome).nodeEpoch()));

@@ -1,5 +1,6 @@
 package io.moldau.broker.group;
 
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.ImageListener;
@@ -96,7 +97,7 @@ public final class InMemoryMetadataStore implements MetadataStore {
                                                 SecurityProtocol.PLAINTEXT)),
                                 new NodeAddress("broker" + id, 9094),
                                 rack,
-                                ClusterImage.FEATURE_LEVEL,
+                                FeatureLevel.NEWEST,
                                 -1,
                                 true));
         apply(new UnfenceNode(id, ((Outcome.NodeRegistered) registered).nodeEpoch()));

@@ -4,7 +4,7 @@ import static io.moldau.broker.group.ClassicGroupClient.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.MetadataCommand.InitProducerId;
 import io.moldau.metadata.MetadataCommand.PartitionCommit;
@@ -61,7 +61,7 @@ class OffsetExpiryTest {
     @Test
     void aPendingTransactionalOffsetKeepsItsPartitionAndGroupFromExpiring() {
         // given
-        store.apply(new RaiseFeatureLevel("", ClusterImage.FEATURE_LEVEL));
+        store.apply(new RaiseFeatureLevel("", FeatureLevel.NEWEST));
         resultOf(client().commit("simple", 42, -1, "", -1));
         var producer =
                 ((Outcome.ProducerEpochAssigned)

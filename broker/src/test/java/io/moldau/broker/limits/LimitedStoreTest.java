@@ -3,7 +3,7 @@ package io.moldau.broker.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.api.HandlerFixture;
-import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.IssueToken;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.MetadataCommand.SetTokenExpiry;
@@ -27,7 +27,7 @@ class LimitedStoreTest {
 
     @Test
     void aDelegationTokenBeyondTheLimitIsRejectedUntilAnotherIsRemoved() {
-        store.submit(new RaiseFeatureLevel(fixture.image().clusterId(), ClusterImage.FEATURE_LEVEL))
+        store.submit(new RaiseFeatureLevel(fixture.image().clusterId(), FeatureLevel.NEWEST))
                 .join();
         assertThat(List.of(issue("a"), issue("b"))).allMatch(Outcome.Accepted.class::isInstance);
 

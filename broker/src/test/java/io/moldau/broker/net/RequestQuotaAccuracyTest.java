@@ -10,7 +10,7 @@ import io.moldau.broker.quota.ClientQuotas;
 import io.moldau.broker.quota.QuotaWindows;
 import io.moldau.broker.shard.WorkTime;
 import io.moldau.env.Clock;
-import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.AlterQuotas;
 import io.moldau.metadata.MetadataCommand.QuotaChange;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
@@ -39,7 +39,7 @@ class RequestQuotaAccuracyTest {
 
     private static ClientQuotas quotas() {
         var metadata = new InMemoryMetadataStore();
-        metadata.apply(new RaiseFeatureLevel("", ClusterImage.SECURITY_LEVEL));
+        metadata.apply(new RaiseFeatureLevel("", FeatureLevel.SECURITY.number()));
         metadata.apply(
                 new AlterQuotas(
                         QuotaEntity.ofUser(Name.DEFAULT),

@@ -1,5 +1,6 @@
 package io.moldau.broker.partition;
 
+import io.moldau.metadata.FeatureLevel;
 import static io.moldau.broker.partition.AppendResponses.errorOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -224,7 +225,7 @@ final class ReplicationTestCluster implements AutoCloseable {
                                                     SecurityProtocol.PLAINTEXT)),
                                     new NodeAddress("127.0.0.1", server.address().getPort()),
                                     null,
-                                    ClusterImage.FEATURE_LEVEL,
+                                    FeatureLevel.NEWEST,
                                     Long.MAX_VALUE,
                                     hasAllRecords));
             nodeEpoch = ((Outcome.NodeRegistered) outcome).nodeEpoch();

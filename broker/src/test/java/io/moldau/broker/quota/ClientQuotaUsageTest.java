@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.group.InMemoryMetadataStore;
 import io.moldau.broker.shard.WorkTime;
-import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.AlterQuotas;
 import io.moldau.metadata.MetadataCommand.QuotaChange;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
@@ -33,7 +33,7 @@ class ClientQuotaUsageTest {
 
     @BeforeEach
     void startQuotas() {
-        metadata.apply(new RaiseFeatureLevel("", ClusterImage.SECURITY_LEVEL));
+        metadata.apply(new RaiseFeatureLevel("", FeatureLevel.SECURITY.number()));
         quotas.start(metadata.image());
     }
 

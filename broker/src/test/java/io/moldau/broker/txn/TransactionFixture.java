@@ -10,7 +10,7 @@ import io.moldau.env.Clock;
 import io.moldau.log.AppendMode;
 import io.moldau.log.LogConfig;
 import io.moldau.log.LogDirectory;
-import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.MetadataCommand.SetClusterId;
 import io.moldau.metadata.PartitionId;
@@ -40,7 +40,7 @@ public final class TransactionFixture implements AutoCloseable {
     public Runnable beforePartitions = () -> {};
 
     public TransactionFixture(Path directory) {
-        this(directory, ClusterImage.FEATURE_LEVEL);
+        this(directory, FeatureLevel.NEWEST);
     }
 
     /// @param level the cluster's feature level

@@ -22,8 +22,7 @@ final class PlantedTransactionBugs {
                     bug(
                             "lets pending offsets overwrite later commits and deletions",
                             METADATA + "decision/PendingOffsets.java",
-                            "return image.featureLevel() >="
-                                    + " ClusterImage.ORDERED_TRANSACTIONS_LEVEL;",
+                            "return image.supports(FeatureLevel.ORDERED_TRANSACTIONS);",
                             "return image.featureLevel() < 0;",
                             "but the last writes are"),
                     bug(

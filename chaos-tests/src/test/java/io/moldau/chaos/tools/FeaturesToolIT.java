@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.chaos.released.ReleasedData;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
-import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.testing.Tier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class FeaturesToolIT {
     private static final String TOOL = "kafka-features";
     private static final String FEATURE = "moldau.version";
-    private static final int NEWEST = ClusterImage.FEATURE_LEVEL;
+    private static final int NEWEST = FeatureLevel.NEWEST;
 
     @Test
     void finalizesAnUpgradeIrreversibly() throws Exception {

@@ -4,6 +4,7 @@ import static io.moldau.metadata.codec.ProtoValues.fromProto;
 import static io.moldau.metadata.codec.ProtoValues.toProto;
 
 import com.google.protobuf.UnsafeByteOperations;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AddPartitionsToTxn;
 import io.moldau.metadata.MetadataCommand.AllocateProducerIds;
@@ -58,20 +59,19 @@ import org.apache.kafka.common.config.ConfigResource;
 /// Converts commands to and from their protobuf messages. Decoding an encoded command returns an
 /// equal command.
 public final class CommandCodec {
-    private static final int ISR_BATCH_LEVEL = 2;
-
     private CommandCodec() {}
 
     /// Returns the representation of `command` to write to the log of a cluster at `featureLevel`.
     public static MetadataCommand forFeatureLevel(MetadataCommand command, int featureLevel) {
-        return command instanceof CommitOffsets commit && featureLevel >= OffsetBlock.SINCE_LEVEL
+        return command instanceof CommitOffsets commit
+                        && FeatureLevel.OFFSET_BLOCKS.isIn(featureLevel)
                 ? new CommitBlock(OffsetBlock.of(commit))
                 : command;
     }
 
     /// Returns true if a cluster at `featureLevel` supports [AlterPartitionBatch].
     public static boolean supportsIsrBatches(int featureLevel) {
-        return featureLevel >= ISR_BATCH_LEVEL;
+        return FeatureLevel.ALTER_PARTITION_BATCHES.isIn(featureLevel);
     }
 
     public static Command encode(MetadataCommand command) {

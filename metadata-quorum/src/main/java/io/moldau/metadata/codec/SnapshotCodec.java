@@ -5,6 +5,7 @@ import static io.moldau.metadata.codec.ProtoValues.toProto;
 import com.google.protobuf.UnsafeByteOperations;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.DecidedTransaction;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.OffsetBlock;
 import io.moldau.metadata.PartitionOffsets;
@@ -193,7 +194,7 @@ public final class SnapshotCodec {
     private static SnapshotRecord.Builder offsets(
             String group, String topic, PartitionOffsets offsets, int featureLevel) {
         var record = SnapshotRecord.newBuilder();
-        return featureLevel >= OffsetBlock.SINCE_LEVEL
+        return FeatureLevel.OFFSET_BLOCKS.isIn(featureLevel)
                 ? record.setOffsetBlock(
                         UnsafeByteOperations.unsafeWrap(OffsetBlock.of(group, offsets).bytes()))
                 : record.setOffsets(encode(group, topic, offsets));

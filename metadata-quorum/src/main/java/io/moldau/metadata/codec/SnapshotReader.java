@@ -4,6 +4,7 @@ import static io.moldau.metadata.codec.ProtoValues.fromProto;
 
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsetRows;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.OffsetAndMetadata;
@@ -39,7 +40,7 @@ final class SnapshotReader {
                     "the metadata snapshot has format version %s, but this version of Moldau supports %s"
                             .formatted(header.getVersion(), SnapshotCodec.VERSION));
         }
-        if (header.getFeatureLevel() > ClusterImage.FEATURE_LEVEL) {
+        if (header.getFeatureLevel() > FeatureLevel.NEWEST) {
             throw new FeatureLevelException(header.getFeatureLevel());
         }
         var edit = edit(header);

@@ -4,6 +4,7 @@ import static io.moldau.metadata.decision.Decision.done;
 import static io.moldau.metadata.decision.Decision.rejected;
 
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
@@ -58,8 +59,7 @@ public final class FeatureDecisions {
     /// continue past a command that it does not support.
     public static Outcome.@Nullable Rejected checkSupported(
             MetadataCommand command, ClusterImage image) {
-        return command instanceof SecurityCommand
-                        && image.featureLevel() < ClusterImage.SECURITY_LEVEL
+        return command instanceof SecurityCommand && !image.supports(FeatureLevel.SECURITY)
                 ? new Outcome.Rejected(
                         Errors.UNSUPPORTED_VERSION,
                         "Users, ACLs and quotas require a higher feature level: upgrade every node"

@@ -1,6 +1,6 @@
 package io.moldau.metadata.decision;
 
-import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 
 /// Thrown if the cluster has finalized a feature level that this build does not support. The
 /// message is intended for the operator.
@@ -8,6 +8,6 @@ public final class FeatureLevelException extends RuntimeException {
     public FeatureLevelException(int finalizedLevel) {
         super(
                 FeatureDecisions.unsupportedLevelMessage(
-                        "This node", ClusterImage.FEATURE_LEVEL, finalizedLevel));
+                        "This node", FeatureLevel.NEWEST, finalizedLevel));
     }
 }

@@ -4,6 +4,7 @@ import static io.moldau.env.Invariant.check;
 
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CommitBlock;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
@@ -31,7 +32,7 @@ public final class MetadataState {
         if (decision.outcome() instanceof Rejected) {
             return decision.outcome();
         }
-        if (decision.image().featureLevel() > ClusterImage.FEATURE_LEVEL) {
+        if (decision.image().featureLevel() > FeatureLevel.NEWEST) {
             throw new FeatureLevelException(decision.image().featureLevel());
         }
         offsets.apply(normalized, before);

@@ -1,6 +1,7 @@
 package io.moldau.metadata.decision;
 
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.MetadataCommand.DeleteOffsets;
 import io.moldau.metadata.OffsetBlock;
@@ -14,7 +15,7 @@ import java.util.function.UnaryOperator;
 ///
 /// A transactional commit has its position in the metadata log where it was sent, not where its
 /// transaction ends. So when a later commit or deletion takes effect, the earlier pending offsets
-/// of the same partitions are dropped. Below [ClusterImage#ORDERED_TRANSACTIONS_LEVEL] nothing is
+/// of the same partitions are dropped. Below [FeatureLevel#ORDERED_TRANSACTIONS] nothing is
 /// dropped, because nodes of the previous release must reach the same state.
 final class PendingOffsets {
 
@@ -90,7 +91,7 @@ final class PendingOffsets {
     }
 
     private static boolean isOrdered(ClusterImage image) {
-        return image.featureLevel() >= ClusterImage.ORDERED_TRANSACTIONS_LEVEL;
+        return image.supports(FeatureLevel.ORDERED_TRANSACTIONS);
     }
 
     private static ClusterImage change(

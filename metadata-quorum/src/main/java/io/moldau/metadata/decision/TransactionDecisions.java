@@ -6,6 +6,7 @@ import static io.moldau.metadata.decision.Decision.rejected;
 
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.DecidedTransaction;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.MetadataCommand.AddPartitionsToTxn;
 import io.moldau.metadata.MetadataCommand.ConfirmTxnMarkers;
@@ -82,7 +83,7 @@ final class TransactionDecisions {
     /// Returns true if, as in Kafka, the abort markers use one epoch and the new producer gets the
     /// next one.
     private static boolean skipsAbortEpoch(ClusterImage image) {
-        return image.featureLevel() >= ClusterImage.ORDERED_TRANSACTIONS_LEVEL;
+        return image.supports(FeatureLevel.ORDERED_TRANSACTIONS);
     }
 
     /// Returns true if the request is a retry after a lost response. Had another producer
@@ -177,7 +178,7 @@ final class TransactionDecisions {
         for (var decided : image.transactions().decided()) {
             awaitingMarkers += decided.transactionalId().equals(transactionalId) ? 1 : 0;
         }
-        boolean isLegacyLevel = image.featureLevel() < TransactionImage.EXPECTED_PARTITIONS_LEVEL;
+        boolean isLegacyLevel = !image.supports(FeatureLevel.EXPECTED_PARTITIONS);
         return awaitingMarkers
                 >= (isLegacyLevel ? LEGACY_AWAITING_MARKERS_MAX : AWAITING_MARKERS_MAX);
     }
@@ -284,7 +285,7 @@ final class TransactionDecisions {
         var partitions = ended.partitions();
         boolean asExpected =
                 existing.expected().isEmpty() || existing.expected().equals(partitions);
-        return decided.featureLevel() == TransactionImage.EXPECTED_PARTITIONS_LEVEL
+        return decided.featureLevel() == FeatureLevel.EXPECTED_PARTITIONS.number()
                         && asExpected
                         && partitions.size() <= EXPECTED_PARTITIONS_MAX
                         && existing.producer().epoch() % EXPECTED_RESET_EPOCHS

@@ -1,5 +1,6 @@
 package io.moldau.quorum.bootstrap;
 
+import io.moldau.metadata.FeatureLevel;
 import io.grpc.StatusRuntimeException;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.peer.PeerAddress;
@@ -231,7 +232,7 @@ public final class ClusterBootstrap {
                         .setDirectoryId(MembershipCodec.of(stored.directoryId()))
                         .setAddress(MembershipCodec.of(own))
                         .setBrokerOnly(config.rules().brokerOnly())
-                        .setFeatureLevel(ClusterImage.FEATURE_LEVEL);
+                        .setFeatureLevel(FeatureLevel.NEWEST);
         config.nodeId().ifPresent(request::setNodeId);
         try {
             var response =

@@ -1,5 +1,6 @@
 package io.moldau.quorum.bootstrap;
 
+import io.moldau.metadata.FeatureLevel;
 import io.grpc.StatusRuntimeException;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.peer.PeerAddress;
@@ -80,7 +81,7 @@ public final class JoinAttempt implements AutoCloseable {
                         .setAddress(MembershipCodec.of(self.address()))
                         .setReady(true)
                         .setBrokerOnly(brokerOnly)
-                        .setFeatureLevel(ClusterImage.FEATURE_LEVEL)
+                        .setFeatureLevel(FeatureLevel.NEWEST)
                         .build();
         try {
             // The quorum replica is starting concurrently, and the leader cannot reach it until it

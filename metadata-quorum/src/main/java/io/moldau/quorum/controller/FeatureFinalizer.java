@@ -1,6 +1,7 @@
 package io.moldau.quorum.controller;
 
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.MetadataCommand.RequireFeatureLevel;
 import io.moldau.metadata.NodeImage;
@@ -15,16 +16,15 @@ final class FeatureFinalizer {
     private static final Object SUBJECT = "feature level";
     private static final int NONE = -1;
 
-    /// Every node supports this level, and the oldest nodes cannot decode the command that requires
-    /// a level.
-    private static final int FIRST_LEVEL = 1;
-
     private final ControllerSettings settings;
     private final ControllerRequestTracker requests;
     private Membership membership = Membership.NONE;
     private int candidateLevel = NONE;
     private long candidateSinceMs;
-    private int required = FIRST_LEVEL;
+
+    /// Starts at the initial level: every node supports it, and the oldest nodes cannot decode the
+    /// command that requires a level.
+    private int required = FeatureLevel.INITIAL.number();
 
     FeatureFinalizer(ControllerSettings settings, ControllerRequestTracker requests) {
         this.settings = settings;
@@ -72,7 +72,7 @@ final class FeatureFinalizer {
                         .mapToInt(NodeImage::featureLevel)
                         .min()
                         .orElse(NONE);
-        return allRegistered ? Math.min(lowest, ClusterImage.FEATURE_LEVEL) : NONE;
+        return allRegistered ? Math.min(lowest, FeatureLevel.NEWEST) : NONE;
     }
 
     private static boolean isRegistered(Member member, ClusterImage image) {

@@ -1,5 +1,6 @@
 package io.moldau.quorum.session;
 
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.RegisterNode;
@@ -45,7 +46,7 @@ public record NodeRegistration(
                 endpoints,
                 clusterAddress,
                 rack,
-                ClusterImage.FEATURE_LEVEL,
+                FeatureLevel.NEWEST,
                 knownEpoch,
                 clean);
     }

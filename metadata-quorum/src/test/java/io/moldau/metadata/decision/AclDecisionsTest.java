@@ -5,6 +5,7 @@ import static io.moldau.metadata.Images.rejection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.Images;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CreateAcl;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.Test;
 
 class AclDecisionsTest {
     private static final ClusterImage CLUSTER =
-            after(new RaiseFeatureLevel("", ClusterImage.SECURITY_LEVEL), Images.cluster(1));
+            after(new RaiseFeatureLevel("", FeatureLevel.SECURITY.number()), Images.cluster(1));
 
     private static AclBinding acl(ResourceType type, String name, String principal) {
         return acl(type, name, PatternType.LITERAL, principal);
@@ -91,7 +92,7 @@ class AclDecisionsTest {
     void aclsRoundTripThroughTheLogAndSnapshots() throws IOException {
         var state = new MetadataState();
         state.apply(Images.node(1, 1, null));
-        state.apply(new RaiseFeatureLevel("", ClusterImage.SECURITY_LEVEL));
+        state.apply(new RaiseFeatureLevel("", FeatureLevel.SECURITY.number()));
         var acl = acl(ResourceType.TRANSACTIONAL_ID, "tx-", PatternType.PREFIXED, "User:a:b");
         for (MetadataCommand command :
                 new MetadataCommand[] {new CreateAcl(acl), new DeleteAcl(acl)}) {

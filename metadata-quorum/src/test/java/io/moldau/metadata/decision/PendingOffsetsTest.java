@@ -5,7 +5,7 @@ import static io.moldau.metadata.Images.node;
 import static io.moldau.metadata.Images.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.MetadataCommand.DeleteGroup;
 import io.moldau.metadata.MetadataCommand.DeleteOffsets;
@@ -37,7 +37,7 @@ class PendingOffsetsTest {
     private static final PartitionId FIRST = new PartitionId(id(1), 0);
     private static final PartitionId SECOND = new PartitionId(id(1), 1);
 
-    private MetadataState state = atLevel(ClusterImage.FEATURE_LEVEL);
+    private MetadataState state = atLevel(FeatureLevel.NEWEST);
 
     private static MetadataState atLevel(int level) {
         var state = new MetadataState();
@@ -206,7 +206,7 @@ class PendingOffsetsTest {
         state = atLevel(4);
         send("x", 10, 0, 1);
         restoreFromSnapshot();
-        state.apply(new RaiseFeatureLevel("", ClusterImage.ORDERED_TRANSACTIONS_LEVEL));
+        state.apply(new RaiseFeatureLevel("", FeatureLevel.ORDERED_TRANSACTIONS.number()));
         send("y", 20, 0);
         end("y", true);
 

@@ -6,6 +6,7 @@ import static io.moldau.metadata.QuotaKey.REQUEST_PERCENTAGE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.MetadataCommand.AlterQuotas;
 import io.moldau.metadata.MetadataCommand.QuotaChange;
@@ -26,7 +27,9 @@ class QuotaDecisionsTest {
     private static final QuotaEntity DEFAULT_IP = QuotaEntity.ofIp(Name.DEFAULT);
 
     private static final ClusterImage READY =
-            new ImageEdit(ClusterImage.empty()).featureLevel(ClusterImage.SECURITY_LEVEL).build();
+            new ImageEdit(ClusterImage.empty())
+                    .featureLevel(FeatureLevel.SECURITY.number())
+                    .build();
 
     private static Decision alter(
             ClusterImage image, QuotaEntity entity, QuotaKey key, @Nullable Double value) {

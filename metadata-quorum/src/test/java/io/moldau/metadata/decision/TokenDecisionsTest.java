@@ -2,7 +2,7 @@ package io.moldau.metadata.decision;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.Images;
 import io.moldau.metadata.MetadataCommand.IssueToken;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
@@ -27,7 +27,7 @@ class TokenDecisionsTest {
     @BeforeEach
     void finalizeSecurityLevel() {
         state.apply(Images.node(1, 7, null));
-        state.apply(new RaiseFeatureLevel("", ClusterImage.SECURITY_LEVEL));
+        state.apply(new RaiseFeatureLevel("", FeatureLevel.SECURITY.number()));
     }
 
     private static KafkaPrincipal user(String name) {

@@ -5,7 +5,7 @@ import static io.moldau.metadata.Images.node;
 import static io.moldau.metadata.Images.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AddPartitionsToTxn;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
@@ -23,7 +23,6 @@ import io.moldau.metadata.OffsetBlock;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.ProducerEpoch;
-import io.moldau.metadata.TransactionImage;
 import io.moldau.metadata.TransactionsImage;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
@@ -248,7 +247,7 @@ class TransactionDecisionsTest {
     /// Commits one transaction at the feature level at which nodes of the previous release start
     /// transactions without a command.
     private ProducerEpoch afterOneTransactionIn(PartitionId... partitions) {
-        state.apply(new RaiseFeatureLevel("", TransactionImage.EXPECTED_PARTITIONS_LEVEL));
+        state.apply(new RaiseFeatureLevel("", FeatureLevel.EXPECTED_PARTITIONS.number()));
         var producer = newProducer();
         addPartitions(producer, partitions);
         var next = producer(end(producer, true));
@@ -413,7 +412,7 @@ class TransactionDecisionsTest {
     void aTransactionExpectedAtLevel4GetsMarkersAtLevel5AndNoOtherIsExpected() {
         // given
         var producer = afterOneTransactionIn(FIRST);
-        state.apply(new RaiseFeatureLevel("", ClusterImage.ORDERED_TRANSACTIONS_LEVEL));
+        state.apply(new RaiseFeatureLevel("", FeatureLevel.ORDERED_TRANSACTIONS.number()));
 
         // when
         var next = producer(end(producer, true));
@@ -426,7 +425,7 @@ class TransactionDecisionsTest {
     @Test
     void aNewProducerGetsTheEpochAfterThatOfTheAbortMarkers() {
         // given
-        state.apply(new RaiseFeatureLevel("", ClusterImage.ORDERED_TRANSACTIONS_LEVEL));
+        state.apply(new RaiseFeatureLevel("", FeatureLevel.ORDERED_TRANSACTIONS.number()));
         var first = newProducer();
         addPartitions(first, FIRST);
 

@@ -5,7 +5,7 @@ import static io.moldau.metadata.Images.node;
 import static io.moldau.metadata.Images.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AddPartitionsToTxn;
 import io.moldau.metadata.MetadataCommand.CommitBlock;
@@ -170,7 +170,7 @@ class TransactionsPropertyTest extends MetadataStateProperties {
         state.apply(node(1, 7, null));
         state.apply(topic("t2", 2, 2, 1));
         state.apply(topic("t1", 1, 2, 1));
-        state.apply(new RaiseFeatureLevel("", ClusterImage.FEATURE_LEVEL));
+        state.apply(new RaiseFeatureLevel("", FeatureLevel.NEWEST));
         return state;
     }
 

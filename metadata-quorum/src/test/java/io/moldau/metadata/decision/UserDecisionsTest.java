@@ -5,7 +5,7 @@ import static org.apache.kafka.clients.admin.ScramMechanism.SCRAM_SHA_512;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.Images;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AlterUser;
@@ -32,7 +32,7 @@ class UserDecisionsTest {
     @BeforeEach
     void finalizeSecurityLevel() {
         state.apply(Images.node(1, 7, null));
-        state.apply(new RaiseFeatureLevel("", ClusterImage.SECURITY_LEVEL));
+        state.apply(new RaiseFeatureLevel("", FeatureLevel.SECURITY.number()));
     }
 
     private static SaltedCredential credential(int iterations, String key) {

@@ -3,6 +3,7 @@ package io.moldau.quorum.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.Images;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.MetadataCommand.RequireFeatureLevel;
@@ -33,7 +34,7 @@ class FeatureFinalizerTest extends ControllerFixture {
 
         advance(100);
 
-        assertThat(image.featureLevel()).isEqualTo(ClusterImage.FEATURE_LEVEL);
+        assertThat(image.featureLevel()).isEqualTo(FeatureLevel.NEWEST);
     }
 
     @Test
@@ -42,7 +43,7 @@ class FeatureFinalizerTest extends ControllerFixture {
 
         advance(1_000);
 
-        assertThat(committed).containsOnlyOnce(new RequireFeatureLevel(ClusterImage.FEATURE_LEVEL));
+        assertThat(committed).containsOnlyOnce(new RequireFeatureLevel(FeatureLevel.NEWEST));
     }
 
     @Test
@@ -54,7 +55,7 @@ class FeatureFinalizerTest extends ControllerFixture {
 
         nowMs += SETTINGS.finalizeAfterMs();
         advance(100);
-        assertThat(image.featureLevel()).isEqualTo(ClusterImage.FEATURE_LEVEL);
+        assertThat(image.featureLevel()).isEqualTo(FeatureLevel.NEWEST);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.moldau.broker.api.cluster;
 
 import io.moldau.broker.api.cluster.BrokerFeatures.Range;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -40,15 +41,15 @@ public final class ClusterFeatures {
         var supported = new TreeMap<String, Range>();
         var finalized = new TreeMap<>(FIXED_LEVELS);
         FIXED_LEVELS.forEach((name, level) -> supported.put(name, new Range(level, level)));
-        if (image.featureLevel() >= ClusterImage.TRANSACTIONS_LEVEL) {
+        if (image.supports(FeatureLevel.TRANSACTIONS)) {
             supported.put(TRANSACTION_VERSION, new Range((short) 0, TRANSACTIONS));
             finalized.put(TRANSACTION_VERSION, TRANSACTIONS);
         }
-        if (image.featureLevel() >= ClusterImage.CONSUMER_GROUPS_LEVEL) {
+        if (image.supports(FeatureLevel.CONSUMER_GROUPS)) {
             supported.put(GROUP_VERSION, new Range((short) 0, CONSUMER_GROUPS));
             finalized.put(GROUP_VERSION, CONSUMER_GROUPS);
         }
-        supported.put(MOLDAU_VERSION, new Range((short) 1, (short) ClusterImage.FEATURE_LEVEL));
+        supported.put(MOLDAU_VERSION, new Range((short) 1, (short) FeatureLevel.NEWEST));
         finalized.put(MOLDAU_VERSION, (short) image.featureLevel());
         return new BrokerFeatures(supported, finalized, image.appliedIndex());
     }

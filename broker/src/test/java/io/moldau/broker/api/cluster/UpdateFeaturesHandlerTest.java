@@ -6,7 +6,7 @@ import static io.moldau.broker.api.cluster.ClusterFeatures.MOLDAU_VERSION;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.api.HandlerFixture;
-import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData.FeatureUpdateKey;
@@ -27,21 +27,17 @@ class UpdateFeaturesHandlerTest {
     @Test
     void finalizesTheLatestLevelAtEveryVersion() {
         for (int version = 0; version <= 2; version++) {
-            var response =
-                    call(handler, version, update(MOLDAU_VERSION, ClusterImage.FEATURE_LEVEL));
+            var response = call(handler, version, update(MOLDAU_VERSION, FeatureLevel.NEWEST));
             assertThat(error(response.errorCode())).isEqualTo(Errors.NONE);
         }
         assertThat(ClusterFeatures.of(fixture.image()).finalized())
-                .containsEntry(MOLDAU_VERSION, (short) ClusterImage.FEATURE_LEVEL);
+                .containsEntry(MOLDAU_VERSION, (short) FeatureLevel.NEWEST);
     }
 
     @Test
     void validateOnlyChangesNothing() {
         var response =
-                call(
-                        handler,
-                        1,
-                        update(MOLDAU_VERSION, ClusterImage.FEATURE_LEVEL).setValidateOnly(true));
+                call(handler, 1, update(MOLDAU_VERSION, FeatureLevel.NEWEST).setValidateOnly(true));
 
         assertThat(error(response.errorCode())).isEqualTo(Errors.NONE);
         assertThat(fixture.image().featureLevel()).isEqualTo(1);
@@ -51,7 +47,7 @@ class UpdateFeaturesHandlerTest {
     @Test
     void neverRaisesTheLevelByADowngrade() {
         for (int version = 0; version <= 2; version++) {
-            var downgrade = update(MOLDAU_VERSION, ClusterImage.FEATURE_LEVEL);
+            var downgrade = update(MOLDAU_VERSION, FeatureLevel.NEWEST);
             var feature = downgrade.featureUpdates().find(MOLDAU_VERSION);
             if (version == 0) {
                 feature.setAllowDowngrade(true);

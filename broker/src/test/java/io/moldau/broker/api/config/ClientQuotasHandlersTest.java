@@ -4,7 +4,7 @@ import static io.moldau.broker.api.HandlerFixture.call;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.api.HandlerFixture;
-import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import java.util.Arrays;
 import java.util.List;
@@ -33,7 +33,7 @@ class ClientQuotasHandlersTest {
 
     @BeforeEach
     void createQuotas() {
-        fixture.store.apply(new RaiseFeatureLevel("", ClusterImage.SECURITY_LEVEL));
+        fixture.store.apply(new RaiseFeatureLevel("", FeatureLevel.SECURITY.number()));
         assertThat(
                         alter(
                                 entry(1, "user", "edu"),

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.broker.api.HandlerFixture;
 import io.moldau.broker.api.security.SaltedPasswords;
 import io.moldau.broker.config.ConfigEntry;
-import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.EnsureUser;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.UserImage;
@@ -44,7 +44,8 @@ class SuperUsersConfigEntryTest {
 
     @Test
     void adminsAreAppendedToTheConfiguredSuperUsers() {
-        var level = new RaiseFeatureLevel(fixture.image().clusterId(), ClusterImage.SECURITY_LEVEL);
+        var level =
+                new RaiseFeatureLevel(fixture.image().clusterId(), FeatureLevel.SECURITY.number());
         fixture.metadata.submit(level).join();
         createUser("root", true);
         createUser("edu", false);

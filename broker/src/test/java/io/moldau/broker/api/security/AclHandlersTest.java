@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.access.HostPatternSupport;
 import io.moldau.broker.api.HandlerFixture;
-import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.Outcome;
@@ -41,7 +41,7 @@ class AclHandlersTest {
         var _ =
                 fixture.store.submit(
                         new RaiseFeatureLevel(
-                                fixture.image().clusterId(), ClusterImage.SECURITY_LEVEL));
+                                fixture.image().clusterId(), FeatureLevel.SECURITY.number()));
     }
 
     /// Matches Kafka 4.3.1 without an authorizer.

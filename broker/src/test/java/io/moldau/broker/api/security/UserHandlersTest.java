@@ -4,7 +4,7 @@ import static io.moldau.broker.api.HandlerFixture.call;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.api.HandlerFixture;
-import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -33,7 +33,9 @@ class UserHandlersTest {
     @BeforeEach
     void enableSecurityFeatureLevel() {
         var cluster = fixture.image().clusterId();
-        fixture.metadata.submit(new RaiseFeatureLevel(cluster, ClusterImage.SECURITY_LEVEL)).join();
+        fixture.metadata
+                .submit(new RaiseFeatureLevel(cluster, FeatureLevel.SECURITY.number()))
+                .join();
     }
 
     private static ScramCredentialUpsertion upsertion(String name, int mechanism, int iterations) {

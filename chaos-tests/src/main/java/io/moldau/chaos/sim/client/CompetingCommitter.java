@@ -7,7 +7,7 @@ import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.cluster.SimTransactionApis.FetchedOffsets;
 import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.chaos.sim.world.SimRandom;
-import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CommitBlock;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
@@ -43,8 +43,7 @@ public final class CompetingCommitter {
     /// Returns whether clients may write the group's offsets. The order of competing writes is
     /// defined only from feature level 5.
     boolean isActive() {
-        return cluster.metadata().latestImage().featureLevel()
-                >= ClusterImage.ORDERED_TRANSACTIONS_LEVEL;
+        return cluster.metadata().latestImage().supports(FeatureLevel.ORDERED_TRANSACTIONS);
     }
 
     /// Returns an offset that no other write uses.

@@ -15,6 +15,7 @@ import io.moldau.chaos.sim.world.SimFault;
 import io.moldau.chaos.sim.world.SimLogLayout;
 import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AllocateProducerIds;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
@@ -111,7 +112,7 @@ public final class SimCluster {
                             List.of(),
                             SimNode.addressOf(id),
                             SimNode.rackOf(id),
-                            scenario.startsAtLevel4() ? 4 : ClusterImage.FEATURE_LEVEL,
+                            scenario.startsAtLevel4() ? 4 : FeatureLevel.NEWEST,
                             -1,
                             true);
             commands.add(register);

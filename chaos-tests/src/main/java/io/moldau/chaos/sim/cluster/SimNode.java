@@ -1,5 +1,6 @@
 package io.moldau.chaos.sim.cluster;
 
+import io.moldau.metadata.FeatureLevel;
 import io.grpc.ServerServiceDefinition;
 import io.moldau.broker.storage.AssignedReplicas;
 import io.moldau.chaos.sim.controller.ControlledNode;
@@ -330,7 +331,7 @@ public final class SimNode implements BrokerHost, ControlledNode {
                         List.of(),
                         addressOf(id),
                         rackOf(id),
-                        ClusterImage.FEATURE_LEVEL,
+                        FeatureLevel.NEWEST,
                         nodeImage == null ? -1 : nodeImage.nodeEpoch(),
                         clean || !hooks.reportsUncleanShutdown());
         environment
