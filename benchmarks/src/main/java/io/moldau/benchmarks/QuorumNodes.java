@@ -1,6 +1,6 @@
 package io.moldau.benchmarks;
 
-import io.moldau.peer.PeerAddress;
+import io.moldau.env.HostPort;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerServer;
 import io.moldau.quorum.MetadataQuorum;
@@ -36,7 +36,7 @@ record QuorumNodes(List<MetadataQuorum> all, List<PeerServer> servers, List<Peer
                     new QuorumMember(
                             id,
                             QuorumIdentity.readOrCreate(nodeDirectory(directory, id)).directoryId(),
-                            new PeerAddress("127.0.0.1", server.address().getPort())));
+                            new HostPort("127.0.0.1", server.address().getPort())));
         }
         var starting =
                 IntStream.rangeClosed(1, count)

@@ -1,5 +1,6 @@
 package io.moldau.metadata;
 
+import io.moldau.env.HostPort;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -49,7 +50,7 @@ public sealed interface MetadataCommand {
             Uuid incarnation,
             Uuid directoryId,
             List<NodeEndpoint> endpoints,
-            @Nullable NodeAddress clusterAddress,
+            @Nullable HostPort clusterAddress,
             @Nullable String rack,
             int featureLevel,
             long knownEpoch,
@@ -301,8 +302,7 @@ public sealed interface MetadataCommand {
             implements MetadataCommand {}
 
     /// A change to users, delegation tokens, ACLs or quotas. A cluster below
-    /// [FeatureLevel#SECURITY] rejects these commands, and they must not be written to its
-    /// log.
+    /// [FeatureLevel#SECURITY] rejects these commands, and they must not be written to its log.
     sealed interface SecurityCommand extends MetadataCommand {}
 
     /// Atomically sets and deletes SCRAM credentials of a user. A user without credentials is

@@ -1,5 +1,6 @@
 package io.moldau.metadata;
 
+import io.moldau.env.HostPort;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,7 @@ public record NodeImage(
         long nodeEpoch,
         Uuid directoryId,
         List<NodeEndpoint> endpoints,
-        @Nullable NodeAddress clusterAddress,
+        @Nullable HostPort clusterAddress,
         @Nullable String rack,
         boolean fenced,
         boolean shuttingDown,

@@ -6,6 +6,7 @@ import io.grpc.NameResolverProvider;
 import io.grpc.NameResolverRegistry;
 import io.grpc.Status;
 import io.grpc.StatusOr;
+import io.moldau.env.HostPort;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -26,19 +27,19 @@ final class AnyHostResolver extends NameResolver {
         NameResolverRegistry.getDefaultRegistry().register(new Provider());
     }
 
-    private final PeerAddress address;
+    private final HostPort address;
     private final Args args;
 
     // Accessed in the channel's synchronization context only.
     private @Nullable Listener2 listener;
     private boolean resolving;
 
-    private AnyHostResolver(PeerAddress address, Args args) {
+    private AnyHostResolver(HostPort address, Args args) {
         this.address = address;
         this.args = args;
     }
 
-    static boolean isNeededFor(PeerAddress address) {
+    static boolean isNeededFor(HostPort address) {
         try {
             var _ = new URI(null, null, address.host(), address.port(), null, null, null);
             return false;
@@ -48,7 +49,7 @@ final class AnyHostResolver extends NameResolver {
     }
 
     /// The gRPC target that selects this resolver.
-    static String target(PeerAddress address) {
+    static String target(HostPort address) {
         try {
             return new URI(SCHEME, "", "/" + address, null).toString();
         } catch (URISyntaxException impossible) {
@@ -111,7 +112,9 @@ final class AnyHostResolver extends NameResolver {
         @Override
         public @Nullable NameResolver newNameResolver(URI target, Args args) {
             return SCHEME.equals(target.getScheme())
-                    ? new AnyHostResolver(PeerAddress.parse(target.getPath().substring(1), 0), args)
+                    ? new AnyHostResolver(
+                            HostPort.parse(target.getPath().substring(1), 0).requireConnectable(),
+                            args)
                     : null;
         }
 

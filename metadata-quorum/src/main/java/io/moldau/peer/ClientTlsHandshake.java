@@ -1,6 +1,7 @@
 package io.moldau.peer;
 
 import io.grpc.Status;
+import io.moldau.env.HostPort;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslHandler;
 import java.nio.channels.ClosedChannelException;
@@ -11,12 +12,12 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 /// active only when the server has been verified.
 final class ClientTlsHandshake extends PendingReadsHandler {
     private final PeerSslEngineFactory engines;
-    private final PeerAddress address;
+    private final HostPort address;
     private final Consumer<Throwable> failures;
     private final PendingReadsHandler encrypted = new PendingReadsHandler();
 
     ClientTlsHandshake(
-            PeerSslEngineFactory engines, PeerAddress address, Consumer<Throwable> failures) {
+            PeerSslEngineFactory engines, HostPort address, Consumer<Throwable> failures) {
         this.engines = engines;
         this.address = address;
         this.failures = failures;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.grpc.util.AdvancedTlsX509KeyManager;
 import io.grpc.util.CertificateUtils;
+import io.moldau.env.HostPort;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -66,7 +67,7 @@ final class PeerCertificates implements PeerSslEngineFactory {
     }
 
     @Override
-    public SSLEngine client(PeerAddress address, boolean verifyHost) {
+    public SSLEngine client(HostPort address, boolean verifyHost) {
         refresh();
         var engine = context.createSSLEngine(address.host(), address.port());
         engine.setUseClientMode(true);

@@ -4,6 +4,7 @@ import io.grpc.ConnectivityState;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
+import io.moldau.env.HostPort;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import java.util.Map;
@@ -46,9 +47,9 @@ public final class PeerChannels implements AutoCloseable {
     private final PeerConnector connector;
     private final EventLoopGroup eventLoop = PeerTransport.eventLoop("peer-client");
     private final Executor handlers = PeerTransport.handlers("peer-callback");
-    private final Map<PeerAddress, ManagedChannel> channels = new ConcurrentHashMap<>();
-    private final Set<PeerAddress> ready = ConcurrentHashMap.newKeySet();
-    private final Map<PeerAddress, Long> disconnectedAtNanos = new ConcurrentHashMap<>();
+    private final Map<HostPort, ManagedChannel> channels = new ConcurrentHashMap<>();
+    private final Set<HostPort> ready = ConcurrentHashMap.newKeySet();
+    private final Map<HostPort, Long> disconnectedAtNanos = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
     private PeerChannels(PeerProtection protection) {
@@ -71,14 +72,14 @@ public final class PeerChannels implements AutoCloseable {
 
     /// Returns the channel to `address`, which connects on the first call. While the node is
     /// unreachable, calls fail immediately with UNAVAILABLE.
-    public ManagedChannel to(PeerAddress address) {
+    public ManagedChannel to(HostPort address) {
         if (closed) {
             throw new IllegalStateException("the connections to other nodes are closed");
         }
         return channels.computeIfAbsent(address, this::open);
     }
 
-    private ManagedChannel open(PeerAddress address) {
+    private ManagedChannel open(HostPort address) {
         var plain = InsecureChannelCredentials.create(); // TLS is added below gRPC.
         var builder =
                 AnyHostResolver.isNeededFor(address)
@@ -101,7 +102,7 @@ public final class PeerChannels implements AutoCloseable {
         return channel;
     }
 
-    private void watch(PeerAddress address, ManagedChannel channel) {
+    private void watch(HostPort address, ManagedChannel channel) {
         var state = channel.getState(false);
         recordState(address, state);
         if (state == ConnectivityState.TRANSIENT_FAILURE) {
@@ -111,7 +112,7 @@ public final class PeerChannels implements AutoCloseable {
         }
     }
 
-    private void recordState(PeerAddress address, ConnectivityState state) {
+    private void recordState(HostPort address, ConnectivityState state) {
         if (state == ConnectivityState.READY) {
             ready.add(address);
             disconnectedAtNanos.remove(address);
@@ -122,7 +123,7 @@ public final class PeerChannels implements AutoCloseable {
     }
 
     /// Returns true if the connection to `address` failed recently and has not been re-established.
-    public boolean isRecentlyDisconnected(PeerAddress address) {
+    public boolean isRecentlyDisconnected(HostPort address) {
         // A client that lost its connection to the same node may arrive before the channel's state
         // change callback has run.
         if (ready.contains(address) && !isReady(channels.get(address))) {
@@ -136,7 +137,7 @@ public final class PeerChannels implements AutoCloseable {
         return channel.getState(false) == ConnectivityState.READY;
     }
 
-    private void reconnect(PeerAddress address, ManagedChannel channel) {
+    private void reconnect(HostPort address, ManagedChannel channel) {
         if (eventLoop.isShuttingDown()) {
             return;
         }
@@ -158,7 +159,7 @@ public final class PeerChannels implements AutoCloseable {
     /// an unresponsive one.
     ///
     /// @param timeoutMs how long to wait before the result is [ProbeResult#TIMED_OUT]
-    public CompletableFuture<ProbeResult> probe(PeerAddress address, long timeoutMs) {
+    public CompletableFuture<ProbeResult> probe(HostPort address, long timeoutMs) {
         return closed
                 ? CompletableFuture.completedFuture(ProbeResult.TIMED_OUT)
                 : PortProber.probe(address, timeoutMs, handlers);

@@ -1,5 +1,6 @@
 package io.moldau.peer;
 
+import io.moldau.env.HostPort;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.NotSslRecordException;
 import java.util.Set;
@@ -17,14 +18,14 @@ final class PeerConnector {
 
     /// Nodes that have just rejected optional protection. The next connection to such a node omits
     /// the protection, and the one after that tries it again.
-    private final Set<PeerAddress> fallbackAddresses = ConcurrentHashMap.newKeySet();
+    private final Set<HostPort> fallbackAddresses = ConcurrentHashMap.newKeySet();
 
     PeerConnector(PeerProtection protection) {
         this.protection = protection;
         this.rejectionLog = new PeerRejectionLog(protection.hint());
     }
 
-    Channel socketTo(PeerAddress address) {
+    Channel socketTo(HostPort address) {
         var socket = PeerTransport.socket();
         boolean fallBack = fallbackAddresses.remove(address);
         if (!fallBack && !protection.isSecretInsideTls()) {
@@ -39,7 +40,7 @@ final class PeerConnector {
         return socket;
     }
 
-    private void addSecret(Channel socket, PeerAddress address) {
+    private void addSecret(Channel socket, HostPort address) {
         protection
                 .secret()
                 .map(secret ->
@@ -47,7 +48,7 @@ final class PeerConnector {
                 .ifPresent(socket.pipeline()::addLast);
     }
 
-    private void addTls(Channel socket, PeerAddress address) {
+    private void addTls(Channel socket, HostPort address) {
         protection
                 .tls()
                 .map(tls ->
@@ -55,7 +56,7 @@ final class PeerConnector {
                 .ifPresent(socket.pipeline()::addLast);
     }
 
-    private void onSecretFailed(PeerAddress address, PeerRejectionLog.Kind kind) {
+    private void onSecretFailed(HostPort address, PeerRejectionLog.Kind kind) {
         if (kind == PeerRejectionLog.Kind.NO_SECRET) {
             onUnprotected(address);
         }
@@ -67,7 +68,7 @@ final class PeerConnector {
         }
     }
 
-    private void onTlsFailed(PeerAddress address, Throwable cause) {
+    private void onTlsFailed(HostPort address, Throwable cause) {
         boolean plain = cause instanceof NotSslRecordException;
         if (plain) {
             onUnprotected(address);
@@ -79,7 +80,7 @@ final class PeerConnector {
         }
     }
 
-    private void onUnprotected(PeerAddress address) {
+    private void onUnprotected(HostPort address) {
         if (protection.onUnprotected(address)) {
             LOGGER.atError()
                     .addKeyValue("controller", address)

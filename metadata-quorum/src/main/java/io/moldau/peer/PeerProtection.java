@@ -1,5 +1,6 @@
 package io.moldau.peer;
 
+import io.moldau.env.HostPort;
 import java.util.Optional;
 import java.util.Set;
 
@@ -18,7 +19,7 @@ public final class PeerProtection {
         /// Unprotected connections are used once one of `controllers` has responded without
         /// protection, but never for `protectedServices`. This corresponds to Kafka with a
         /// plaintext controller listener and a protected inter-broker listener.
-        record WithOpenControllers(Set<PeerAddress> controllers, Set<String> protectedServices)
+        record WithOpenControllers(Set<HostPort> controllers, Set<String> protectedServices)
                 implements Fallback {}
     }
 
@@ -103,7 +104,7 @@ public final class PeerProtection {
     /// Records that the node at `address` responded without the protection.
     ///
     /// @return whether this is the first controller that did
-    boolean onUnprotected(PeerAddress address) {
+    boolean onUnprotected(HostPort address) {
         if (!controllersAreOpen
                 && fallback instanceof Fallback.WithOpenControllers(var controllers, _)
                 && controllers.contains(address)) {

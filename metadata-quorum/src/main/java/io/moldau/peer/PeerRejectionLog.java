@@ -1,5 +1,6 @@
 package io.moldau.peer;
 
+import io.moldau.env.HostPort;
 import io.moldau.env.RateLimitedLogger;
 import io.netty.handler.ssl.NotSslRecordException;
 import java.net.SocketAddress;
@@ -67,7 +68,7 @@ final class PeerRejectionLog {
     }
 
     /// Logs that the shared-secret handshake with the node at `to` failed.
-    void logOutbound(Kind kind, PeerAddress to) {
+    void logOutbound(Kind kind, HostPort to) {
         event(kind + " " + to).addKeyValue("address", to).log(kind.clientMessage());
     }
 
@@ -81,7 +82,7 @@ final class PeerRejectionLog {
     }
 
     /// Logs that the TLS handshake with the node at `to` failed.
-    void logOutbound(Throwable cause, PeerAddress to) {
+    void logOutbound(Throwable cause, HostPort to) {
         event("TLS " + to)
                 .addKeyValue("address", to)
                 .addKeyValue("reason", reason(cause))

@@ -1,5 +1,6 @@
 package io.moldau.peer;
 
+import io.moldau.env.HostPort;
 import java.net.InetAddress;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
@@ -16,7 +17,7 @@ public interface PeerSslEngineFactory {
     /// An engine for a connection to `address`.
     ///
     /// @param verifyHost whether the engine verifies that the certificate names the host
-    SSLEngine client(PeerAddress address, boolean verifyHost);
+    SSLEngine client(HostPort address, boolean verifyHost);
 
     /// Returns true if a node's certificate must match the host name that was used to connect to
     /// it.

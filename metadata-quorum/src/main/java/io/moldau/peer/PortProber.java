@@ -1,5 +1,6 @@
 package io.moldau.peer;
 
+import io.moldau.env.HostPort;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -21,11 +22,11 @@ final class PortProber {
     /// connect timeout cannot expire first.
     private static final int CONNECT_TIMEOUT_MS_MAX = 900;
 
-    private final PeerAddress address;
+    private final HostPort address;
     private final Executor executor;
     private final CompletableFuture<ProbeResult> result = new CompletableFuture<>();
 
-    private PortProber(PeerAddress address, Executor executor) {
+    private PortProber(HostPort address, Executor executor) {
         this.address = address;
         this.executor = executor;
     }
@@ -33,7 +34,7 @@ final class PortProber {
     /// @param timeoutMs how long to wait before the result is [ProbeResult#TIMED_OUT]
     /// @param executor an executor whose tasks may block
     static CompletableFuture<ProbeResult> probe(
-            PeerAddress address, long timeoutMs, Executor executor) {
+            HostPort address, long timeoutMs, Executor executor) {
         var prober = new PortProber(address, executor);
         executor.execute(() ->
                 prober.attempt(Math.min(timeoutMs, CONNECT_TIMEOUT_MS_MAX), INITIAL_BACKOFF_MS));

@@ -1,5 +1,6 @@
 package io.moldau.quorum;
 
+import io.moldau.env.HostPort;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.ImageListener;
@@ -7,7 +8,6 @@ import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.decision.BrokerOnlyPlacement;
-import io.moldau.peer.PeerAddress;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerServer;
 import java.io.IOException;
@@ -126,12 +126,12 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
 
     /// Returns the peer's registered address, if its node's latest registration has the same
     /// directory id.
-    private @Nullable PeerAddress registeredAddress(RaftPeerId peer) {
+    private @Nullable HostPort registeredAddress(RaftPeerId peer) {
         var node = image().node(PeerIds.nodeId(peer));
         var address = node == null ? null : node.clusterAddress();
         return address == null || !PeerIds.directoryId(peer).equals(node.directoryId())
                 ? null
-                : new PeerAddress(address.host(), address.port());
+                : address;
     }
 
     private long nodeEpoch(RaftPeerId peer) {
@@ -263,10 +263,10 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
     /// Returns the inter-node address of a quorum member or a registered node.
     ///
     /// @throws NoSuchElementException if the address is unknown
-    public PeerAddress addressOf(int nodeId) {
+    public HostPort addressOf(int nodeId) {
         var node = image().node(nodeId);
         if (node != null && node.clusterAddress() != null) {
-            return new PeerAddress(node.clusterAddress().host(), node.clusterAddress().port());
+            return node.clusterAddress();
         }
         var members = runtime.node().division().getRaftConf();
         var id =

@@ -1,6 +1,6 @@
 package io.moldau.quorum;
 
-import io.moldau.peer.PeerAddress;
+import io.moldau.env.HostPort;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,29 +18,29 @@ import org.jspecify.annotations.Nullable;
 /// 3. the Raft configuration;
 /// 4. the address that was given when this node joined or when the peer was added.
 final class PeerAddressRegistry {
-    private record Announcement(PeerAddress address, long nodeEpoch) {}
+    private record Announcement(HostPort address, long nodeEpoch) {}
 
-    private final Map<RaftPeerId, PeerAddress> initialAddresses = new ConcurrentHashMap<>();
+    private final Map<RaftPeerId, HostPort> initialAddresses = new ConcurrentHashMap<>();
     private final Map<RaftPeerId, Announcement> announcements = new ConcurrentHashMap<>();
     private final ToLongFunction<RaftPeerId> nodeEpochs;
-    private final Function<RaftPeerId, @Nullable PeerAddress> registered;
+    private final Function<RaftPeerId, @Nullable HostPort> registered;
     private volatile @Nullable RaftConfiguration membership;
 
     /// @param nodeEpochs returns a peer's node epoch, which changes with every registration
     PeerAddressRegistry(
-            Function<RaftPeerId, @Nullable PeerAddress> registered,
+            Function<RaftPeerId, @Nullable HostPort> registered,
             ToLongFunction<RaftPeerId> nodeEpochs) {
         this.registered = registered;
         this.nodeEpochs = nodeEpochs;
     }
 
-    void setInitialAddress(RaftPeerId peer, PeerAddress address) {
+    void setInitialAddress(RaftPeerId peer, HostPort address) {
         initialAddresses.put(peer, address);
     }
 
     /// Records an address that the peer announced itself. It is valid until the peer registers
     /// again.
-    void onAnnouncement(RaftPeerId peer, PeerAddress address) {
+    void onAnnouncement(RaftPeerId peer, HostPort address) {
         var last = announcements.get(peer);
         long epoch = nodeEpochs.applyAsLong(peer);
         if (last == null || last.nodeEpoch() != epoch || !last.address().equals(address)) {
@@ -53,7 +53,7 @@ final class PeerAddressRegistry {
     }
 
     /// @throws NoSuchElementException if the peer's address is unknown
-    PeerAddress of(RaftPeerId id) {
+    HostPort of(RaftPeerId id) {
         var found = find(id);
         if (found == null) {
             throw new NoSuchElementException("the address of %s is unknown".formatted(id));
@@ -62,7 +62,7 @@ final class PeerAddressRegistry {
     }
 
     /// Returns `null` if the peer's address is unknown.
-    @Nullable PeerAddress find(RaftPeerId id) {
+    @Nullable HostPort find(RaftPeerId id) {
         var announced = announcements.get(id);
         if (announced != null && announced.nodeEpoch() == nodeEpochs.applyAsLong(id)) {
             return announced.address();

@@ -1,6 +1,6 @@
 package io.moldau.quorum;
 
-import io.moldau.peer.PeerAddress;
+import io.moldau.env.HostPort;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerServer;
 import java.nio.file.Path;
@@ -23,7 +23,7 @@ public record QuorumConfig(
         Group group,
         @Nullable PeerServer server,
         @Nullable PeerChannels channels,
-        @Nullable PeerAddress address,
+        @Nullable HostPort address,
         int snapshotThreshold) {
     private static final int SNAPSHOT_THRESHOLD = 20_000;
 
@@ -80,7 +80,7 @@ public record QuorumConfig(
 
     /// Adds the advertised address, so that other nodes find this one after it restarts at a new
     /// address.
-    public QuorumConfig withAddress(PeerAddress newAddress) {
+    public QuorumConfig withAddress(HostPort newAddress) {
         return new QuorumConfig(
                 dir, nodeId, group, server, channels, newAddress, snapshotThreshold);
     }

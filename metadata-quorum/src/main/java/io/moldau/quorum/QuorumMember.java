@@ -1,6 +1,6 @@
 package io.moldau.quorum;
 
-import io.moldau.peer.PeerAddress;
+import io.moldau.env.HostPort;
 import org.apache.kafka.common.Uuid;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 ///   different member
 /// @param address its address when it became a member; `null` if it started as a single node
 ///   without an inter-node port. [MetadataQuorum#addressOf] returns the current address
-public record QuorumMember(int nodeId, Uuid directoryId, @Nullable PeerAddress address) {
+public record QuorumMember(int nodeId, Uuid directoryId, @Nullable HostPort address) {
     RaftPeerId peerId() {
         return PeerIds.of(nodeId, directoryId);
     }
@@ -29,9 +29,11 @@ public record QuorumMember(int nodeId, Uuid directoryId, @Nullable PeerAddress a
     }
 
     /// Returns the peer's address in the Raft configuration.
-    static @Nullable PeerAddress addressOf(@Nullable RaftPeer peer) {
+    static @Nullable HostPort addressOf(@Nullable RaftPeer peer) {
         var address = peer == null ? null : peer.getAddress();
-        return address == null || address.isEmpty() ? null : PeerAddress.parse(address, 0);
+        return address == null || address.isEmpty()
+                ? null
+                : HostPort.parse(address, 0).requireConnectable();
     }
 
     /// Returns `<node id>@<directory id>`, followed by `@<host>:<port>` if the address is known.
@@ -47,6 +49,6 @@ public record QuorumMember(int nodeId, Uuid directoryId, @Nullable PeerAddress a
         return new QuorumMember(
                 Integer.parseInt(parts[0]),
                 Uuid.fromString(parts[1]),
-                parts.length < 3 ? null : PeerAddress.parse(parts[2], 0));
+                parts.length < 3 ? null : HostPort.parse(parts[2], 0).requireConnectable());
     }
 }

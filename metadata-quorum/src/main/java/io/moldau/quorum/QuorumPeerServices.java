@@ -1,7 +1,7 @@
 package io.moldau.quorum;
 
 import io.grpc.stub.StreamObserver;
-import io.moldau.peer.PeerAddress;
+import io.moldau.env.HostPort;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerServer;
 import io.moldau.proto.quorum.AppendReply;
@@ -33,7 +33,7 @@ final class QuorumPeerServices {
             PeerAddressRegistry addresses,
             RaftLink link,
             String clusterId,
-            @Nullable PeerAddress ownAddress,
+            @Nullable HostPort ownAddress,
             Supplier<EntryAppender> local,
             Supplier<Optional<QuorumStatus>> status) {
         this.channels = channels;

@@ -20,7 +20,7 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
-import io.moldau.peer.PeerAddress;
+import io.moldau.env.HostPort;
 import io.moldau.peer.PeerChannels;
 import io.moldau.quorum.RaftLink.AppendReplies;
 import io.moldau.quorum.RaftLink.AppendStream;
@@ -110,7 +110,7 @@ final class RaftCalls implements RaftLink.Calls {
             PeerChannels channels,
             PeerAddressRegistry addresses,
             RaftLink link,
-            @Nullable PeerAddress ownAddress) {
+            @Nullable HostPort ownAddress) {
         this.channels = channels;
         this.addresses = addresses;
         this.link = link;
@@ -461,7 +461,8 @@ final class RaftCalls implements RaftLink.Calls {
         var sender = SENDER_ADDRESS.get();
         if (sender != null) {
             addresses.onAnnouncement(
-                    RaftPeerId.valueOf(header.getRequestorId()), PeerAddress.parse(sender, 0));
+                    RaftPeerId.valueOf(header.getRequestorId()),
+                    HostPort.parse(sender, 0).requireConnectable());
         }
         return server;
     }

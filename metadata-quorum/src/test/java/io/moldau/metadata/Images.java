@@ -2,6 +2,7 @@ package io.moldau.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.env.HostPort;
 import io.moldau.metadata.MetadataCommand.AlterPartition;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
 import io.moldau.metadata.MetadataCommand.FenceNode;
@@ -41,7 +42,7 @@ public final class Images {
                 List.of(
                         new NodeEndpoint(
                                 "PLAINTEXT", "127.0.0.1", 9092 + id, SecurityProtocol.PLAINTEXT)),
-                new NodeAddress("127.0.0.1", 9192 + id),
+                new HostPort("127.0.0.1", 9192 + id),
                 rack,
                 FeatureLevel.NEWEST,
                 Long.MAX_VALUE,

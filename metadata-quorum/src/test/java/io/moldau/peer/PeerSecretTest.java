@@ -11,6 +11,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCalls;
+import io.moldau.env.HostPort;
 import io.moldau.proto.quorum.AppendReply;
 import io.moldau.proto.quorum.AppendRequest;
 import java.io.IOException;
@@ -64,7 +65,7 @@ class PeerSecretTest {
         }
     }
 
-    private PeerAddress startServer(Optional<PeerTls> tls, Optional<PeerSecret> secret) {
+    private HostPort startServer(Optional<PeerTls> tls, Optional<PeerSecret> secret) {
         var listen = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         var server = PeerServer.open(listen, tls, secret);
         opened.push(server);
@@ -78,7 +79,7 @@ class PeerSecretTest {
                                     replies.onCompleted();
                                 }))
                         .build());
-        return new PeerAddress("127.0.0.1", server.address().getPort());
+        return new HostPort("127.0.0.1", server.address().getPort());
     }
 
     private PeerChannels openChannels(Optional<PeerTls> tls, Optional<PeerSecret> secret) {
@@ -87,7 +88,7 @@ class PeerSecretTest {
         return channels;
     }
 
-    private static Status call(PeerChannels channels, PeerAddress address) {
+    private static Status call(PeerChannels channels, HostPort address) {
         try {
             ClientCalls.blockingUnaryCall(
                     channels.to(address),

@@ -12,6 +12,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCalls;
+import io.moldau.env.HostPort;
 import io.moldau.proto.quorum.AppendReply;
 import io.moldau.proto.quorum.AppendRequest;
 import java.io.IOException;
@@ -82,11 +83,11 @@ class PeerServerTest {
         return open;
     }
 
-    private static PeerAddress addressOf(PeerServer server) {
-        return new PeerAddress("127.0.0.1", server.address().getPort());
+    private static HostPort addressOf(PeerServer server) {
+        return new HostPort("127.0.0.1", server.address().getPort());
     }
 
-    private static long echo(PeerChannels channels, PeerAddress address, long number) {
+    private static long echo(PeerChannels channels, HostPort address, long number) {
         return ClientCalls.blockingUnaryCall(
                         channels.to(address),
                         ECHO,
@@ -95,7 +96,7 @@ class PeerServerTest {
                 .getNumber();
     }
 
-    private static Status.Code statusCode(PeerChannels channels, PeerAddress address) {
+    private static Status.Code statusCode(PeerChannels channels, HostPort address) {
         try {
             echo(channels, address, 1);
             return Status.Code.OK;
@@ -154,7 +155,7 @@ class PeerServerTest {
                 .until(() -> client.probe(addressOf(open), 5000).join() == ProbeResult.REFUSED);
         // The kernel drops SYNs while the accept backlog is full.
         try (var full = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            var address = new PeerAddress("127.0.0.1", full.getLocalPort());
+            var address = new HostPort("127.0.0.1", full.getLocalPort());
             await().atMost(Duration.ofSeconds(20))
                     .until(() -> client.probe(address, 200).join() == ProbeResult.TIMED_OUT);
         }
@@ -167,7 +168,7 @@ class PeerServerTest {
         var client = openChannels(Optional.empty());
         CompletableFuture<ProbeResult> probe;
         try (var full = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            var address = new PeerAddress("127.0.0.1", full.getLocalPort());
+            var address = new HostPort("127.0.0.1", full.getLocalPort());
             await().atMost(Duration.ofSeconds(20))
                     .until(() -> client.probe(address, 200).join() == ProbeResult.TIMED_OUT);
             probe = client.probe(address, 5000);

@@ -3,12 +3,12 @@ package io.moldau.quorum;
 import static io.moldau.metadata.Images.id;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.env.HostPort;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.MetadataCommand.PartitionCommit;
 import io.moldau.metadata.MetadataCommand.TopicCommits;
 import io.moldau.metadata.Outcome;
-import io.moldau.peer.PeerAddress;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerServer;
 import io.moldau.peer.PeerTls;
@@ -70,7 +70,7 @@ final class TestCluster implements AutoCloseable {
                 return new QuorumMember(
                         id,
                         QuorumIdentity.readOrCreate(dir).directoryId(),
-                        new PeerAddress("127.0.0.1", port));
+                        new HostPort("127.0.0.1", port));
             } catch (IOException failed) {
                 throw new UncheckedIOException("no identity", failed);
             }
@@ -98,7 +98,7 @@ final class TestCluster implements AutoCloseable {
                             QuorumConfig.of(dir, id)
                                     .withGroup(group)
                                     .withPeers(server, channels)
-                                    .withAddress(new PeerAddress("127.0.0.1", port))
+                                    .withAddress(new HostPort("127.0.0.1", port))
                                     .withSnapshotThreshold(snapshotThreshold));
         }
 

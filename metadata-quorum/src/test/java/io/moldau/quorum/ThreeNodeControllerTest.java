@@ -8,7 +8,6 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.Images;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
-import io.moldau.metadata.NodeAddress;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.quorum.controller.ControllerSettings;
 import io.moldau.quorum.session.NodeRegistration;
@@ -87,7 +86,7 @@ class ThreeNodeControllerTest {
                                 Uuid.randomUuid(),
                                 node.member().directoryId(),
                                 List.of(),
-                                new NodeAddress(address.host(), address.port()),
+                                address,
                                 null,
                                 clean),
                         node.quorum()::appliedIndex,

@@ -4,7 +4,7 @@ import io.moldau.broker.admin.AdminServer;
 import io.moldau.broker.admin.AllowedHosts;
 import io.moldau.broker.admin.Route;
 import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.definition.HostPort;
+import io.moldau.env.HostPort;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

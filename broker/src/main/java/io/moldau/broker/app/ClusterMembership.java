@@ -4,7 +4,7 @@ import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ClusterConfig;
 import io.moldau.broker.config.NodeRole;
 import io.moldau.broker.internode.PeerProtectionPlan;
-import io.moldau.peer.PeerAddress;
+import io.moldau.env.HostPort;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerServer;
 import io.moldau.peer.PeerUnavailableException;
@@ -415,7 +415,7 @@ final class ClusterMembership implements AutoCloseable {
     }
 
     /// Returns the advertised address of the port between nodes, even if the port is not open.
-    PeerAddress address() {
+    HostPort address() {
         return self.address();
     }
 

@@ -5,7 +5,7 @@ import io.moldau.broker.config.ClusterConfig;
 import io.moldau.broker.config.ClusterRequirements;
 import io.moldau.broker.config.InvalidSettingException;
 import io.moldau.broker.config.NodeRole;
-import io.moldau.broker.config.definition.HostPort;
+import io.moldau.env.HostPort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

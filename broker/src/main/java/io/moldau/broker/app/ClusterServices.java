@@ -9,10 +9,10 @@ import io.moldau.broker.partition.ClusterAccess;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.broker.partition.ReplicationService;
 import io.moldau.broker.replication.ReplicationSettings;
+import io.moldau.env.HostPort;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.decision.LeadershipCounts;
-import io.moldau.peer.PeerAddress;
 import io.moldau.peer.PeerChannels;
 import io.moldau.quorum.MetadataQuorum;
 import io.moldau.quorum.controller.ControllerSettings;
@@ -136,7 +136,7 @@ final class ClusterServices implements AutoCloseable {
         }
 
         @Override
-        public Channel channelTo(PeerAddress node) {
+        public Channel channelTo(HostPort node) {
             return peers.channels().to(node);
         }
 
@@ -200,9 +200,7 @@ final class ClusterServices implements AutoCloseable {
                 return link.isPresent()
                         && address != null
                         && node.id() != config.nodeId()
-                        && channels.get()
-                                .isRecentlyDisconnected(
-                                        new PeerAddress(address.host(), address.port()));
+                        && channels.get().isRecentlyDisconnected(address);
             }
         };
     }

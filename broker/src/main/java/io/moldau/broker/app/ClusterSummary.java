@@ -1,6 +1,6 @@
 package io.moldau.broker.app;
 
-import io.moldau.peer.PeerAddress;
+import io.moldau.env.HostPort;
 import java.util.List;
 import java.util.Optional;
 
@@ -10,5 +10,4 @@ import java.util.Optional;
 /// @param isVoter whether the node is a voter of the metadata quorum
 /// @param address the address of the port between nodes, which may still be opening; empty if it
 ///   could not be opened
-public record ClusterSummary(
-        List<Integer> nodeIds, boolean isVoter, Optional<PeerAddress> address) {}
+public record ClusterSummary(List<Integer> nodeIds, boolean isVoter, Optional<HostPort> address) {}

@@ -1,7 +1,7 @@
 package io.moldau.broker.app;
 
 import io.moldau.broker.config.ClusterConfig;
-import io.moldau.peer.PeerAddress;
+import io.moldau.env.HostPort;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -27,39 +27,36 @@ record LocalPeerAddress(ClusterConfig settings) {
     }
 
     private boolean isWildcard() {
-        var host = settings.listen().host();
-        return host.isEmpty() || host.equals("0.0.0.0") || host.equals("::");
+        return HostPort.isWildcard(settings.listen().host());
     }
 
     /// Returns the advertised address if the settings determine a host.
     ///
     /// @param port the bound port, which the operating system may have chosen
-    Optional<PeerAddress> fromSettings(int port) {
+    Optional<HostPort> fromSettings(int port) {
         var host = isWildcard() ? settings.host() : Optional.of(settings.listen().host());
-        return host.map(name -> new PeerAddress(name, port));
+        return host.map(name -> new HostPort(name, port));
     }
 
     /// Returns the advertised address. The stored host is kept if the port is bound to all
     /// interfaces or the join addresses still contain that host; otherwise the settings determine
     /// it.
-    PeerAddress advertised(Optional<PeerAddress> stored, int port) {
+    HostPort advertised(Optional<HostPort> stored, int port) {
         var storedHost =
-                stored.map(PeerAddress::host)
+                stored.map(HostPort::host)
                         .filter(host ->
                                 isWildcard()
                                         || joinAddresses().stream()
                                                 .anyMatch(address -> address.host().equals(host)));
         return storedHost
-                .map(host -> new PeerAddress(host, port))
+                .map(host -> new HostPort(host, port))
                 .or(() -> fromSettings(port))
-                .orElseGet(() -> new PeerAddress(localHost(), port));
+                .orElseGet(() -> new HostPort(localHost(), port));
     }
 
     /// Returns the addresses in `cluster.join`, or the controller addresses in Kafka's settings.
-    List<PeerAddress> joinAddresses() {
-        return settings.join().stream()
-                .map(address -> new PeerAddress(address.host(), address.port()))
-                .toList();
+    List<HostPort> joinAddresses() {
+        return settings.join();
     }
 
     private static String localHost() {

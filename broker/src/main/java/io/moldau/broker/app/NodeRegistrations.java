@@ -3,10 +3,9 @@ package io.moldau.broker.app;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.NodeRole;
 import io.moldau.broker.net.BoundListener;
+import io.moldau.env.HostPort;
 import io.moldau.metadata.MetadataCommand;
-import io.moldau.metadata.NodeAddress;
 import io.moldau.metadata.NodeEndpoint;
-import io.moldau.peer.PeerAddress;
 import io.moldau.quorum.session.NodeRegistration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +21,7 @@ final class NodeRegistrations {
             BrokerConfig config,
             List<BoundListener> listeners,
             Uuid directoryId,
-            PeerAddress clusterAddress,
+            HostPort clusterAddress,
             boolean clean,
             List<MetadataCommand> beforeSession) {
         return new NodeRegistration(
@@ -32,13 +31,13 @@ final class NodeRegistrations {
                 config.role() == NodeRole.CONTROLLER
                         ? List.of(controllerEndpoint(config, clusterAddress))
                         : endpoints(config, listeners),
-                new NodeAddress(clusterAddress.host(), clusterAddress.port()),
+                clusterAddress,
                 config.rack().orElse(null),
                 clean,
                 beforeSession);
     }
 
-    private static NodeEndpoint controllerEndpoint(BrokerConfig config, PeerAddress address) {
+    private static NodeEndpoint controllerEndpoint(BrokerConfig config, HostPort address) {
         return new NodeEndpoint(
                 NodeEndpoint.CONTROLLER_ONLY,
                 address.host(),

@@ -4,9 +4,9 @@ import io.moldau.broker.config.Authorizers;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.InvalidSettingException;
 import io.moldau.broker.config.ListenerSpec;
-import io.moldau.broker.config.definition.HostPort;
 import io.moldau.broker.internode.PeerProtectionPlan;
 import io.moldau.broker.security.ListenerSecurity;
+import io.moldau.env.HostPort;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package io.moldau.broker.app;
 
+import io.moldau.env.HostPort;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.peer.PeerAddress;
 import io.moldau.quorum.MetadataQuorum;
 import io.moldau.quorum.QuorumMember;
 import io.moldau.quorum.bootstrap.ClusterMembers;
@@ -34,12 +34,12 @@ final class QuorumMembers implements ClusterMembers {
     }
 
     @Override
-    public Optional<PeerAddress> leader() {
+    public Optional<HostPort> leader() {
         var leader = quorum.leaderId();
         return leader.isEmpty() ? Optional.empty() : address(leader.getAsInt());
     }
 
-    private Optional<PeerAddress> address(int nodeId) {
+    private Optional<HostPort> address(int nodeId) {
         if (nodeId == self.nodeId()) {
             return Optional.of(self.address());
         }

@@ -1,7 +1,7 @@
 package io.moldau.broker.config;
 
 import io.moldau.broker.config.definition.ClusterSettingParser;
-import io.moldau.broker.config.definition.HostPort;
+import io.moldau.env.HostPort;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;

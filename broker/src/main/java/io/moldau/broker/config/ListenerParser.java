@@ -1,6 +1,6 @@
 package io.moldau.broker.config;
 
-import io.moldau.broker.config.definition.HostPort;
+import io.moldau.env.HostPort;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,8 +18,7 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 /// which depend on each other.
 final class ListenerParser {
     private static final Pattern ENDPOINT =
-            Pattern.compile(
-                    "([^:/\\s]+)://(?:\\[([0-9a-fA-F:.%\\w]*)\\]|([^:\\[\\]\\s/]*)):(\\d+)");
+            Pattern.compile("([^:/\\s]+)://((?:\\[[:.%\\w]*\\]|[^:\\[\\]\\s/]*):\\d+)");
 
     /// One `NAME://host:port` entry of a listener list.
     record Entry(String name, String host, int port) {}
@@ -216,15 +215,15 @@ final class ListenerParser {
 
     static Entry parse(String setting, String text) {
         Matcher parts = ENDPOINT.matcher(text.strip());
-        if (!parts.matches() || parts.group(4).length() > 5) {
+        if (!parts.matches()) {
             throw invalidEntry(setting, text);
         }
-        int port = Integer.parseInt(parts.group(4));
-        if (port > 65535) {
+        try {
+            var address = HostPort.parse(parts.group(2));
+            return new Entry(upperCase(parts.group(1)), address.host(), address.port());
+        } catch (IllegalArgumentException _) {
             throw invalidEntry(setting, text);
         }
-        String host = parts.group(2) != null ? parts.group(2) : parts.group(3);
-        return new Entry(upperCase(parts.group(1)), host, port);
     }
 
     private static InvalidSettingException invalidEntry(String setting, String text) {

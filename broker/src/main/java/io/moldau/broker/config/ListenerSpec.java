@@ -1,6 +1,6 @@
 package io.moldau.broker.config;
 
-import io.moldau.broker.config.definition.HostPort;
+import io.moldau.env.HostPort;
 import java.util.Optional;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 

@@ -3,7 +3,7 @@ package io.moldau.broker.internode;
 import io.moldau.broker.config.InvalidSettingException;
 import io.moldau.broker.config.NodeListener;
 import io.moldau.broker.config.Plugins;
-import io.moldau.peer.PeerAddress;
+import io.moldau.env.HostPort;
 import io.moldau.peer.PeerSslEngineFactory;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -137,7 +137,7 @@ final class ListenerSslEngineFactory implements PeerSslEngineFactory, AutoClosea
     }
 
     @Override
-    public SSLEngine client(PeerAddress address, boolean verifyHost) {
+    public SSLEngine client(HostPort address, boolean verifyHost) {
         var algorithm = verifyHost ? identification : "";
         return plugins.call(
                 () -> current().createClientSslEngine(address.host(), address.port(), algorithm));

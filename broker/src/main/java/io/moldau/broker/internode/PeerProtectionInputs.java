@@ -4,7 +4,7 @@ import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ClusterConfig;
 import io.moldau.broker.config.NodeListener;
 import io.moldau.broker.config.NodeRole;
-import io.moldau.broker.config.definition.HostPort;
+import io.moldau.env.HostPort;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;

@@ -3,9 +3,8 @@ package io.moldau.broker.internode;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.InvalidSettingException;
 import io.moldau.broker.config.NodeListener;
-import io.moldau.broker.config.definition.HostPort;
 import io.moldau.broker.internode.PeerProtectionPolicy.Kind;
-import io.moldau.peer.PeerAddress;
+import io.moldau.env.HostPort;
 import io.moldau.peer.PeerProtection;
 import io.moldau.peer.PeerProtection.Fallback;
 import io.moldau.peer.PeerSecret;
@@ -17,7 +16,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /// Applies [PeerProtectionPolicy] to a node's settings and files.
 public final class PeerProtectionPlan {
@@ -149,9 +147,6 @@ public final class PeerProtectionPlan {
             return new Fallback.Never();
         }
         return new Fallback.WithOpenControllers(
-                inputs.cluster().join().stream()
-                        .map(address -> new PeerAddress(address.host(), address.port()))
-                        .collect(Collectors.toUnmodifiableSet()),
-                Set.of(ReplicationGrpc.SERVICE_NAME));
+                Set.copyOf(inputs.cluster().join()), Set.of(ReplicationGrpc.SERVICE_NAME));
     }
 }

@@ -1,6 +1,7 @@
 package io.moldau.broker.net;
 
 import io.moldau.broker.security.ListenerSecurity;
+import io.moldau.env.HostPort;
 import java.util.function.Supplier;
 
 /// The configuration of one listener.
@@ -36,7 +37,6 @@ public record ListenerConfig(
     }
 
     String hostAndPort() {
-        String shown = host.isEmpty() ? "0.0.0.0" : host;
-        return (shown.indexOf(':') < 0 ? shown : "[" + shown + "]") + ":" + port;
+        return new HostPort(host.isEmpty() ? "0.0.0.0" : host, port).toString();
     }
 }

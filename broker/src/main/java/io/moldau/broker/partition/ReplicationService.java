@@ -18,7 +18,6 @@ import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.decision.MetadataMachine;
-import io.moldau.peer.PeerAddress;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -94,7 +93,7 @@ public final class ReplicationService implements AutoCloseable {
             return null;
         }
         var address = node.clusterAddress();
-        return cluster.channelTo(new PeerAddress(address.host(), address.port()));
+        return cluster.channelTo(address);
     }
 
     private void tick(Shard shard) {

@@ -1,6 +1,6 @@
 package io.moldau.cli.common;
 
-import io.moldau.broker.config.definition.HostPort;
+import io.moldau.env.HostPort;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
@@ -58,11 +58,9 @@ public final class AdminEndpointClient {
     }
 
     public static HostPort parse(String text) {
-        int colon = text.lastIndexOf(':');
         try {
-            var host = text.substring(0, Math.max(0, colon)).replaceAll("[\\[\\]]", "");
-            return new HostPort(host, Integer.parseInt(text.substring(colon + 1)));
-        } catch (NumberFormatException _) {
+            return HostPort.parse(text);
+        } catch (IllegalArgumentException _) {
             throw CliException.usage("%s is not of the form HOST:PORT.".formatted(text));
         }
     }
@@ -84,8 +82,7 @@ public final class AdminEndpointClient {
     ///
     /// @throws CliException the endpoint is unreachable or returns an error
     public static List<String> getLines(HostPort address, String path) {
-        var host = address.host().indexOf(':') >= 0 ? "[" + address.host() + "]" : address.host();
-        var uri = URI.create("http://%s:%s%s".formatted(host, address.port(), path));
+        var uri = URI.create("http://" + address + path);
         try {
             var connection = (HttpURLConnection) uri.toURL().openConnection();
             connection.setConnectTimeout(CONNECT_TIMEOUT_MS);

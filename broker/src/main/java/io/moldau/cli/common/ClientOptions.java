@@ -2,6 +2,7 @@ package io.moldau.cli.common;
 
 import io.moldau.broker.config.ConfigProviders;
 import io.moldau.broker.config.InvalidSettingException;
+import io.moldau.env.HostPort;
 import io.moldau.env.TextFile;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -105,14 +106,12 @@ public final class ClientOptions {
     private List<InetSocketAddress> addresses() {
         var addresses = new ArrayList<InetSocketAddress>();
         for (var entry : bootstrap.split(",", -1)) {
-            int colon = entry.lastIndexOf(':');
             try {
-                int port = Integer.parseInt(entry.substring(colon + 1).strip());
-                var host = entry.substring(0, Math.max(0, colon)).strip().replaceAll("^\\[|]$", "");
-                if (host.isEmpty() || host.contains("/")) {
-                    throw new IllegalArgumentException("no host");
+                var address = HostPort.parse(entry).requireConnectable();
+                if (address.host().contains("/")) {
+                    throw new IllegalArgumentException("not a host");
                 }
-                addresses.add(InetSocketAddress.createUnresolved(host, port));
+                addresses.add(InetSocketAddress.createUnresolved(address.host(), address.port()));
             } catch (IllegalArgumentException invalid) {
                 throw CliException.usage(
                         "%s is not a valid broker address; use HOST:PORT, such as localhost:9092."

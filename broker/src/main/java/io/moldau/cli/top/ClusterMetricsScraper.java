@@ -1,9 +1,9 @@
 package io.moldau.cli.top;
 
-import io.moldau.broker.config.definition.HostPort;
 import io.moldau.cli.common.AdminEndpointClient;
 import io.moldau.cli.common.CliErrors;
 import io.moldau.cli.common.CliException;
+import io.moldau.env.HostPort;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.util.ArrayList;

@@ -1,15 +1,15 @@
 package io.moldau.broker.admin;
 
-import io.moldau.metadata.FeatureLevel;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.env.HostPort;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
 import io.moldau.metadata.MetadataCommand.FenceNode;
 import io.moldau.metadata.MetadataCommand.RegisterNode;
 import io.moldau.metadata.MetadataCommand.UnfenceNode;
-import io.moldau.metadata.NodeAddress;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.decision.MetadataMachine;
 import io.moldau.quorum.QuorumStatus;
@@ -89,7 +89,7 @@ class SafeToStopTest {
                             Uuid.randomUuid(),
                             Uuid.randomUuid(),
                             List.of(),
-                            new NodeAddress("127.0.0.1", 9000 + id),
+                            new HostPort("127.0.0.1", 9000 + id),
                             null,
                             FeatureLevel.NEWEST,
                             -1,

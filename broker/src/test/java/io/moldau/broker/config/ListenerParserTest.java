@@ -3,7 +3,7 @@ package io.moldau.broker.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.moldau.broker.config.definition.HostPort;
+import io.moldau.env.HostPort;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

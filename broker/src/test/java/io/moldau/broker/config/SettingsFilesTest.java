@@ -2,7 +2,7 @@ package io.moldau.broker.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.config.definition.HostPort;
+import io.moldau.env.HostPort;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.List;

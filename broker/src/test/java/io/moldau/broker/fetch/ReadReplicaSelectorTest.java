@@ -1,11 +1,11 @@
 package io.moldau.broker.fetch;
 
-import io.moldau.metadata.FeatureLevel;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.env.HostPort;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
-import io.moldau.metadata.NodeAddress;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.decision.MetadataMachine;
@@ -35,7 +35,7 @@ class ReadReplicaSelectorTest {
                                 Uuid.randomUuid(),
                                 Uuid.randomUuid(),
                                 List.of(),
-                                new NodeAddress("host" + id, 9094),
+                                new HostPort("host" + id, 9094),
                                 rack,
                                 FeatureLevel.NEWEST,
                                 Long.MAX_VALUE,

@@ -1,8 +1,9 @@
 package io.moldau.broker.group;
 
-import io.moldau.metadata.FeatureLevel;
+import io.moldau.env.HostPort;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ImageListener;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AlterPartition;
@@ -12,7 +13,6 @@ import io.moldau.metadata.MetadataCommand.IsrMember;
 import io.moldau.metadata.MetadataCommand.RegisterNode;
 import io.moldau.metadata.MetadataCommand.UnfenceNode;
 import io.moldau.metadata.MetadataStore;
-import io.moldau.metadata.NodeAddress;
 import io.moldau.metadata.NodeEndpoint;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.decision.MetadataState;
@@ -95,7 +95,7 @@ public final class InMemoryMetadataStore implements MetadataStore {
                                                 "broker" + id,
                                                 9092,
                                                 SecurityProtocol.PLAINTEXT)),
-                                new NodeAddress("broker" + id, 9094),
+                                new HostPort("broker" + id, 9094),
                                 rack,
                                 FeatureLevel.NEWEST,
                                 -1,

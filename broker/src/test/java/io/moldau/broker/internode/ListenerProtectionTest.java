@@ -15,7 +15,7 @@ import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCalls;
 import io.moldau.broker.config.InvalidSettingException;
-import io.moldau.peer.PeerAddress;
+import io.moldau.env.HostPort;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerProtection;
 import io.moldau.peer.PeerServer;
@@ -144,7 +144,7 @@ public class ListenerProtectionTest {
                 .build();
     }
 
-    private PeerAddress serve(PeerProtection protection) {
+    private HostPort serve(PeerProtection protection) {
         var loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         var server = PeerServer.open(loopback, protection);
         opened.add(server);
@@ -159,10 +159,10 @@ public class ListenerProtectionTest {
                                     }))
                             .build());
         }
-        return new PeerAddress("127.0.0.1", server.address().getPort());
+        return new HostPort("127.0.0.1", server.address().getPort());
     }
 
-    private static Status.Code call(PeerChannels channels, PeerAddress to, String service) {
+    private static Status.Code call(PeerChannels channels, HostPort to, String service) {
         try {
             ClientCalls.blockingUnaryCall(
                     channels.to(to),
@@ -177,7 +177,7 @@ public class ListenerProtectionTest {
 
     /// A fallback takes a second connection, so this retries.
     private static void assertStatus(
-            Status.Code expected, PeerProtection from, PeerAddress to, String service) {
+            Status.Code expected, PeerProtection from, HostPort to, String service) {
         try (var channels = PeerChannels.open(from)) {
             await().pollDelay(0, TimeUnit.SECONDS)
                     .atMost(30, TimeUnit.SECONDS)
@@ -185,11 +185,11 @@ public class ListenerProtectionTest {
         }
     }
 
-    private static void assertAccepted(PeerProtection from, PeerAddress to) {
+    private static void assertAccepted(PeerProtection from, HostPort to) {
         assertStatus(Status.Code.OK, from, to, RECORDS);
     }
 
-    private static void assertRejected(PeerProtection from, PeerAddress to) {
+    private static void assertRejected(PeerProtection from, HostPort to) {
         try (var channels = PeerChannels.open(from)) {
             assertThat(call(channels, to, METADATA)).isEqualTo(Status.Code.UNAVAILABLE);
         }

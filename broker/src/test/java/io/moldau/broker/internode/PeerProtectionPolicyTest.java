@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.moldau.broker.config.InvalidSettingException;
 import io.moldau.broker.internode.PeerProtectionPolicy.Kind;
 import io.moldau.broker.internode.PeerProtectionPolicy.Severity;
-import io.moldau.peer.PeerAddress;
+import io.moldau.env.HostPort;
 import io.moldau.quorum.bootstrap.ClusterPeer;
 import io.moldau.quorum.bootstrap.InitialMembership;
 import io.moldau.quorum.bootstrap.StoredMembership;
@@ -46,7 +46,7 @@ class PeerProtectionPolicyTest {
 
     /// Writes the quorum directory of a cluster member.
     private void becomeMember(PeerProtectionHistory history) {
-        var self = new ClusterPeer(1, Uuid.randomUuid(), new PeerAddress("a", 9094));
+        var self = new ClusterPeer(1, Uuid.randomUuid(), new HostPort("a", 9094));
         var initialMembership = new InitialMembership("cluster", List.of(self));
         var membership = new NodeMembership(1, initialMembership, List.of(self), self.address());
         var quorum = data.resolve("quorum");

@@ -1,6 +1,5 @@
 package io.moldau.broker.partition;
 
-import io.moldau.metadata.FeatureLevel;
 import static io.moldau.broker.partition.AppendResponses.errorOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,22 +16,22 @@ import io.moldau.broker.shard.Shards;
 import io.moldau.broker.storage.LogManager;
 import io.moldau.broker.storage.ScrubScheduler;
 import io.moldau.env.Clock;
+import io.moldau.env.HostPort;
 import io.moldau.log.AppendResult;
 import io.moldau.log.LogConfig;
 import io.moldau.log.LogDirectory;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.ConfigChange;
 import io.moldau.metadata.MetadataStore;
-import io.moldau.metadata.NodeAddress;
 import io.moldau.metadata.NodeEndpoint;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.decision.MetadataMachine;
 import io.moldau.metadata.decision.MetadataState;
 import io.moldau.metadata.decision.PartitionRules;
-import io.moldau.peer.PeerAddress;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerServer;
 import java.io.IOException;
@@ -181,7 +180,7 @@ final class ReplicationTestCluster implements AutoCloseable {
         }
 
         @Override
-        public Channel channelTo(PeerAddress node) {
+        public Channel channelTo(HostPort node) {
             return channels.to(node);
         }
 
@@ -223,7 +222,7 @@ final class ReplicationTestCluster implements AutoCloseable {
                                                     "host" + id,
                                                     9092,
                                                     SecurityProtocol.PLAINTEXT)),
-                                    new NodeAddress("127.0.0.1", server.address().getPort()),
+                                    new HostPort("127.0.0.1", server.address().getPort()),
                                     null,
                                     FeatureLevel.NEWEST,
                                     Long.MAX_VALUE,

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.ConnectivityState;
-import io.moldau.peer.PeerAddress;
+import io.moldau.env.HostPort;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerServer;
 import java.net.InetAddress;
@@ -30,7 +30,7 @@ class PartitionReconnectTest {
                 var link = ProxyLink.open(new InetSocketAddress(LINK_HOST, port), server);
                 var channels = PeerChannels.open(Optional.empty())) {
             var partition = link.impair(Impairment.PARTITION);
-            var channel = channels.to(new PeerAddress(LINK_HOST, port));
+            var channel = channels.to(new HostPort(LINK_HOST, port));
             long connectNanos = System.nanoTime();
             assertThat(channel.getState(true)).isNotEqualTo(ConnectivityState.READY);
             await("the partition duration elapses")

@@ -1,7 +1,7 @@
 package io.moldau.metadata.codec;
 
+import io.moldau.env.HostPort;
 import io.moldau.metadata.GroupImage;
-import io.moldau.metadata.NodeAddress;
 import io.moldau.metadata.NodeEndpoint;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
@@ -42,12 +42,12 @@ final class ProtoValues {
         return new Uuid(id.getHigh(), id.getLow());
     }
 
-    static Address toProto(NodeAddress address) {
+    static Address toProto(HostPort address) {
         return Address.newBuilder().setHost(address.host()).setPort(address.port()).build();
     }
 
-    static NodeAddress fromProto(Address address) {
-        return new NodeAddress(address.getHost(), address.getPort());
+    static HostPort fromProto(Address address) {
+        return new HostPort(address.getHost(), address.getPort());
     }
 
     static Endpoint toProto(NodeEndpoint endpoint) {

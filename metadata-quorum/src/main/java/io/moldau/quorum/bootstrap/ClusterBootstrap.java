@@ -1,9 +1,8 @@
 package io.moldau.quorum.bootstrap;
 
-import io.moldau.metadata.FeatureLevel;
 import io.grpc.StatusRuntimeException;
-import io.moldau.metadata.ClusterImage;
-import io.moldau.peer.PeerAddress;
+import io.moldau.env.HostPort;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.peer.PeerChannels;
 import io.moldau.proto.membership.Admitted;
 import io.moldau.proto.membership.JoinRequest;
@@ -49,7 +48,7 @@ public final class ClusterBootstrap {
     private final DiscoveryClient client;
     private final ClusterDiscovery discovery;
     private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
-    private final Set<PeerAddress> inFlight = new HashSet<>();
+    private final Set<HostPort> inFlight = new HashSet<>();
     private volatile DiscoveryResponse discoveryResponse;
     private long reportAtNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(REPORT_AFTER_MS);
     private long nextPollNanos = System.nanoTime();
@@ -65,15 +64,15 @@ public final class ClusterBootstrap {
     public record Config(
             OptionalInt nodeId,
             Optional<String> clusterId,
-            Optional<PeerAddress> address,
+            Optional<HostPort> address,
             int port,
-            List<PeerAddress> addresses,
+            List<HostPort> addresses,
             BootstrapRules rules) {}
 
     private sealed interface Event {
-        record Replied(PeerAddress address, DiscoveryClient.Reply reply) implements Event {}
+        record Replied(HostPort address, DiscoveryClient.Reply reply) implements Event {}
 
-        record Contacted(PeerAddress name) implements Event {}
+        record Contacted(HostPort name) implements Event {}
     }
 
     /// @param stored the contents of `directory`, which has no membership yet
@@ -98,7 +97,7 @@ public final class ClusterBootstrap {
     }
 
     /// Returns this node's discovery response until it is a member.
-    public DiscoveryResponse onDiscoveryRequest(Optional<PeerAddress> contactedAs) {
+    public DiscoveryResponse onDiscoveryRequest(Optional<HostPort> contactedAs) {
         contactedAs.ifPresent(name -> events.add(new Event.Contacted(name)));
         return discoveryResponse;
     }
@@ -157,7 +156,7 @@ public final class ClusterBootstrap {
         return membership;
     }
 
-    private DiscoveryResult onReply(PeerAddress address, DiscoveryClient.Reply reply) {
+    private DiscoveryResult onReply(HostPort address, DiscoveryClient.Reply reply) {
         return switch (reply) {
             case DiscoveryClient.Reply.Received(var response) ->
                     discovery.onResponse(address, response);
@@ -199,7 +198,7 @@ public final class ClusterBootstrap {
                         .allMatch(ClusterBootstrap::resolvesOnlyToThisMachine);
     }
 
-    private static boolean resolvesOnlyToThisMachine(PeerAddress name) {
+    private static boolean resolvesOnlyToThisMachine(HostPort name) {
         try {
             for (var address : InetAddress.getAllByName(name.host())) {
                 if (!address.isLoopbackAddress()
@@ -223,7 +222,7 @@ public final class ClusterBootstrap {
                 self.nodeId(), initialMembership, initialMembership.voters(), self.address());
     }
 
-    private Optional<NodeMembership> join(String clusterId, PeerAddress via)
+    private Optional<NodeMembership> join(String clusterId, HostPort via)
             throws InterruptedException {
         var own = ownAddress(via);
         var request =
@@ -249,7 +248,7 @@ public final class ClusterBootstrap {
         }
     }
 
-    private static NodeMembership toMembership(Admitted admitted, PeerAddress own) {
+    private static NodeMembership toMembership(Admitted admitted, HostPort own) {
         return new NodeMembership(
                 admitted.getNodeId(),
                 MembershipCodec.from(admitted.getFormation()),
@@ -265,13 +264,13 @@ public final class ClusterBootstrap {
 
     /// If no list names this node and no address is configured, it advertises the local address of
     /// its route to `via`.
-    private PeerAddress ownAddress(PeerAddress via) {
+    private HostPort ownAddress(HostPort via) {
         return discovery
                 .ownAddress()
-                .orElseGet(() -> new PeerAddress(localHostTowards(via), config.port()));
+                .orElseGet(() -> new HostPort(localHostTowards(via), config.port()));
     }
 
-    private static String localHostTowards(PeerAddress via) {
+    private static String localHostTowards(HostPort via) {
         try (var socket = new DatagramSocket()) {
             // Connecting a UDP socket sends nothing; it only selects the route.
             socket.connect(new InetSocketAddress(via.host(), via.port()));

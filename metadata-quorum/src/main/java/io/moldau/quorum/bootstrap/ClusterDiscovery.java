@@ -1,6 +1,6 @@
 package io.moldau.quorum.bootstrap;
 
-import io.moldau.peer.PeerAddress;
+import io.moldau.env.HostPort;
 import io.moldau.quorum.bootstrap.DiscoveryResponse.Formed;
 import io.moldau.quorum.bootstrap.DiscoveryResponse.Waiting;
 import java.util.ArrayList;
@@ -37,19 +37,19 @@ public final class ClusterDiscovery {
     /// voters.
     public static final int VOTERS_MAX = 3;
 
-    private static final Comparator<PeerAddress> BY_NAME =
-            Comparator.comparing(PeerAddress::host).thenComparingInt(PeerAddress::port);
+    private static final Comparator<HostPort> BY_NAME =
+            Comparator.comparing(HostPort::host).thenComparingInt(HostPort::port);
 
     private final Self self;
-    private final List<PeerAddress> configured;
+    private final List<HostPort> configured;
     private final BootstrapRules rules;
 
     /// The configured addresses, followed by those learned from other nodes' partial lists.
-    private List<PeerAddress> addresses;
+    private List<HostPort> addresses;
 
-    private final Map<PeerAddress, DiscoveryResponse> responses = new LinkedHashMap<>();
-    private final Map<PeerAddress, String> unreachable = new LinkedHashMap<>();
-    private Optional<PeerAddress> contactedAs = Optional.empty();
+    private final Map<HostPort, DiscoveryResponse> responses = new LinkedHashMap<>();
+    private final Map<HostPort, String> unreachable = new LinkedHashMap<>();
+    private Optional<HostPort> contactedAs = Optional.empty();
 
     /// The node that runs the discovery.
     ///
@@ -61,11 +61,11 @@ public final class ClusterDiscovery {
             Uuid directoryId,
             OptionalInt nodeId,
             Optional<String> clusterId,
-            Optional<PeerAddress> address,
+            Optional<HostPort> address,
             String newClusterId) {}
 
     /// @param addresses the configured addresses, which may include this node's own
-    public ClusterDiscovery(Self self, List<PeerAddress> addresses, BootstrapRules rules) {
+    public ClusterDiscovery(Self self, List<HostPort> addresses, BootstrapRules rules) {
         this.self = self;
         this.configured = List.copyOf(addresses);
         this.rules = rules;
@@ -74,7 +74,7 @@ public final class ClusterDiscovery {
     }
 
     /// Returns the addresses to poll. They may change with every response.
-    public List<PeerAddress> addresses() {
+    public List<HostPort> addresses() {
         return addresses;
     }
 
@@ -97,7 +97,7 @@ public final class ClusterDiscovery {
     }
 
     /// Handles the response of the node at `at`.
-    public DiscoveryResult onResponse(PeerAddress at, DiscoveryResponse response) {
+    public DiscoveryResult onResponse(HostPort at, DiscoveryResponse response) {
         unreachable.remove(at);
         responses.put(at, response);
         updateAddresses();
@@ -107,7 +107,7 @@ public final class ClusterDiscovery {
     /// Handles a failed request to `at`, and discards the previous response from that address.
     ///
     /// @param reason a short description of the failure
-    public DiscoveryResult onNoResponse(PeerAddress at, String reason) {
+    public DiscoveryResult onNoResponse(HostPort at, String reason) {
         responses.remove(at);
         unreachable.put(at, reason);
         updateAddresses();
@@ -115,7 +115,7 @@ public final class ClusterDiscovery {
     }
 
     /// Records the address that another node used to reach this one.
-    public void onContacted(PeerAddress name) {
+    public void onContacted(HostPort name) {
         contactedAs = Optional.of(name);
     }
 
@@ -134,7 +134,7 @@ public final class ClusterDiscovery {
 
     /// Returns the listed address that leads to this node, or else the configured address, or else
     /// the address that another node used.
-    public Optional<PeerAddress> ownAddress() {
+    public Optional<HostPort> ownAddress() {
         return addresses.stream()
                 .filter(this::isSelf)
                 .findFirst()
@@ -142,7 +142,7 @@ public final class ClusterDiscovery {
                 .or(() -> contactedAs);
     }
 
-    private boolean isSelf(PeerAddress address) {
+    private boolean isSelf(HostPort address) {
         var response = responses.get(address);
         return response != null && response.directoryId().equals(self.directoryId());
     }
@@ -202,7 +202,7 @@ public final class ClusterDiscovery {
 
     /// Clusters that were bootstrapped separately can have the same configured cluster id.
     private Optional<DiscoveryResult> separateClusters() {
-        var clusters = new LinkedHashMap<Set<Uuid>, PeerAddress>();
+        var clusters = new LinkedHashMap<Set<Uuid>, HostPort>();
         responses.forEach((address, response) -> {
             if (response.state() instanceof Formed(var initialMembership, _, _)) {
                 var ids = initialMembership.voters().stream().map(ClusterPeer::directoryId);
@@ -311,7 +311,7 @@ public final class ClusterDiscovery {
                                 .formatted(addressOf(bootstrapNode)));
     }
 
-    private PeerAddress addressOf(Uuid directoryId) {
+    private HostPort addressOf(Uuid directoryId) {
         return responses.entrySet().stream()
                 .filter(response -> response.getValue().directoryId().equals(directoryId))
                 .map(Map.Entry::getKey)
@@ -333,8 +333,8 @@ public final class ClusterDiscovery {
                         details);
     }
 
-    private static String text(List<PeerAddress> list) {
-        return list.stream().map(PeerAddress::toString).collect(Collectors.joining(","));
+    private static String text(List<HostPort> list) {
+        return list.stream().map(HostPort::toString).collect(Collectors.joining(","));
     }
 
     private InitialMembership initialMembership(Set<Uuid> seen) {
@@ -381,8 +381,8 @@ public final class ClusterDiscovery {
                 : responses.get(addressOf(directoryId)).nodeId();
     }
 
-    private Map<Uuid, PeerAddress> inOrder(Set<Uuid> seen) {
-        var order = new LinkedHashMap<Uuid, PeerAddress>();
+    private Map<Uuid, HostPort> inOrder(Set<Uuid> seen) {
+        var order = new LinkedHashMap<Uuid, HostPort>();
         for (var address : addresses) {
             var response = responses.get(address);
             if (!isBrokerOnly(response)) {
@@ -394,7 +394,7 @@ public final class ClusterDiscovery {
         if (selfIsListed) {
             return order;
         }
-        var sorted = new LinkedHashMap<Uuid, PeerAddress>();
+        var sorted = new LinkedHashMap<Uuid, HostPort>();
         order.entrySet().stream()
                 .sorted(Map.Entry.comparingByValue(BY_NAME))
                 .forEach(node -> sorted.put(node.getKey(), node.getValue()));

@@ -1,6 +1,6 @@
 package io.moldau.quorum.bootstrap;
 
-import io.moldau.peer.PeerAddress;
+import io.moldau.env.HostPort;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -14,7 +14,7 @@ public interface ClusterMembers {
     boolean isLeader();
 
     /// Returns the quorum leader's address; empty if there is no leader or its address is unknown.
-    Optional<PeerAddress> leader();
+    Optional<HostPort> leader();
 
     List<ClusterPeer> voters();
 

@@ -2,7 +2,7 @@ package io.moldau.quorum.bootstrap;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import io.moldau.peer.PeerAddress;
+import io.moldau.env.HostPort;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerSecret;
 import io.moldau.proto.membership.GreetRequest;
@@ -31,7 +31,7 @@ final class DiscoveryClient {
     }
 
     /// Sends a request. The future never fails; a failure is a [Reply.Failed].
-    CompletableFuture<Reply> discover(PeerAddress address, long timeoutMs) {
+    CompletableFuture<Reply> discover(HostPort address, long timeoutMs) {
         var reply = new CompletableFuture<Reply>();
         var request = GreetRequest.newBuilder().setDialled(MembershipCodec.of(address)).build();
         MembershipGrpc.newStub(channels.to(address))

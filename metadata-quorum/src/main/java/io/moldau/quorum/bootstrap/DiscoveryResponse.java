@@ -1,6 +1,6 @@
 package io.moldau.quorum.bootstrap;
 
-import io.moldau.peer.PeerAddress;
+import io.moldau.env.HostPort;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -16,7 +16,7 @@ public record DiscoveryResponse(
         Uuid directoryId,
         OptionalInt nodeId,
         Optional<String> clusterId,
-        Optional<PeerAddress> address,
+        Optional<HostPort> address,
         State state) {
 
     /// The node's bootstrap state.
@@ -28,7 +28,7 @@ public record DiscoveryResponse(
     ///   address has responded
     /// @param addresses its configured addresses
     /// @param brokerOnly it does not take part in bootstrapping a cluster
-    public record Waiting(Set<Uuid> seen, List<PeerAddress> addresses, boolean brokerOnly)
+    public record Waiting(Set<Uuid> seen, List<HostPort> addresses, boolean brokerOnly)
             implements State {}
 
     /// The node belongs to a cluster.

@@ -1,6 +1,6 @@
 package io.moldau.quorum.bootstrap;
 
-import io.moldau.peer.PeerAddress;
+import io.moldau.env.HostPort;
 
 /// The state of cluster discovery after a response.
 public sealed interface DiscoveryResult {
@@ -18,7 +18,7 @@ public sealed interface DiscoveryResult {
             implements DiscoveryResult {}
 
     /// A cluster exists, and this node must request to join it.
-    record Join(String clusterId, PeerAddress via) implements DiscoveryResult {}
+    record Join(String clusterId, HostPort via) implements DiscoveryResult {}
 
     /// The node cannot join the configured cluster.
     ///

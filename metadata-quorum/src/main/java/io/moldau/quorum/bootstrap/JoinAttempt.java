@@ -1,9 +1,8 @@
 package io.moldau.quorum.bootstrap;
 
-import io.moldau.metadata.FeatureLevel;
 import io.grpc.StatusRuntimeException;
-import io.moldau.metadata.ClusterImage;
-import io.moldau.peer.PeerAddress;
+import io.moldau.env.HostPort;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.peer.PeerChannels;
 import io.moldau.proto.membership.JoinRequest;
 import io.moldau.proto.membership.MembershipGrpc;
@@ -25,7 +24,7 @@ public final class JoinAttempt implements AutoCloseable {
     private final ClusterPeer self;
     private final boolean brokerOnly;
     private final String clusterId;
-    private final List<PeerAddress> members;
+    private final List<HostPort> members;
     private final PeerChannels channels;
     private final Consumer<String> onRejected;
     private final Thread thread;
@@ -34,7 +33,7 @@ public final class JoinAttempt implements AutoCloseable {
             ClusterPeer self,
             boolean brokerOnly,
             String clusterId,
-            List<PeerAddress> members,
+            List<HostPort> members,
             PeerChannels channels,
             Consumer<String> onRejected) {
         this.self = self;
@@ -53,10 +52,10 @@ public final class JoinAttempt implements AutoCloseable {
             ClusterPeer self,
             boolean brokerOnly,
             StoredMembership.NodeMembership membership,
-            List<PeerAddress> joinAddresses,
+            List<HostPort> joinAddresses,
             PeerChannels channels,
             Consumer<String> onRejected) {
-        var members = new LinkedHashSet<PeerAddress>();
+        var members = new LinkedHashSet<HostPort>();
         membership.voters().forEach(voter -> members.add(voter.address()));
         members.addAll(joinAddresses);
         members.remove(self.address());
@@ -100,7 +99,7 @@ public final class JoinAttempt implements AutoCloseable {
         }
     }
 
-    private boolean tryJoin(JoinRequest request, PeerAddress member) {
+    private boolean tryJoin(JoinRequest request, HostPort member) {
         try {
             var response =
                     MembershipGrpc.newBlockingStub(channels.to(member))

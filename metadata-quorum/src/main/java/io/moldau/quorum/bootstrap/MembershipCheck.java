@@ -1,6 +1,6 @@
 package io.moldau.quorum.bootstrap;
 
-import io.moldau.peer.PeerAddress;
+import io.moldau.env.HostPort;
 import io.moldau.peer.PeerChannels;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -25,10 +25,7 @@ public final class MembershipCheck {
 
     /// @throws BootstrapException if the node belongs to another cluster or has been removed
     public static void check(
-            String clusterId,
-            Uuid directoryId,
-            List<PeerAddress> addresses,
-            PeerChannels channels) {
+            String clusterId, Uuid directoryId, List<HostPort> addresses, PeerChannels channels) {
         var client = new DiscoveryClient(channels);
         var result = new CompletableFuture<Void>();
         var checks =
@@ -79,7 +76,7 @@ public final class MembershipCheck {
     }
 
     static void check(
-            String clusterId, Uuid directoryId, PeerAddress address, DiscoveryClient.Reply reply) {
+            String clusterId, Uuid directoryId, HostPort address, DiscoveryClient.Reply reply) {
         if (!(reply instanceof DiscoveryClient.Reply.Received(var other))) {
             return;
         }

@@ -1,6 +1,6 @@
 package io.moldau.quorum.bootstrap;
 
-import io.moldau.peer.PeerAddress;
+import io.moldau.env.HostPort;
 import io.moldau.proto.membership.Address;
 import io.moldau.proto.membership.Formed;
 import io.moldau.proto.membership.Member;
@@ -26,12 +26,12 @@ final class MembershipCodec {
         return new Uuid(id.getHigh(), id.getLow());
     }
 
-    static Address of(PeerAddress address) {
+    static Address of(HostPort address) {
         return Address.newBuilder().setHost(address.host()).setPort(address.port()).build();
     }
 
-    static PeerAddress from(Address address) {
-        return new PeerAddress(address.getHost(), address.getPort());
+    static HostPort from(Address address) {
+        return new HostPort(address.getHost(), address.getPort()).requireConnectable();
     }
 
     static Member of(ClusterPeer peer) {

@@ -3,8 +3,8 @@ package io.moldau.quorum.bootstrap;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import io.moldau.env.HostPort;
 import io.moldau.metadata.decision.FeatureDecisions;
-import io.moldau.peer.PeerAddress;
 import io.moldau.peer.PeerChannels;
 import io.moldau.proto.membership.Admitted;
 import io.moldau.proto.membership.ChangeMemberRequest;
@@ -37,7 +37,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     private final PeerChannels channels;
     private final ReentrantLock changeLock = new ReentrantLock();
     private final NodeIdReservations reservations = new NodeIdReservations();
-    private volatile Function<Optional<PeerAddress>, DiscoveryResponse> discoveryResponder;
+    private volatile Function<Optional<HostPort>, DiscoveryResponse> discoveryResponder;
     private volatile @Nullable ClusterContext context;
 
     /// The state that the service needs once the node's quorum replica is running.
@@ -53,14 +53,14 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     ///   client used
     public MembershipService(
             PeerChannels channels,
-            Function<Optional<PeerAddress>, DiscoveryResponse> discoveryResponder) {
+            Function<Optional<HostPort>, DiscoveryResponse> discoveryResponder) {
         this.channels = channels;
         this.discoveryResponder = discoveryResponder;
     }
 
     /// Replaces the source of the node's discovery response.
     public void setDiscoveryResponder(
-            Function<Optional<PeerAddress>, DiscoveryResponse> newResponder) {
+            Function<Optional<HostPort>, DiscoveryResponse> newResponder) {
         discoveryResponder = newResponder;
     }
 
@@ -76,7 +76,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
         var contactedAs =
                 request.hasDialled()
                         ? Optional.of(MembershipCodec.from(request.getDialled()))
-                        : Optional.<PeerAddress>empty();
+                        : Optional.<HostPort>empty();
         responseObserver.onNext(MembershipCodec.of(discoveryResponder.apply(contactedAs)));
         responseObserver.onCompleted();
     }

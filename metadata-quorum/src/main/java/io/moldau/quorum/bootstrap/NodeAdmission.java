@@ -1,6 +1,6 @@
 package io.moldau.quorum.bootstrap;
 
-import io.moldau.peer.PeerAddress;
+import io.moldau.env.HostPort;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -13,7 +13,7 @@ final class NodeAdmission {
 
     /// The node that requests to join.
     record JoiningNode(
-            Uuid directoryId, OptionalInt nodeId, PeerAddress address, boolean brokerOnly) {}
+            Uuid directoryId, OptionalInt nodeId, HostPort address, boolean brokerOnly) {}
 
     sealed interface Decision {
         /// The node is already a member: the response to its first request was lost, or it lost its

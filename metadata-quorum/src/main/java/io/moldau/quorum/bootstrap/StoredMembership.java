@@ -1,7 +1,7 @@
 package io.moldau.quorum.bootstrap;
 
 import io.moldau.env.DurableFiles;
-import io.moldau.peer.PeerAddress;
+import io.moldau.env.HostPort;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
@@ -38,7 +38,7 @@ public record StoredMembership(Uuid directoryId, Optional<NodeMembership> member
             int nodeId,
             InitialMembership initialMembership,
             List<ClusterPeer> voters,
-            PeerAddress address) {
+            HostPort address) {
         public NodeMembership {
             voters = List.copyOf(voters);
         }
@@ -138,7 +138,8 @@ public record StoredMembership(Uuid directoryId, Optional<NodeMembership> member
                         Integer.parseInt(required(properties, "node.id")),
                         initialMembership,
                         peers(required(properties, "voters")),
-                        PeerAddress.parse(required(properties, "address"), PEER_PORT));
+                        HostPort.parse(required(properties, "address"), PEER_PORT)
+                                .requireConnectable());
         return new StoredMembership(directoryId, Optional.of(membership));
     }
 
@@ -154,7 +155,7 @@ public record StoredMembership(Uuid directoryId, Optional<NodeMembership> member
         return new ClusterPeer(
                 Integer.parseInt(parts[0]),
                 Uuid.fromString(parts[1]),
-                PeerAddress.parse(parts[2], PEER_PORT));
+                HostPort.parse(parts[2], PEER_PORT).requireConnectable());
     }
 
     private static String required(Properties properties, String key) {

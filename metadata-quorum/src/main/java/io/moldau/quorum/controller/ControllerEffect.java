@@ -1,7 +1,7 @@
 package io.moldau.quorum.controller;
 
+import io.moldau.env.HostPort;
 import io.moldau.metadata.MetadataCommand;
-import io.moldau.metadata.NodeAddress;
 import io.moldau.quorum.controller.ControllerEvent.Member;
 
 /// An action that the controller requests. The caller performs the actions in order, without
@@ -13,8 +13,7 @@ public sealed interface ControllerEffect {
 
     /// Probe the node's port after `delayMs`, and report [ControllerEvent.ProbeCompleted] with the
     /// same id.
-    record Probe(long id, int nodeId, NodeAddress address, long delayMs)
-            implements ControllerEffect {}
+    record Probe(long id, int nodeId, HostPort address, long delayMs) implements ControllerEffect {}
 
     /// Close a session from the controller's side.
     record CloseSession(long session, Reason reason) implements ControllerEffect {}

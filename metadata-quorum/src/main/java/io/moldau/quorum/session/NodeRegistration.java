@@ -1,10 +1,9 @@
 package io.moldau.quorum.session;
 
+import io.moldau.env.HostPort;
 import io.moldau.metadata.FeatureLevel;
-import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.RegisterNode;
-import io.moldau.metadata.NodeAddress;
 import io.moldau.metadata.NodeEndpoint;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
@@ -23,7 +22,7 @@ public record NodeRegistration(
         Uuid incarnation,
         Uuid directoryId,
         List<NodeEndpoint> endpoints,
-        @Nullable NodeAddress clusterAddress,
+        @Nullable HostPort clusterAddress,
         @Nullable String rack,
         boolean clean,
         List<MetadataCommand> beforeSession) {
@@ -32,7 +31,7 @@ public record NodeRegistration(
             Uuid incarnation,
             Uuid directoryId,
             List<NodeEndpoint> endpoints,
-            @Nullable NodeAddress clusterAddress,
+            @Nullable HostPort clusterAddress,
             @Nullable String rack,
             boolean clean) {
         this(nodeId, incarnation, directoryId, endpoints, clusterAddress, rack, clean, List.of());

@@ -2,7 +2,6 @@ package io.moldau.quorum.session;
 
 import io.moldau.env.Tasks;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.peer.PeerAddress;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.ProbeResult;
 import io.moldau.quorum.MetadataQuorum;
@@ -320,7 +319,7 @@ public final class QuorumController implements SessionHost, AutoCloseable {
         LOGGER.atDebug()
                 .addKeyValue("nodeId", probe.nodeId())
                 .log("probing a node that has no session");
-        var address = new PeerAddress(probe.address().host(), probe.address().port());
+        var address = probe.address();
         var _ =
                 channels.get()
                         .probe(address, PROBE_TIMEOUT_MS)

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.peer.PeerAddress;
+import io.moldau.env.HostPort;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerServer;
 import io.moldau.quorum.bootstrap.MembershipService.ClusterContext;
@@ -49,8 +49,8 @@ class ClusterBootstrapTest {
         return server;
     }
 
-    private static PeerAddress addressOf(PeerServer server) {
-        return new PeerAddress("127.0.0.1", server.address().getPort());
+    private static HostPort addressOf(PeerServer server) {
+        return new HostPort("127.0.0.1", server.address().getPort());
     }
 
     /// One node's bootstrap and its membership service.
@@ -60,7 +60,7 @@ class ClusterBootstrapTest {
         final CompletableFuture<StoredMembership> stored = new CompletableFuture<>();
         final CompletableFuture<String> rejected = new CompletableFuture<>();
 
-        Node(String name, PeerServer server, OptionalInt nodeId, PeerAddress... addresses) {
+        Node(String name, PeerServer server, OptionalInt nodeId, HostPort... addresses) {
             directory = temp.resolve(name);
             var config =
                     new ClusterBootstrap.Config(
@@ -92,7 +92,7 @@ class ClusterBootstrapTest {
         }
 
         /// Starts the second step of joining, with the reserved node id.
-        void join(PeerServer server, PeerAddress... addresses) throws Exception {
+        void join(PeerServer server, HostPort... addresses) throws Exception {
             var known = stored.get(TIMEOUT_S, TimeUnit.SECONDS);
             var membership = known.membership().orElseThrow();
             var self = new ClusterPeer(membership.nodeId(), known.directoryId(), addressOf(server));
@@ -147,7 +147,7 @@ class ClusterBootstrapTest {
     void threeNodesBootstrapOneClusterAndPersistIt() throws Exception {
         // given
         var ports = List.of(port(), port(), port());
-        var names = ports.stream().map(ClusterBootstrapTest::addressOf).toArray(PeerAddress[]::new);
+        var names = ports.stream().map(ClusterBootstrapTest::addressOf).toArray(HostPort[]::new);
 
         // when
         var nodes = new ArrayList<Node>();
@@ -287,7 +287,7 @@ class ClusterBootstrapTest {
 
     @Test
     void theMembershipCheckDoesNotWaitForNodesThatAreDown() {
-        var unreachable = new PeerAddress("127.0.0.1", addressOf(port()).port() + 1);
+        var unreachable = new HostPort("127.0.0.1", addressOf(port()).port() + 1);
         var self = Uuid.randomUuid();
 
         MembershipCheck.check("ours", self, List.of(unreachable), channels);

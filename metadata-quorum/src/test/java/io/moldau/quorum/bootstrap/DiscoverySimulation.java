@@ -1,6 +1,6 @@
 package io.moldau.quorum.bootstrap;
 
-import io.moldau.peer.PeerAddress;
+import io.moldau.env.HostPort;
 import io.moldau.quorum.bootstrap.DiscoveryResponse.Formed;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -17,7 +17,7 @@ import org.apache.kafka.common.Uuid;
 /// addresses in random order.
 final class DiscoverySimulation {
     private final Random random;
-    private final Map<PeerAddress, Node> nodesByAddress = new LinkedHashMap<>();
+    private final Map<HostPort, Node> nodesByAddress = new LinkedHashMap<>();
     private final List<Node> nodes = new ArrayList<>();
 
     DiscoverySimulation(long seed) {
@@ -32,7 +32,7 @@ final class DiscoverySimulation {
         private DiscoveryResult result = new DiscoveryResult.Pending("not started");
         private Optional<InitialMembership> initialMembership = Optional.empty();
 
-        private Node(ClusterDiscovery.Self self, List<PeerAddress> listed, BootstrapRules rules) {
+        private Node(ClusterDiscovery.Self self, List<HostPort> listed, BootstrapRules rules) {
             directoryId = self.directoryId();
             discovery = new ClusterDiscovery(self, listed, rules);
         }
@@ -70,7 +70,7 @@ final class DiscoverySimulation {
                     .orElse(waiting);
         }
 
-        private void poll(PeerAddress address) {
+        private void poll(HostPort address) {
             if (initialMembership.isPresent()) {
                 return;
             }
@@ -93,8 +93,8 @@ final class DiscoverySimulation {
         }
     }
 
-    static PeerAddress at(String name) {
-        return PeerAddress.parse(name, 9094);
+    static HostPort at(String name) {
+        return HostPort.parse(name, 9094).requireConnectable();
     }
 
     /// @param names the node's addresses, separated by commas
@@ -127,7 +127,7 @@ final class DiscoverySimulation {
         return node;
     }
 
-    private static List<PeerAddress> addresses(String names) {
+    private static List<HostPort> addresses(String names) {
         return Stream.of(names.split(",", -1)).map(DiscoverySimulation::at).toList();
     }
 
@@ -144,7 +144,7 @@ final class DiscoverySimulation {
 
     void runRounds(int count) {
         for (int round = 0; round < count; round++) {
-            record Request(Node node, PeerAddress address) {}
+            record Request(Node node, HostPort address) {}
             var requests = new ArrayList<Request>();
             nodes.stream()
                     .filter(node -> node.running)

@@ -1,6 +1,6 @@
 package io.moldau.quorum.bootstrap;
 
-import io.moldau.peer.PeerAddress;
+import io.moldau.env.HostPort;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +14,7 @@ final class FakeClusterMembers implements ClusterMembers {
     final List<ClusterPeer> observers = new CopyOnWriteArrayList<>();
     final Set<Integer> taken = new HashSet<>();
     final Set<Integer> alive = new HashSet<>();
-    Optional<PeerAddress> leader = Optional.empty();
+    Optional<HostPort> leader = Optional.empty();
     int featureLevel = 1;
 
     @Override
@@ -23,7 +23,7 @@ final class FakeClusterMembers implements ClusterMembers {
     }
 
     @Override
-    public Optional<PeerAddress> leader() {
+    public Optional<HostPort> leader() {
         return leader;
     }
 

@@ -2,7 +2,7 @@ package io.moldau.quorum.bootstrap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.peer.PeerAddress;
+import io.moldau.env.HostPort;
 import io.moldau.quorum.bootstrap.NodeAdmission.Decision;
 import java.util.List;
 import java.util.OptionalInt;
@@ -18,8 +18,8 @@ class NodeAdmissionTest {
 
     private final NodeIdReservations reservations = new NodeIdReservations();
 
-    private static PeerAddress at(String host) {
-        return new PeerAddress(host, 9094);
+    private static HostPort at(String host) {
+        return new HostPort(host, 9094);
     }
 
     private static ClusterPeer peer(int nodeId, long directory, String host) {

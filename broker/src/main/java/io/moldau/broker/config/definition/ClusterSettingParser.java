@@ -1,5 +1,6 @@
 package io.moldau.broker.config.definition;
 
+import io.moldau.env.HostPort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,9 +25,9 @@ public final class ClusterSettingParser {
     public static final List<String> TLS =
             List.of("cluster.tls.certificate", "cluster.tls.key", "cluster.tls.trusted");
 
-    private static final Pattern HOST_PORT =
-            Pattern.compile("(?:\\[([0-9a-fA-F:.%\\w]+)\\]|([^:\\[\\]\\s/,]*))(?::(\\d{1,5}))?");
-    private static final int PORT_MAX = 65_535;
+    /// Settings are stricter than [HostPort#parse]: an IPv6 address requires brackets.
+    private static final Pattern SYNTAX =
+            Pattern.compile("(?:\\[[:.%\\w]+\\]|[^:\\[\\]\\s/,]*)(?::\\d+)?");
 
     static final Validator ADDRESS =
             LambdaValidator.with(
@@ -73,13 +74,14 @@ public final class ClusterSettingParser {
 
     /// Parses `HOST` or `HOST:PORT`. Returns empty if `text` is not a valid address.
     public static Optional<HostPort> parse(String text, int defaultPort) {
-        var parts = HOST_PORT.matcher(text.strip());
-        if (!parts.matches() || text.isBlank()) {
+        if (text.isBlank() || !SYNTAX.matcher(text.strip()).matches()) {
             return Optional.empty();
         }
-        String host = parts.group(1) != null ? parts.group(1) : parts.group(2);
-        int port = parts.group(3) == null ? defaultPort : Integer.parseInt(parts.group(3));
-        return port > PORT_MAX ? Optional.empty() : Optional.of(new HostPort(host, port));
+        try {
+            return Optional.of(HostPort.parse(text, defaultPort));
+        } catch (IllegalArgumentException _) {
+            return Optional.empty();
+        }
     }
 
     public static List<HostPort> addresses(List<String> texts) {

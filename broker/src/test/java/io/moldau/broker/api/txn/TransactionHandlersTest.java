@@ -21,12 +21,12 @@ import io.moldau.broker.shard.Shards;
 import io.moldau.broker.txn.TransactionFixture;
 import io.moldau.broker.txn.TxnPartitionVerifier;
 import io.moldau.env.Clock;
+import io.moldau.env.HostPort;
 import io.moldau.log.AppendMode;
 import io.moldau.log.PartitionLog;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
 import io.moldau.metadata.MetadataCommand.DeleteTopic;
 import io.moldau.metadata.MetadataCommand.RegisterNode;
-import io.moldau.metadata.NodeAddress;
 import io.moldau.metadata.ProducerEpoch;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -576,7 +576,7 @@ class TransactionHandlersTest {
                             Uuid.randomUuid(),
                             Uuid.randomUuid(),
                             List.of(),
-                            new NodeAddress("older", 9094),
+                            new HostPort("older", 9094),
                             null,
                             1,
                             -1,

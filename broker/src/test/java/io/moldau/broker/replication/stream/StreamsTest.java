@@ -6,11 +6,11 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.broker.shard.Shard;
 import io.moldau.broker.shard.Shards;
 import io.moldau.env.Clock;
+import io.moldau.env.HostPort;
 import io.moldau.log.AppendMode;
 import io.moldau.log.LogConfig;
 import io.moldau.log.LogDirectory;
 import io.moldau.log.PartitionLog;
-import io.moldau.peer.PeerAddress;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerServer;
 import io.moldau.proto.replication.Open;
@@ -73,7 +73,7 @@ class StreamsTest {
                         FOLLOWER,
                         "cluster",
                         () -> 7,
-                        _ -> channels.to(new PeerAddress("127.0.0.1", server.address().getPort())),
+                        _ -> channels.to(new HostPort("127.0.0.1", server.address().getPort())),
                         followers);
     }
 

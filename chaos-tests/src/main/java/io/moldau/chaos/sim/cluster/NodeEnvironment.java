@@ -8,8 +8,8 @@ import io.moldau.chaos.sim.network.SimNetwork;
 import io.moldau.chaos.sim.network.SimPeer;
 import io.moldau.chaos.sim.world.SimContext;
 import io.moldau.chaos.sim.world.SimLogLayout;
+import io.moldau.env.HostPort;
 import io.moldau.metadata.MetadataCommand;
-import io.moldau.peer.PeerAddress;
 import java.util.List;
 import java.util.function.Function;
 
@@ -26,4 +26,4 @@ record NodeEnvironment(
         List<MetadataCommand> bootstrapCommands,
         SimController controller,
         ReplicationChecker replicationChecker,
-        Function<PeerAddress, SimPeer> peers) {}
+        Function<HostPort, SimPeer> peers) {}

@@ -23,6 +23,7 @@ import io.moldau.chaos.sim.world.SimContext;
 import io.moldau.chaos.sim.world.SimFault;
 import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.env.Clock;
+import io.moldau.env.HostPort;
 import io.moldau.log.LogDirectory;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.ScrubTicket;
@@ -33,7 +34,6 @@ import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
-import io.moldau.peer.PeerAddress;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -260,7 +260,7 @@ public final class SimBroker implements ClusterAccess {
     }
 
     @Override
-    public Channel channelTo(PeerAddress peer) {
+    public Channel channelTo(HostPort peer) {
         return new SimGrpcChannel(environment.calls(), node, environment.peers().apply(peer));
     }
 

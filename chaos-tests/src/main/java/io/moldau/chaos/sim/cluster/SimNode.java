@@ -1,6 +1,5 @@
 package io.moldau.chaos.sim.cluster;
 
-import io.moldau.metadata.FeatureLevel;
 import io.grpc.ServerServiceDefinition;
 import io.moldau.broker.storage.AssignedReplicas;
 import io.moldau.chaos.sim.controller.ControlledNode;
@@ -12,13 +11,13 @@ import io.moldau.chaos.sim.world.EventScheduler;
 import io.moldau.chaos.sim.world.MutationHooks;
 import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.env.DiskErrorType;
+import io.moldau.env.HostPort;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.RegisterNode;
-import io.moldau.metadata.NodeAddress;
 import io.moldau.metadata.Outcome;
-import io.moldau.peer.PeerAddress;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,11 +89,11 @@ public final class SimNode implements BrokerHost, ControlledNode {
     }
 
     /// Returns the address at which other nodes reach the node.
-    static NodeAddress addressOf(int id) {
-        return new NodeAddress("127.0.0.1", FIRST_PORT + id);
+    static HostPort addressOf(int id) {
+        return new HostPort("127.0.0.1", FIRST_PORT + id);
     }
 
-    static int idAt(PeerAddress address) {
+    static int idAt(HostPort address) {
         return address.port() - FIRST_PORT;
     }
 
