@@ -1,13 +1,10 @@
 package io.moldau.broker.access;
 
 import io.moldau.metadata.Acls;
-import java.util.Arrays;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /// Authorizes operations against the ACLs in the metadata, with the semantics of Kafka's
 /// `StandardAuthorizer`. Results are cached until an ACL changes.
@@ -41,14 +38,6 @@ public final class BuiltInAuthorizer {
         this.superUsers = superUsers;
         this.allowIfNoAclFound = allowIfNoAclFound;
         this.cache = new ResultCache(Acls.EMPTY);
-    }
-
-    /// Parses the value of `super.users` into a set of principals.
-    public static Set<String> superUsers(String setting) {
-        return Arrays.stream(setting.split(";"))
-                .map(String::strip)
-                .filter(user -> !user.isEmpty())
-                .collect(Collectors.toUnmodifiableSet());
     }
 
     public boolean allows(AuthorizationRequest request) {

@@ -5,6 +5,7 @@ import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.InvalidSettingException;
 import io.moldau.broker.config.ListenerSpec;
 import io.moldau.broker.config.Plugins;
+import io.moldau.broker.config.SuperUsers;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -34,7 +35,7 @@ public final class AccessSettingsValidator {
             validateAuthorizer(config.plugins(), plugin.get());
             validateEarlyStartListeners(config);
         } else if (config.find(Authorizers.SETTING).isPresent()) {
-            validateSuperUsers(config.getString("super.users"));
+            validateSuperUsers(config.getString(SuperUsers.SETTING));
         }
         config.find(TOPIC_POLICY)
                 .ifPresent(
@@ -87,7 +88,7 @@ public final class AccessSettingsValidator {
     }
 
     private static void validateSuperUsers(String setting) {
-        for (var principal : io.moldau.broker.access.BuiltInAuthorizer.superUsers(setting)) {
+        for (var principal : SuperUsers.parse(setting)) {
             if (principal.indexOf(':') < 0) {
                 throw new InvalidSettingException(
                         "super.users contains '%s', which has no principal type; write User:%s, and separate principals with semicolons."

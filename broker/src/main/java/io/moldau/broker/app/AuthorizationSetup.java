@@ -17,6 +17,7 @@ import io.moldau.broker.api.security.MetadataAclStore;
 import io.moldau.broker.config.Authorizers;
 import io.moldau.broker.config.ConfigService;
 import io.moldau.broker.config.ListenerSpec;
+import io.moldau.broker.config.SuperUsers;
 import io.moldau.broker.group.TopicAuthorizer;
 import io.moldau.env.Clock;
 import io.moldau.metadata.ClusterImage;
@@ -113,7 +114,7 @@ final class AuthorizationSetup {
 
     private static BuiltInAuthorizer authorizer(
             ConfigService settings, Supplier<ClusterImage> image) {
-        var superUsers = BuiltInAuthorizer.superUsers(settings.current().getString("super.users"));
+        var superUsers = SuperUsers.parse(settings.current().getString(SuperUsers.SETTING));
         return new BuiltInAuthorizer(
                 () -> image.get().acls(),
                 principal -> superUsers.contains(principal) || isAdmin(principal, image.get()),

@@ -2,10 +2,10 @@ package io.moldau.broker.internode;
 
 import io.moldau.broker.config.NodeListener;
 import io.moldau.broker.config.Plugins;
+import io.moldau.broker.config.SuperUsers;
 import java.net.InetAddress;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -70,9 +70,7 @@ final class NodePrincipals {
     }
 
     private static Set<String> superUsers(NodeListener listener) {
-        return Stream.of(listener.find("super.users").orElse("").split(";", -1))
-                .map(String::strip)
-                .collect(Collectors.toSet());
+        return SuperUsers.parse(listener.find(SuperUsers.SETTING).orElse(""));
     }
 
     /// Describes the accepted certificates for log messages.

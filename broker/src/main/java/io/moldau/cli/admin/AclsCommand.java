@@ -6,6 +6,7 @@ import io.moldau.broker.access.AuthorizationResult;
 import io.moldau.broker.access.BuiltInAuthorizer;
 import io.moldau.broker.access.HostPattern;
 import io.moldau.broker.config.Authorizers;
+import io.moldau.broker.config.SuperUsers;
 import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.AdminEndpointClient;
 import io.moldau.cli.common.CliException;
@@ -246,8 +247,7 @@ public final class AclsCommand extends CommandGroup {
             }
             var all = acls;
             warnOfOtherHosts(all);
-            var superUsers =
-                    new HashSet<>(BuiltInAuthorizer.superUsers(value(settings, "super.users")));
+            var superUsers = new HashSet<>(SuperUsers.parse(value(settings, SuperUsers.SETTING)));
             superUsers.addAll(adminUsers(admin, node));
             return new BuiltInAuthorizer(
                     () -> all,
