@@ -5,6 +5,7 @@ import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.decision.ReplicaLoadCounter;
 import io.moldau.metadata.decision.TopicPlacement;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -15,6 +16,7 @@ import org.apache.kafka.common.protocol.Errors;
 public final class MetadataAccess {
     private final MetadataStore store;
     private final MetadataPropagation propagation;
+    private final ReplicaLoadCounter load = new ReplicaLoadCounter();
 
     public MetadataAccess(MetadataStore store, MetadataPropagation propagation) {
         this.store = store;
@@ -79,7 +81,7 @@ public final class MetadataAccess {
     /// command is applied, the original command is submitted and the metadata state machine assigns
     /// the replicas.
     private CompletableFuture<Outcome> submitWithPlacement(MetadataCommand command) {
-        var placed = TopicPlacement.withAssignment(command, image());
+        var placed = TopicPlacement.withAssignment(command, image(), load);
         return placed.equals(command)
                 ? submit(command)
                 : submit(placed)

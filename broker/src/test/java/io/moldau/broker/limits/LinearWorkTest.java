@@ -25,8 +25,13 @@ import io.moldau.env.Clock;
 import io.moldau.metadata.Acls;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
+import io.moldau.metadata.MetadataCommand.CreateTopic;
+import io.moldau.metadata.MetadataCommand.DeleteTopic;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.decision.ReplicaLoadCounter;
+import io.moldau.metadata.decision.TopicPlacement;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -150,6 +155,27 @@ class LinearWorkTest {
         }
 
         assertThat(hashed).hasValue(topics.size());
+    }
+
+    @Test
+    void aReusedLoadCounterPlacesLikeANewOne() {
+        fixture.store.withNode(2).withNode(3);
+        var load = new ReplicaLoadCounter();
+        for (int i = 0; i < 30; i++) {
+            var create =
+                    CreateTopic.withAutomaticPlacement(
+                            "p" + i, Uuid.randomUuid(), 2, 2, Map.of(), i);
+
+            var placed = TopicPlacement.withAssignment(create, fixture.image(), load);
+
+            assertThat(placed).isEqualTo(TopicPlacement.withAssignment(create, fixture.image()));
+            fixture.store.submit(placed).join();
+            if (i % 3 == 2) {
+                fixture.store
+                        .submit(new DeleteTopic(fixture.image().topic("p" + (i - 2)).id()))
+                        .join();
+            }
+        }
     }
 
     @Test

@@ -6,9 +6,7 @@ import io.moldau.metadata.MetadataCommand.CreatePartitions;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.placement.EvenPlacement;
-import io.moldau.metadata.placement.EvenPlacement.Load;
 import io.moldau.metadata.placement.ReplicaPlacement.Candidate;
-import java.util.HashMap;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 
@@ -24,19 +22,32 @@ public final class TopicPlacement {
     /// one, creates no partitions, is invalid, or needs more replicas than there are eligible
     /// nodes.
     public static MetadataCommand withAssignment(MetadataCommand command, ClusterImage image) {
+        return withAssignment(command, image, new ReplicaLoadCounter());
+    }
+
+    /// @param load reused between calls, so that each call does not count every partition
+    public static MetadataCommand withAssignment(
+            MetadataCommand command, ClusterImage image, ReplicaLoadCounter load) {
         return switch (command) {
             case CreateTopic create when create.assignment().isEmpty() ->
-                    withAssignment(create, BrokerOnlyPlacement.brokersOf(image));
+                    withAssignment(create, BrokerOnlyPlacement.brokersOf(image), load);
             case CreatePartitions grow when grow.assignment().isEmpty() ->
-                    withAssignment(grow, BrokerOnlyPlacement.brokersOf(image));
+                    withAssignment(grow, BrokerOnlyPlacement.brokersOf(image), load);
             default -> command;
         };
     }
 
-    private static MetadataCommand withAssignment(CreateTopic create, ClusterImage image) {
+    private static MetadataCommand withAssignment(
+            CreateTopic create, ClusterImage image, ReplicaLoadCounter load) {
         int replicas = TopicDecisions.replicationFactorOf(create, image);
         var assignment =
-                assignment(Uuid.ZERO_UUID, create.partitionCount(), replicas, create.seed(), image);
+                assignment(
+                        Uuid.ZERO_UUID,
+                        create.partitionCount(),
+                        replicas,
+                        create.seed(),
+                        image,
+                        load);
         return assignment.isEmpty()
                 ? create
                 : new CreateTopic(
@@ -49,21 +60,27 @@ public final class TopicPlacement {
                         create.seed());
     }
 
-    private static MetadataCommand withAssignment(CreatePartitions grow, ClusterImage image) {
+    private static MetadataCommand withAssignment(
+            CreatePartitions grow, ClusterImage image, ReplicaLoadCounter load) {
         var topic = image.topic(grow.topic());
         if (topic == null) {
             return grow;
         }
         int added = grow.newTotal() - topic.partitions().size();
         int replicas = topic.partitions().getFirst().replicas().size();
-        var assignment = assignment(topic.id(), added, replicas, grow.seed(), image);
+        var assignment = assignment(topic.id(), added, replicas, grow.seed(), image, load);
         return assignment.isEmpty()
                 ? grow
                 : new CreatePartitions(grow.topic(), grow.newTotal(), assignment, grow.seed());
     }
 
     private static List<List<Integer>> assignment(
-            Uuid topicId, int partitions, int replicas, long seed, ClusterImage image) {
+            Uuid topicId,
+            int partitions,
+            int replicas,
+            long seed,
+            ClusterImage image,
+            ReplicaLoadCounter load) {
         var eligible =
                 image.nodes().values().stream()
                         .filter(NodeImage::eligible)
@@ -74,23 +91,7 @@ public final class TopicPlacement {
                         || replicas < 1
                         || replicas > eligible.size()
                 ? List.of()
-                : EvenPlacement.place(eligible, loadOf(topicId, image), partitions, replicas, seed);
-    }
-
-    private static Load loadOf(Uuid topicId, ClusterImage image) {
-        var load = new Load(new HashMap<>(), new HashMap<>(), new HashMap<>(), new HashMap<>());
-        for (var topic : image.topics()) {
-            boolean isSameTopic = topic.id().equals(topicId);
-            for (var partition : topic.partitions()) {
-                var replicas = partition.targetReplicas();
-                load.totalLeaders().merge(replicas.getFirst(), 1, Integer::sum);
-                replicas.forEach(id -> load.totalReplicas().merge(id, 1, Integer::sum));
-                if (isSameTopic) {
-                    load.topicLeaders().merge(replicas.getFirst(), 1, Integer::sum);
-                    replicas.forEach(id -> load.topicReplicas().merge(id, 1, Integer::sum));
-                }
-            }
-        }
-        return load;
+                : EvenPlacement.place(
+                        eligible, load.loadOf(topicId, image), partitions, replicas, seed);
     }
 }
