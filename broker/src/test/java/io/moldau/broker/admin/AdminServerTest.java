@@ -255,7 +255,7 @@ class AdminServerTest {
                                 "7",
                                 "800",
                                 "90",
-                                "idle 0.90"));
+                                "idle 0.90\tidle 0.90"));
     }
 
     @Test
@@ -336,8 +336,8 @@ class AdminServerTest {
         // then
         assertThat(page.lines().skip(1))
                 .containsExactly(
-                        "3\t1\tleader\t0\t100\t5000\t1000\t2000\t8000\tfalse\tdeleted\t12000\told",
-                        "3\t1\tleader\t100\t100\t0\t\t\t\ttrue\tkept\t\tempty");
+                        "3\t1\tleader\t0\t100\t5000\t1000\t2000\t8000\tfalse\tdeleted\t12000\told\told",
+                        "3\t1\tleader\t100\t100\t0\t\t\t\ttrue\tkept\t\tempty\tempty");
     }
 
     @Test
