@@ -68,7 +68,7 @@ class ApisDocumentTest {
     @Test
     void documentListsTheKafkaArtifactsThatTestsRun() throws IOException {
         var versions = new TreeMap<String, List<String>>();
-        try (var modules = Files.list(Path.of("clients"))) {
+        try (var modules = Files.list(Path.of("..", "chaos-tests", "clients"))) {
             modules.sorted()
                     .filter(module -> Files.exists(module.resolve("pom.xml")))
                     .map(module -> VERSIONED_MODULE.matcher(module.getFileName().toString()))

@@ -135,7 +135,7 @@ public final class SaslSettings {
                                     ConfigDef.Type.LIST,
                                     "DEFAULT",
                                     "The rules that map a Kerberos principal to a user name, such"
-                                            + " as RULE:[1:$1@$0](.*@OTHER)s/@.*//. The first matching"
+                                            + " as `RULE:[1:$1@$0](.*@OTHER)s/@.*//`. The first matching"
                                             + " rule applies. DEFAULT takes the first component of a"
                                             + " principal in the node's default realm.")
                             .perBroker(),
