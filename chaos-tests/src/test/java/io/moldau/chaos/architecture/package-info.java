@@ -1,0 +1,2 @@
+/// Checks the package structure of the main code of all modules that ship.
+package io.moldau.chaos.architecture;
