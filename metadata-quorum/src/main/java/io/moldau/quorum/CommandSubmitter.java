@@ -218,8 +218,8 @@ final class CommandSubmitter {
             batch.setResponse(response);
         }
         if (alreadyApplied) {
-            response.complete(
-                    ALREADY_APPLIED); // The batch was applied before the append call returned.
+            // The batch was applied before the append call returned.
+            response.complete(ALREADY_APPLIED);
         }
         var _ =
                 response.whenComplete((_, failure) -> {

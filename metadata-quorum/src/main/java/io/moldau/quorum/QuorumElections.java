@@ -85,8 +85,8 @@ final class QuorumElections {
         var info = division.getInfo();
         var leader = info.getLeaderId();
         if (!info.isFollower() || leader == null || PeerIds.nodeId(leader) != failedLeaderId) {
-            return; // This node is an observer, the leader or a candidate, or follows another
-                    // leader.
+            // This node is an observer, the leader or a candidate, or follows another leader.
+            return;
         }
         var last =
                 TermIndexProto.newBuilder()

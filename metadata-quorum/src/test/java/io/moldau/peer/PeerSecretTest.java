@@ -189,9 +189,8 @@ class PeerSecretTest {
                 socket.getOutputStream().write(payload.getBytes(StandardCharsets.ISO_8859_1));
                 socket.setSoTimeout(20_000);
 
-                var response =
-                        socket.getInputStream()
-                                .readAllBytes(); // Returns when the server closes the connection.
+                // Returns when the server closes the connection.
+                var response = socket.getInputStream().readAllBytes();
 
                 assertThat(response.length).isLessThan(200);
             }

@@ -172,8 +172,8 @@ class PeerServerTest {
             await().atMost(Duration.ofSeconds(20))
                     .until(() -> client.probe(address, 200).join() == ProbeResult.TIMED_OUT);
             probe = client.probe(address, 5000);
-            client.probe(address, 50)
-                    .join(); // When this returns, the first connection attempt is in flight.
+            // When this returns, the first connection attempt is in flight.
+            client.probe(address, 50).join();
 
             // when: the port closes
         }

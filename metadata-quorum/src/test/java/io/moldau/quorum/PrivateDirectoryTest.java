@@ -20,9 +20,8 @@ class PrivateDirectoryTest {
 
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(directory)))
                     .isEqualTo("rwx------");
-            Files.setPosixFilePermissions(
-                    directory,
-                    PosixFilePermissions.fromString("rwxr-xr-x")); // As older versions created it.
+            // As older versions created it.
+            Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
         }
     }
 }

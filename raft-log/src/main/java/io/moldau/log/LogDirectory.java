@@ -267,8 +267,8 @@ public final class LogDirectory implements AutoCloseable {
     private void checkNoSyncFailure(TopicPartition partition) {
         var failure = syncFailures.get(partition);
         if (failure != null) {
-            SyncFailure.mark(
-                    disk, partitionDirectories.of(partition)); // The first attempt may have failed.
+            // The first attempt may have failed.
+            SyncFailure.mark(disk, partitionDirectories.of(partition));
             throw new UncheckedIOException(
                     "the log of %s failed to fsync and stays closed until the node restarts"
                             .formatted(partition),

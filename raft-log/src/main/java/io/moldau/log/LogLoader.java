@@ -39,12 +39,12 @@ final class LogLoader {
     private LogCorruption unreadable;
     private boolean syncFailed;
     private boolean recoveryPointIsLost;
-    private int
-            firstTxnIndexToRebuild; // The first segment whose transaction index must be rebuilt.
+    // The first segment whose transaction index must be rebuilt.
+    private int firstTxnIndexToRebuild;
     private EpochValidator epochValidator;
     private boolean fullScan;
-    private long
-            remainingSegmentBytes; // Bytes of the current segment not yet reported as recovered.
+    // Bytes of the current segment not yet reported as recovered.
+    private long remainingSegmentBytes;
 
     /// @param compacted whether the log was ever compacted, regardless of its current cleanup
     ///   policy
@@ -181,9 +181,8 @@ final class LogLoader {
                             producers,
                             context.clock().wallMs());
         }
-        if (snapshotsDeleted
-                || firstTxnIndexToRebuild
-                        < segments.count()) { // A flush would not sync the directory.
+        // A flush would not sync the directory.
+        if (snapshotsDeleted || firstTxnIndexToRebuild < segments.count()) {
             context.disk().syncDirectory(directory);
         }
         return end;

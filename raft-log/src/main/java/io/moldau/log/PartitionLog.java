@@ -459,8 +459,8 @@ public final class PartitionLog {
         }
         epochs.store();
         if (flushes.isInProgress()) {
-            epochs.rebuildIfCorrupt(segments)
-                    .rewrite(); // Do not replace a corrupt file with an empty one.
+            // Do not replace a corrupt file with an empty one.
+            epochs.rebuildIfCorrupt(segments).rewrite();
         }
         deferredOps().runPending();
         if (flushes.onClose(segments) || unflushedRecords() > 0 || epochs.isUnsynced()) {

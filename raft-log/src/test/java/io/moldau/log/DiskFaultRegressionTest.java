@@ -51,8 +51,8 @@ class DiskFaultRegressionTest {
             // given
             var disk = disk(seed);
             var fixture = fixture(disk);
-            fixture.directory()
-                    .setBackgroundExecutor(new ArrayDeque<Runnable>()::add); // Tasks never run.
+            // Tasks never run.
+            fixture.directory().setBackgroundExecutor(new ArrayDeque<Runnable>()::add);
             fixture.append(2, 3);
             fixture.log.flush();
             fixture.append(6, 3);

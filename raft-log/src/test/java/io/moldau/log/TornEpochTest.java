@@ -293,8 +293,8 @@ class TornEpochTest {
         fixture.append(2, 3);
         var later = TestBatches.batch().records(3).build();
         fixture.log.append(later, AppendMode.CLIENT, 7, fixture.clock.wallMs());
-        fixture.directory()
-                .setBackgroundExecutor(_ -> {}); // The process is killed before the tasks run.
+        // The process is killed before the tasks run.
+        fixture.directory().setBackgroundExecutor(_ -> {});
 
         // when
         fixture.log.truncateTo(6);

@@ -42,9 +42,8 @@ final class AdminEndpoint implements AutoCloseable {
         } else if (!cluster.join().isEmpty()) {
             adminEndpoint.bindInBackground();
         } else {
-            var _ =
-                    adminEndpoint.routes.thenRun(
-                            adminEndpoint::bindInBackground); // A standalone node never waits.
+            // A standalone node never waits.
+            var _ = adminEndpoint.routes.thenRun(adminEndpoint::bindInBackground);
         }
         return adminEndpoint;
     }

@@ -38,8 +38,8 @@ final class LeaderRole implements ReplicaRole {
     private final ReplicaListener listener;
     private final LeaderReplica stateMachine;
     private final List<FollowerCursor> followers = new ArrayList<>(4);
-    private final Map<FollowerCursor, SalvageReader> salvageReaders =
-            new HashMap<>(); // Only for a corrupt log.
+    // Only for a corrupt log.
+    private final Map<FollowerCursor, SalvageReader> salvageReaders = new HashMap<>();
     private final long startedAtMs;
     private long verifiedAtMs;
     private boolean throttled;

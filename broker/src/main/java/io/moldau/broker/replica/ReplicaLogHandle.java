@@ -126,8 +126,8 @@ public final class ReplicaLogHandle {
         try {
             var currentConfig = config.get();
             log = logProvider.open(name, topicId, currentConfig);
-            if (!log.config()
-                    .equals(currentConfig)) { // The config changed after the asynchronous open.
+            // The config changed after the asynchronous open.
+            if (!log.config().equals(currentConfig)) {
                 log.reconfigure(currentConfig);
             }
             directory = logProvider.directoryOf(name);

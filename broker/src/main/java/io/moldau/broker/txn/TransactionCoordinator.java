@@ -214,9 +214,8 @@ public final class TransactionCoordinator implements ImageListener {
         }
         var waiter = new MarkerWaiter(transactionalId, new CompletableFuture<>());
         markerWaiters.add(waiter);
-        if (metadata.image()
-                .transactions()
-                .allMarkersWritten(transactionalId)) { // It may have changed.
+        // It may have changed.
+        if (metadata.image().transactions().allMarkersWritten(transactionalId)) {
             waiter.markersWritten().complete(true);
         }
         executor.schedule(MARKER_WAIT_MS_MAX, () -> waiter.markersWritten().complete(false));

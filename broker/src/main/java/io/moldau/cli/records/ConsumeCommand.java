@@ -188,8 +188,8 @@ public final class ConsumeCommand extends MoldauCommand {
             }
         }
         if (progress != null) {
-            progress.onCaughtUp(
-                    out.written()); // The check for the end offsets may have resolved a position.
+            // The check for the end offsets may have resolved a position.
+            progress.onCaughtUp(out.written());
         }
     }
 

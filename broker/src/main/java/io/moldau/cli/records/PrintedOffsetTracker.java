@@ -91,8 +91,8 @@ public final class PrintedOffsetTracker implements ConsumerRebalanceListener {
             try {
                 consumer.commitSync(offsets);
             } catch (WakeupException wakeup) {
-                consumer.commitSync(
-                        offsets); // The wakeup happens only once, so the retry completes.
+                // The wakeup happens only once, so the retry completes.
+                consumer.commitSync(offsets);
                 throw wakeup;
             }
             uncommitted.removeIf(printed -> printed.outputEnd <= bytes);

@@ -48,10 +48,8 @@ public record TopView(
     }
 
     private TopView back() {
-        return opened == null
-                ? OVERVIEW
-                : new TopView(
-                        section, null, opened, DEFAULT_ORDER, false); // Select the opened row.
+        // Select the opened row.
+        return opened == null ? OVERVIEW : new TopView(section, null, opened, DEFAULT_ORDER, false);
     }
 
     private TopView sortedBy(int other) {

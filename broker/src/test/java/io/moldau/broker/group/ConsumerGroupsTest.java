@@ -191,11 +191,8 @@ class ConsumerGroupsTest {
         // given
         resultOf(heartbeat(first, "anne", ConsumerHeartbeat.JOINING));
         store.hold();
-        var rejoined =
-                heartbeat(
-                        first,
-                        "anne",
-                        ConsumerHeartbeat.JOINING); // The new coordinator removed it.
+        // The new coordinator removed it.
+        var rejoined = heartbeat(first, "anne", ConsumerHeartbeat.JOINING);
 
         // when
         store.fence(1);

@@ -116,8 +116,8 @@ class GroupMigrationTest {
 
         assertThat(joined.error()).isEqualTo(Errors.NONE);
         assertThat(joined.memberEpoch()).isGreaterThan(classic.generation);
-        assertThat(assignedPartitions(joined))
-                .isEmpty(); // The classic member still owns all partitions.
+        // The classic member still owns all partitions.
+        assertThat(assignedPartitions(joined)).isEmpty();
         assertThat(type()).isEqualTo("consumer");
         assertThat(store.image().group("orders")).isNull();
         assertThat(store.image().consumerGroup("orders").members())

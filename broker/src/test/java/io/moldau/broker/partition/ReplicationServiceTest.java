@@ -399,8 +399,8 @@ class ReplicationServiceTest {
         var follower = cluster.start(2);
         cluster.start(3).close();
         cluster.createTopic(1, 2, 3);
-        AppendResponses.of(
-                leader.produce(false, "a", "b")); // The third replica does not have them.
+        // The third replica does not have them.
+        AppendResponses.of(leader.produce(false, "a", "b"));
         eventually(() -> assertThat(follower.logEndOffset()).isEqualTo(2));
 
         // when

@@ -129,8 +129,8 @@ final class JavaDriver extends ClientDriver {
         settings.put("group.id", group);
         settings.put("auto.offset.reset", "earliest");
         settings.put("enable.auto.commit", "false");
-        if (!"consumer"
-                .equals(consumerOverrides.get("group.protocol"))) { // KIP-848: group settings.
+        // KIP-848: group settings.
+        if (!"consumer".equals(consumerOverrides.get("group.protocol"))) {
             settings.put("heartbeat.interval.ms", "300");
             settings.put("session.timeout.ms", "30000");
         }

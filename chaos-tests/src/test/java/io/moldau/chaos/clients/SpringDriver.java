@@ -111,7 +111,8 @@ final class SpringDriver extends ClientDriver {
         ConcurrentKafkaListenerContainerFactory<String, String> kafkaListenerContainerFactory(
                 Settings common) {
             var settings = common.with(Map.of("auto.offset.reset", "earliest"));
-            if (!"consumer".equals(settings.get("group.protocol"))) { // KIP-848: group settings.
+            // KIP-848: group settings.
+            if (!"consumer".equals(settings.get("group.protocol"))) {
                 settings.put("heartbeat.interval.ms", "300");
                 settings.put("session.timeout.ms", "30000");
             }

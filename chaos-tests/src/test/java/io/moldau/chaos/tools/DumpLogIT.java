@@ -76,11 +76,8 @@ class DumpLogIT {
             appendNonTransactional(log, 5);
             appendTransactional(log, SECOND_PRODUCER_ID, round, 0, 2);
             appendMarker(log, FIRST_PRODUCER_ID, 0, round % 2 == 0);
-            appendMarker(
-                    log,
-                    SECOND_PRODUCER_ID,
-                    round + 1,
-                    true); // KIP-890: the marker bumps the epoch.
+            // KIP-890: the marker bumps the epoch.
+            appendMarker(log, SECOND_PRODUCER_ID, round + 1, true);
         }
         appendTransactional(log, SECOND_PRODUCER_ID, 8, 0, 1);
     }

@@ -288,8 +288,8 @@ public final class EvenPlacement {
     }
 
     private static boolean moveLeadership(Node from, List<List<Node>> chosen, List<Node> leaders) {
-        var viaPartition =
-                new HashMap<Node, Integer>(); // The partition that would move to the node.
+        // The partition that would move to the node.
+        var viaPartition = new HashMap<Node, Integer>();
         Set<Node> seen = new HashSet<>(Set.of(from));
         var reached = new ArrayList<>(List.of(from));
         for (int head = 0; head < reached.size(); head++) {

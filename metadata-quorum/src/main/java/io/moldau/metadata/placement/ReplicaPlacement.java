@@ -46,8 +46,8 @@ public final class ReplicaPlacement {
             throw new IllegalArgumentException(
                     replicationFactor + " replicas on " + candidates.size() + " nodes");
         }
-        var random =
-                new Random(seed); // The algorithm is specified, so it is the same on every JVM.
+        // The algorithm is specified, so it is the same on every JVM.
+        var random = new Random(seed);
         var placement = new ReplicaPlacement(ringOf(candidates, random));
         int start = random.nextInt(candidates.size());
 

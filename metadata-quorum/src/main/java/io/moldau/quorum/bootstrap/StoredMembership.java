@@ -55,8 +55,8 @@ public record StoredMembership(Uuid directoryId, Optional<NodeMembership> member
         var file = directory.resolve(FILE);
         try {
             if (!Files.exists(file) || Files.size(file) == 0) {
-                return Optional
-                        .empty(); // The file is empty if the power failed during its first write.
+                // The file is empty if the power failed during its first write.
+                return Optional.empty();
             }
             var properties = new Properties();
             properties.load(new StringReader(Files.readString(file)));

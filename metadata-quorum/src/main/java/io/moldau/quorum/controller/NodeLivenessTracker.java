@@ -220,9 +220,8 @@ final class NodeLivenessTracker {
     void onCommandCompleted(long id, @Nullable Outcome outcome, List<ControllerEffect> effects) {
         requests.complete(id);
         if (outcome != null) {
-            reconcileAll(
-                    effects); // A command about this node may have been waiting for the one that
-                              // completed.
+            // A command about this node may have been waiting for the one that completed.
+            reconcileAll(effects);
         }
     }
 

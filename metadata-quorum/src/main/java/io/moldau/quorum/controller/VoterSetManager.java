@@ -41,10 +41,8 @@ final class VoterSetManager {
 
     void onMembershipChanged(Membership now, ClusterImage image) {
         if (!now.equals(membership)) {
-            busyUntilMs =
-                    Long
-                            .MIN_VALUE; // A failed change leaves the membership unchanged and is
-                                        // retried later.
+            // A failed change leaves the membership unchanged and is retried later.
+            busyUntilMs = Long.MIN_VALUE;
         }
         membership = now;
         updateRegistered(image);

@@ -169,9 +169,8 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
                             ? itemOf(context, request, target, limitBytes)
                             : FetchItem.unauthorized());
             previous = target;
-            limitBytes =
-                    Math.max(
-                            0, limitBytes); // A negative limit applies only to the first partition.
+            // A negative limit applies only to the first partition.
+            limitBytes = Math.max(0, limitBytes);
         }
         return items;
     }

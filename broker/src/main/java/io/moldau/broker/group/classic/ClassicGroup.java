@@ -246,8 +246,8 @@ public final class ClassicGroup implements Group {
                     Errors.REBALANCE_IN_PROGRESS;
             case ClassicGroupPhase.Empty(), ClassicGroupPhase.Stable(), ClassicGroupPhase.Dead() ->
                     Errors.NONE;
-            case ClassicGroupPhase.CompletingRebalance _ ->
-                    Errors.NONE; // Members also heartbeat during the sync phase.
+            // Members also heartbeat during the sync phase.
+            case ClassicGroupPhase.CompletingRebalance _ -> Errors.NONE;
         };
     }
 

@@ -106,8 +106,8 @@ final class FollowerStream implements StreamObserver<FollowerFrame> {
             fail("the first frame must identify the follower");
             return;
         }
-        frame.getDoubtsList()
-                .forEach(this::onInvalidRecordsReport); // Before the handles are closed.
+        // Before the handles are closed.
+        frame.getDoubtsList().forEach(this::onInvalidRecordsReport);
         frame.getClosedList().forEach(this::close);
         frame.getOpensList().forEach(this::open);
         acknowledge(frame.getAcksList());

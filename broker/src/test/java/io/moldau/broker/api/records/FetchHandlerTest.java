@@ -324,8 +324,8 @@ class FetchHandlerTest {
         boolean doneImmediately = early.isDone();
 
         // when
-        fixture.register(
-                ReplicaManagerFixture.NODE, 9092); // A new incarnation leads in a new epoch.
+        // A new incarnation leads in a new epoch.
+        fixture.register(ReplicaManagerFixture.NODE, 9092);
         var fetched = only(join(early));
 
         // then

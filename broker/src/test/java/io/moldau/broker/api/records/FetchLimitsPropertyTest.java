@@ -113,10 +113,8 @@ class FetchLimitsPropertyTest {
             // then
             verifyAndConsume(response, cursors, limits);
         }
-        fetch(
-                new FetchRequestData()
-                        .setSessionId(sessionId)
-                        .setSessionEpoch(-1)); // Closes the session.
+        // Closes the session.
+        fetch(new FetchRequestData().setSessionId(sessionId).setSessionEpoch(-1));
     }
 
     /// Checks the response partition by partition, in request order, and advances the positions.

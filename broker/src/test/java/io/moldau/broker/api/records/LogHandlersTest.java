@@ -191,8 +191,8 @@ class LogHandlersTest {
     void anEarlierEpochWithoutRecordsEndsAtTheStartOfTheCurrentEpoch() {
         // given
         fixture.createTopic("t", 1);
-        fixture.register(
-                ReplicaManagerFixture.NODE, 9092); // A new incarnation leads in a new epoch.
+        // A new incarnation leads in a new epoch.
+        fixture.register(ReplicaManagerFixture.NODE, 9092);
 
         // when
         var end = epochEndOf("t", 0);
@@ -208,8 +208,8 @@ class LogHandlersTest {
         // given
         fixture.createTopic("t", 1);
         append("t", ReplicaManagerFixture.batch("a", "b"));
-        fixture.register(
-                ReplicaManagerFixture.NODE, 9092); // A new incarnation leads in a new epoch.
+        // A new incarnation leads in a new epoch.
+        fixture.register(ReplicaManagerFixture.NODE, 9092);
         append("t", ReplicaManagerFixture.batch("c", "d", "e"));
 
         // when

@@ -254,8 +254,9 @@ class ClassicJoinTest {
 
     @Nested
     class InitialDelay {
+        // 3 s
         private final ClassicGroupFixture delayed =
-                new ClassicGroupFixture(GroupCoordinatorSettings.defaults()); // 3 s
+                new ClassicGroupFixture(GroupCoordinatorSettings.defaults());
 
         @Test
         void theFirstGenerationWaitsForMoreMembers() {
