@@ -44,7 +44,7 @@ class LargeRequestsIT {
     private static final int ENTRIES = FULL ? 120_000 : 2_000;
     private static final int KEYED_ENTRIES = FULL ? 12_000 : 1_000;
     private static final int RESOURCES = FULL ? 10_000 : 200;
-    private static final int TOPICS = FULL ? 1_000 : 100;
+    private static final int TOPICS = FULL ? 2_500 : 100;
     private static final Set<ApiKeys> TOPIC_CHANGES =
             Set.of(ApiKeys.CREATE_TOPICS, ApiKeys.DELETE_TOPICS, ApiKeys.CREATE_PARTITIONS);
 

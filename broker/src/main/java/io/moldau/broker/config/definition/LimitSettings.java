@@ -39,7 +39,7 @@ public final class LimitSettings {
                             .clusterWide(),
                     ofInt(
                                     "max.request.topics",
-                                    1_000,
+                                    2_500,
                                     "The maximum number of topics that one request may create, delete or add partitions to.")
                             .withValidator(Range.atLeast(1))
                             .clusterWide(),
