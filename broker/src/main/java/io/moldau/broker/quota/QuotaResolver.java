@@ -1,6 +1,5 @@
 package io.moldau.broker.quota;
 
-import io.moldau.env.RateLimit;
 import io.moldau.metadata.QuotaEntity;
 import io.moldau.metadata.QuotaEntity.Name;
 import io.moldau.metadata.QuotaKey;
@@ -18,7 +17,7 @@ final class QuotaResolver {
     private final Map<QuotaEntity, ? extends Map<QuotaKey, Double>> quotas;
     private final Map<InetAddress, Double> byAddress = new HashMap<>();
 
-    /// A quota and the clients that share it. Equal scopes use the same [RateLimit].
+    /// A quota and the clients that share it. Equal scopes use the same `RateLimit`.
     ///
     /// @param owner the [ClientKey] or the IP address that the quota is tracked for
     record Scope(QuotaKey key, double perSecond, Object owner) {}
