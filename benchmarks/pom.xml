@@ -7,7 +7,7 @@
     <version>0.1.0</version>
   </parent>
   <artifactId>benchmarks</artifactId>
-  <description>The log beside Apache Kafka's own log classes, on the same data, the metadata quorum alone, and what groups cost any broker. Nothing of this is shipped</description>
+  <description>The end-to-end comparison with Apache Kafka, JMH benchmarks of the log and the metadata quorum, and consumer group load generators. Not part of the executable</description>
 
   <properties>
     <jmh.version>1.37</jmh.version>
@@ -16,12 +16,17 @@
   <dependencies>
     <dependency><groupId>io.moldau</groupId><artifactId>raft-log</artifactId></dependency>
     <dependency><groupId>io.moldau</groupId><artifactId>metadata-quorum</artifactId></dependency>
-    <!-- GPL 2 with the class path exception: it measures here and is part of nothing that is shipped. -->
+    <!-- GPL 2 with the class path exception: used only here and not distributed. -->
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
-    <!-- What is measured beside ours: UnifiedLog, LogSegment and their indexes. -->
+    <!-- The baseline of the log benchmarks: UnifiedLog, LogSegment and their indexes. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-storage</artifactId><version>${kafka.version}</version></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-storage-api</artifactId><version>${kafka.version}</version></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-server-common</artifactId><version>${kafka.version}</version></dependency>
+    <!-- The options and the JSON output of the comparison. -->
+    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
+    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -39,8 +44,32 @@
   </build>
 
   <profiles>
+    <!-- Used by the compare script, which takes all other libraries from Kafka's class path. -->
+    <profile>
+      <id>compare</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <version>3.9.0</version>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals><goal>copy-dependencies</goal></goals>
+                <configuration>
+                  <includeArtifactIds>picocli</includeArtifactIds>
+                  <stripVersion>true</stripVersion>
+                  <outputDirectory>${project.build.directory}/lib</outputDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- ./mvnw verify -pl benchmarks -am -DskipTests -Dload="GroupLoad bootstrap=127.0.0.1:9092"
-         What io.moldau.benchmarks.groups has, against a broker that runs. -->
+         Runs a class of io.moldau.benchmarks.groups against a running broker. -->
     <profile>
       <id>load</id>
       <activation><property><name>load</name></property></activation>
@@ -64,7 +93,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- ./mvnw verify -pl benchmarks -am -DskipTests -Dbench=Append      those whose names match; . is all of them
+    <!-- ./mvnw verify -pl benchmarks -am -DskipTests -Dbench=Append      runs the matching benchmarks; . matches all
          Further options of JMH in -Dbench.options, as in -Dbench.options="-p recordBytes=100 -f 3". -->
     <profile>
       <id>run</id>

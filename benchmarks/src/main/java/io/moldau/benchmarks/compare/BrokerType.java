@@ -1,0 +1,14 @@
+package io.moldau.benchmarks.compare;
+
+import java.util.Locale;
+
+/// The systems under comparison.
+enum BrokerType {
+    KAFKA,
+    MOLDAU;
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,174 @@
+package io.moldau.benchmarks.compare;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.utils.Utils;
+
+/// The broker processes of one system. Closing the cluster, or terminating this JVM, kills them and
+/// deletes their data. Their logs remain.
+final class Cluster implements AutoCloseable {
+    private static final int STOP_TIMEOUT_S = 15;
+
+    private final int size;
+    private final Path home;
+    private final NodeCommands commands;
+    private final Thread shutdownHook = new Thread(this::destroy, "stop-cluster");
+
+    // These three are guarded by this. A node is removed from `running` before it is stopped on
+    // purpose.
+    private final Map<Integer, Process> running = new HashMap<>();
+    private final List<Process> launched = new ArrayList<>();
+    private boolean closed;
+
+    /// Creates the cluster's directory but starts no process.
+    Cluster(BrokerType type, Options options, Path home) throws IOException {
+        this.size = options.nodes;
+        this.home = Files.createDirectories(home);
+        this.commands = new NodeCommands(type, options, home);
+        Runtime.getRuntime().addShutdownHook(shutdownHook);
+    }
+
+    String bootstrapServers() {
+        return commands.bootstrapServers();
+    }
+
+    /// Replaces the data of the stopped nodes with that of an empty cluster.
+    void format() throws IOException, InterruptedException {
+        deleteData();
+        for (int id = 1; id <= size; id++) {
+            var command = commands.format(id);
+            if (!command.isEmpty() && launch(id, command).waitFor() != 0) {
+                throw new IOException("formatting failed; see " + log(id));
+            }
+        }
+    }
+
+    /// Starts every node that is not running, without waiting for it.
+    synchronized void start() throws IOException {
+        for (int id = 1; id <= size; id++) {
+            if (!running.containsKey(id)) {
+                running.put(id, launch(id, commands.start(id)));
+            }
+        }
+    }
+
+    private synchronized Process launch(int id, List<String> command) throws IOException {
+        if (closed) {
+            throw new IOException("the cluster is closed");
+        }
+        var builder =
+                new ProcessBuilder(command)
+                        .directory(home.toFile())
+                        .redirectErrorStream(true)
+                        .redirectOutput(ProcessBuilder.Redirect.appendTo(log(id).toFile()));
+        // Both systems run on the same JDK.
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        var process = builder.start();
+        launched.add(process);
+        return process;
+    }
+
+    /// Sends SIGKILL to a node and waits until it has exited.
+    synchronized void kill(int id) {
+        running.remove(id).destroyForcibly().onExit().join();
+    }
+
+    synchronized void killAll() {
+        running.clear();
+        launched.forEach(Process::destroyForcibly);
+        launched.forEach(process -> process.onExit().join());
+        launched.clear();
+    }
+
+    /// Sends SIGTERM to all nodes, and SIGKILL after a timeout: the last nodes have no quorum for a
+    /// controlled shutdown.
+    void stop() throws InterruptedException {
+        List<Process> stopping;
+        synchronized (this) {
+            stopping = List.copyOf(running.values());
+            running.clear();
+        }
+        stopping.forEach(Process::destroy);
+        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(STOP_TIMEOUT_S);
+        for (var process : stopping) {
+            if (!process.waitFor(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+                System.err.println(
+                        "  a node did not stop in " + STOP_TIMEOUT_S + " s and is killed");
+            }
+        }
+        killAll();
+    }
+
+    /// @throws IllegalStateException if a node has exited without being stopped
+    synchronized void requireAlive() {
+        running.forEach((id, process) -> {
+            if (!process.isAlive()) {
+                throw new IllegalStateException(
+                        "node "
+                                + id
+                                + " exited with code "
+                                + process.exitValue()
+                                + "; see "
+                                + log(id));
+            }
+        });
+    }
+
+    /// Returns the user and system time of all running nodes.
+    synchronized double cpuSeconds() {
+        return running.values().stream()
+                        .mapToLong(process ->
+                                process.info().totalCpuDuration().orElseThrow().toMillis())
+                        .sum()
+                / 1e3;
+    }
+
+    /// Returns the resident memory of all running nodes.
+    synchronized double rssMib() throws IOException {
+        long kib = 0;
+        for (var process : running.values()) {
+            for (var line : Files.readAllLines(Path.of("/proc/" + process.pid() + "/status"))) {
+                if (line.startsWith("VmRSS:")) {
+                    kib += Long.parseLong(line.replaceAll("[^0-9]", ""));
+                }
+            }
+        }
+        return kib / 1024.0;
+    }
+
+    private Path log(int id) {
+        return home.resolve("node-" + id + ".log");
+    }
+
+    private void deleteData() throws IOException {
+        for (int id = 1; id <= size; id++) {
+            Utils.delete(commands.dataDirectory(id).toFile());
+        }
+    }
+
+    private synchronized void destroy() {
+        closed = true;
+        killAll();
+        try {
+            deleteData();
+        } catch (IOException e) {
+            System.err.println("cannot delete the data in " + home + ": " + e);
+        }
+    }
+
+    @Override
+    public void close() {
+        destroy();
+        try {
+            Runtime.getRuntime().removeShutdownHook(shutdownHook);
+        } catch (IllegalStateException _) {
+            // The JVM is already shutting down, and the hook has nothing left to do.
+        }
+    }
+}

@@ -1,0 +1,156 @@
+package io.moldau.benchmarks.compare;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+
+/// The workloads that measure offset commits and transactions.
+record CommitWorkloads(Options options, Clients clients, Measurement metrics) {
+    private static final int TRANSACTION_RECORDS = 10;
+    private static final int TRANSACTION_PARTITIONS = 3;
+
+    void offsets(int groups, int partitionCount, int threads) throws Exception {
+        var topic = clients.createTopic(partitionCount);
+        var partitions = Clients.partitions(topic, partitionCount);
+        var members =
+                IntStream.range(0, groups)
+                        .mapToObj(group ->
+                                clients.consumer(
+                                        partitions,
+                                        Map.of(
+                                                "group.id",
+                                                topic + "-" + group,
+                                                "enable.auto.commit",
+                                                false)))
+                        .toList();
+        commitOffsets(options.warmupSeconds, members, threads, new Latencies());
+
+        var latencies = new Latencies();
+        metrics.begin();
+        long commits = commitOffsets(options.durationSeconds, members, threads, latencies);
+        metrics.put("commits_per_s", commits / metrics.elapsedSeconds());
+        metrics.putCpuPer("1000_commits", commits / 1e3);
+        metrics.putPercentiles("commit", latencies);
+
+        long lastOffset = Integer.MAX_VALUE;
+        for (int group = 0; group < groups; group++) {
+            commit(members.get(group), lastOffset);
+            var committed =
+                    clients.admin()
+                            .listConsumerGroupOffsets(topic + "-" + group)
+                            .partitionsToOffsetAndMetadata()
+                            .get();
+            Measurement.expect(
+                    "offsets of group " + group,
+                    partitionCount,
+                    committed.values().stream()
+                            .filter(offset -> offset.offset() == lastOffset)
+                            .count());
+        }
+        clients.deleteTopics(List.of(topic));
+    }
+
+    /// Commits in a loop, at least once per group. Each thread has its own subset of the groups.
+    private static long commitOffsets(
+            int seconds,
+            List<KafkaConsumer<byte[], byte[]>> members,
+            int threads,
+            Latencies latencies)
+            throws InterruptedException, ExecutionException {
+        long startNs = System.nanoTime();
+        var tasks = new ArrayList<Callable<Long>>();
+        for (int thread = 0; thread < threads; thread++) {
+            int first = thread;
+            tasks.add(() -> {
+                long commits = 0;
+                do {
+                    for (int i = first; i < members.size(); i += threads) {
+                        long sentNs = System.nanoTime();
+                        commit(members.get(i), commits++);
+                        latencies.add(System.nanoTime() - sentNs);
+                    }
+                } while (Measurement.secondsSince(startNs) < seconds);
+                return commits;
+            });
+        }
+        try (var executor = Executors.newFixedThreadPool(threads)) {
+            long total = 0;
+            for (var commits : executor.invokeAll(tasks)) {
+                total += commits.get();
+            }
+            return total;
+        }
+    }
+
+    private static void commit(KafkaConsumer<byte[], byte[]> member, long offset) {
+        var offsets = new HashMap<TopicPartition, OffsetAndMetadata>();
+        member.assignment()
+                .forEach(partition -> offsets.put(partition, new OffsetAndMetadata(offset)));
+        member.commitSync(offsets);
+    }
+
+    void transactions() throws Exception {
+        var topic = clients.createTopic(TRANSACTION_PARTITIONS);
+        var values = RecordSender.values(1000);
+        var producer = clients.producer(Map.of("transactional.id", topic));
+        producer.initTransactions();
+        long warmup = transact(options.warmupSeconds, producer, topic, values, new Latencies());
+
+        var latencies = new Latencies();
+        metrics.begin();
+        long count = transact(options.durationSeconds, producer, topic, values, latencies);
+        metrics.put("transactions_per_s", count / metrics.elapsedSeconds());
+        metrics.putCpuPer("1000_transactions", count / 1e3);
+        metrics.putPercentiles("transaction", latencies);
+
+        // The last markers are written after the commit returns, so the last stable offset can
+        // still advance.
+        var consumer =
+                clients.consumer(
+                        Clients.partitions(topic, TRANSACTION_PARTITIONS),
+                        Map.of("isolation.level", "read_committed"));
+        long expected = (warmup + count) * TRANSACTION_RECORDS;
+        var read = new AtomicLong();
+        Clients.await(
+                expected + " committed records",
+                () -> read.addAndGet(Clients.readToEnd(consumer, _ -> {})) >= expected);
+        Measurement.expect("committed records", expected, read.get());
+        clients.deleteTopics(List.of(topic));
+    }
+
+    private static long transact(
+            int seconds,
+            KafkaProducer<byte[], byte[]> producer,
+            String topic,
+            byte[][] values,
+            Latencies latencies) {
+        long count = 0;
+        for (long startNs = System.nanoTime();
+                Measurement.secondsSince(startNs) < seconds;
+                count++) {
+            long beginNs = System.nanoTime();
+            producer.beginTransaction();
+            for (int i = 0; i < TRANSACTION_RECORDS; i++) {
+                // A failed send makes the commit throw.
+                var _ =
+                        producer.send(
+                                new ProducerRecord<>(
+                                        topic, i % TRANSACTION_PARTITIONS, null, values[i]));
+            }
+            producer.commitTransaction();
+            latencies.add(System.nanoTime() - beginNs);
+        }
+        return count;
+    }
+}

@@ -1,0 +1,206 @@
+package io.moldau.benchmarks.compare;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+
+/// The command-line options of the comparison.
+final class Options {
+    enum Format {
+        TABLE,
+        JSON
+    }
+
+    /// The number of topics in the `partitions` workload.
+    static final int TOPICS = 10;
+
+    @Option(
+            names = "--nodes",
+            paramLabel = "1|3",
+            description = "Nodes per cluster, and the replication factor.")
+    int nodes = 1;
+
+    @Option(
+            names = "--workloads",
+            split = ",",
+            paramLabel = "NAME",
+            showDefaultValue = CommandLine.Help.Visibility.NEVER,
+            description =
+                    "Any of ${COMPLETION-CANDIDATES}. By default, all that the number of nodes allows.")
+    List<Workload> workloads = new ArrayList<>();
+
+    @Option(
+            names = "--systems",
+            split = ",",
+            paramLabel = "NAME",
+            defaultValue = "kafka,moldau",
+            description = "The systems to run, in this order.")
+    List<BrokerType> systems = new ArrayList<>();
+
+    @Option(
+            names = "--warmup",
+            paramLabel = "SECONDS",
+            description = "Load before each measurement.")
+    int warmupSeconds = 20;
+
+    @Option(
+            names = "--duration",
+            paramLabel = "SECONDS",
+            description =
+                    "Measured time of the latency, commit, transaction and failover workloads.")
+    int durationSeconds = 20;
+
+    @Option(
+            names = "--records",
+            paramLabel = "N",
+            description =
+                    "Records in produce and consume; four times as many in produce-small, half as many in startup.")
+    int records = 400_000;
+
+    @Option(
+            names = "--partitions",
+            paramLabel = "N",
+            description = "Partitions in the partitions workload; a multiple of 10.")
+    int partitions = 1000;
+
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            description = "Runs of each workload. The table shows the median.")
+    int rounds = 1;
+
+    @Option(
+            names = "--broker",
+            paramLabel = "KEY=VALUE",
+            showDefaultValue = CommandLine.Help.Visibility.NEVER,
+            description = "A setting for all brokers. Repeatable.")
+    Map<String, String> brokerSettings = new LinkedHashMap<>();
+
+    @Option(
+            names = "--client",
+            paramLabel = "KEY=VALUE",
+            showDefaultValue = CommandLine.Help.Visibility.NEVER,
+            description = "A setting for all clients. Repeatable.")
+    Map<String, String> clientSettings = new LinkedHashMap<>();
+
+    @Option(names = "--moldau", paramLabel = "FILE", description = "The Moldau executable.")
+    Path moldau = inCheckout("deploy/target/moldau");
+
+    @Option(
+            names = "--kafka-libs",
+            paramLabel = "DIR",
+            description = "The directory with the jars of the Kafka broker.")
+    Path kafkaLibs = Path.of(System.getProperty("compare.kafka.libs", "libs"));
+
+    @Option(
+            names = "--dir",
+            paramLabel = "DIR",
+            description = "The parent directory for data and logs.")
+    Path directory = inCheckout("benchmarks/target");
+
+    @Option(
+            names = "--format",
+            paramLabel = "table|json",
+            defaultValue = "table",
+            description = "The output format. Progress goes to standard error.")
+    Format format = Format.TABLE;
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Prints this help.")
+    boolean help;
+
+    private static Path inCheckout(String path) {
+        return Path.of(System.getProperty("compare.checkout", "."), path);
+    }
+
+    List<Workload> selectedWorkloads() {
+        return workloads.isEmpty()
+                ? Stream.of(Workload.values()).filter(workload -> workload.supports(nodes)).toList()
+                : workloads;
+    }
+
+    /// @throws IllegalArgumentException if a value is out of range or two options conflict
+    void validate() {
+        require(nodes == 1 || nodes == 3, "--nodes must be 1 or 3");
+        requireRange("--warmup", warmupSeconds, 0, 3600);
+        requireRange("--duration", durationSeconds, 1, 3600);
+        requireRange("--records", records, 1, 100_000_000);
+        requireRange("--rounds", rounds, 1, 1000);
+        require(
+                partitions > 0 && partitions % TOPICS == 0,
+                "--partitions must be a positive multiple of " + TOPICS);
+        for (var workload : workloads) {
+            require(workload.supports(nodes), "the workload " + workload + " needs --nodes 3");
+        }
+    }
+
+    /// @throws IllegalArgumentException if a file that the selected systems need is missing
+    void requireFiles() throws IOException {
+        if (systems.contains(BrokerType.MOLDAU)) {
+            require(
+                    Files.isRegularFile(moldau) && Files.isExecutable(moldau),
+                    "no Moldau executable at "
+                            + moldau
+                            + "; run benchmarks/compare --build, or set --moldau");
+        }
+        if (systems.contains(BrokerType.KAFKA)) {
+            require(
+                    !kafkaJar().isEmpty(),
+                    "no Kafka broker jar (kafka_2.13-*.jar) in "
+                            + kafkaLibs
+                            + "; run benchmarks/compare --build, or set --kafka-libs");
+        }
+        require(
+                Files.exists(Path.of("/proc/self/status")),
+                "the comparison needs Linux, because it reads memory usage from /proc");
+    }
+
+    /// Returns the name of Kafka's broker jar, which includes its version, or an empty string.
+    private String kafkaJar() throws IOException {
+        if (!Files.isDirectory(kafkaLibs)) {
+            return "";
+        }
+        try (var files = Files.list(kafkaLibs)) {
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.matches("kafka_2.*[.]jar"))
+                    .findFirst()
+                    .orElse("");
+        }
+    }
+
+    /// Returns the parameters of the run. Values of settings are omitted, since they can be
+    /// secrets.
+    Map<String, Object> describe() throws IOException {
+        var parameters = new LinkedHashMap<String, Object>();
+        parameters.put("nodes", nodes);
+        parameters.put("warmupSeconds", warmupSeconds);
+        parameters.put("durationSeconds", durationSeconds);
+        parameters.put("records", records);
+        parameters.put("partitions", partitions);
+        parameters.put("brokerSettings", brokerSettings.keySet());
+        parameters.put("clientSettings", clientSettings.keySet());
+        parameters.put("kafkaJar", kafkaJar());
+        parameters.put("java", Runtime.version().toString());
+        parameters.put("cores", Runtime.getRuntime().availableProcessors());
+        return parameters;
+    }
+
+    private static void requireRange(String name, int value, int min, int max) {
+        require(min <= value && value <= max, name + " must be between " + min + " and " + max);
+    }
+
+    private static void require(boolean condition, String message) {
+        if (!condition) {
+            throw new IllegalArgumentException(message);
+        }
+    }
+}

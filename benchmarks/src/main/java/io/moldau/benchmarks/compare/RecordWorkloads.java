@@ -1,0 +1,100 @@
+package io.moldau.benchmarks.compare;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.CloseOptions;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+
+/// The workloads that measure produce and fetch throughput and latency.
+record RecordWorkloads(Options options, Clients clients, Measurement metrics) {
+    private static final int PARTITIONS = 6;
+    private static final int RECORD_BYTES = 1000;
+    private static final int CONSUME_PASSES = 5;
+    private static final int LATENCY_RATE = 2000;
+
+    /// Bounds the disk space of a produce warm-up, as a multiple of the measured records.
+    private static final int WARMUP_FACTOR_MAX = 3;
+
+    void produce(int records, int recordBytes) throws Exception {
+        var topic = clients.createTopic(PARTITIONS);
+        var sender = new RecordSender(clients, recordBytes);
+        int step = Math.ceilDiv(records, 5);
+        long warmupRecords = 0;
+        long warmupNs = System.nanoTime();
+        while (Measurement.secondsSince(warmupNs) < options.warmupSeconds
+                && warmupRecords < (long) records * WARMUP_FACTOR_MAX) {
+            sender.send(topic, step);
+            warmupRecords += step;
+        }
+
+        metrics.begin();
+        var latencies = sender.send(topic, records);
+        metrics.put("records_per_s", records / metrics.elapsedSeconds());
+        metrics.putCpuPer("million_records", records / 1e6);
+        metrics.putPercentiles("ack", latencies);
+
+        Measurement.expect(
+                "records in the topic",
+                warmupRecords + records,
+                clients.recordCount(Clients.partitions(topic, PARTITIONS)));
+        clients.deleteTopics(List.of(topic));
+    }
+
+    void consume() throws Exception {
+        var topic = clients.createTopic(PARTITIONS);
+        var partitions = Clients.partitions(topic, PARTITIONS);
+        new RecordSender(clients, RECORD_BYTES).send(topic, options.records);
+
+        // Each pass has a new consumer, because one that has reached the end has a fetch waiting
+        // there.
+        long warmupNs = System.nanoTime();
+        while (Measurement.secondsSince(warmupNs) < options.warmupSeconds) {
+            var consumer = clients.consumer(partitions, Map.of());
+            readTopic(consumer);
+            consumer.close(CloseOptions.timeout(Duration.ZERO));
+        }
+        var consumers =
+                Stream.generate(() -> clients.consumer(partitions, Map.of()))
+                        .limit(CONSUME_PASSES)
+                        .toList();
+
+        metrics.begin();
+        for (var consumer : consumers) {
+            readTopic(consumer);
+        }
+        double bytes = (double) CONSUME_PASSES * options.records * RECORD_BYTES;
+        metrics.put("mb_per_s", bytes / 1e6 / metrics.elapsedSeconds());
+        metrics.putCpuPer("gb", bytes / 1e9);
+        clients.deleteTopics(List.of(topic));
+    }
+
+    private void readTopic(KafkaConsumer<byte[], byte[]> consumer) throws TimeoutException {
+        Measurement.expect("records read", options.records, Clients.readToEnd(consumer, _ -> {}));
+    }
+
+    void latency() throws Exception {
+        var topic = clients.createTopic(PARTITIONS);
+        int seconds = options.warmupSeconds + options.durationSeconds;
+        try (var load =
+                new FixedRateLoad(
+                        clients,
+                        Clients.partitions(topic, PARTITIONS),
+                        LATENCY_RATE,
+                        seconds,
+                        RECORD_BYTES)) {
+            TimeUnit.SECONDS.sleep(options.warmupSeconds);
+            metrics.begin();
+            TimeUnit.SECONDS.sleep(options.durationSeconds);
+            metrics.putCpuPer("million_records", LATENCY_RATE / 1e6 * options.durationSeconds);
+            load.finish();
+            int firstMeasured = options.warmupSeconds * LATENCY_RATE;
+            metrics.putPercentiles("end_to_end", load.endToEndLatencies(firstMeasured));
+            metrics.putPercentiles("ack", load.acknowledgementLatencies(firstMeasured));
+        }
+        clients.deleteTopics(List.of(topic));
+    }
+}

@@ -1,0 +1,98 @@
+package io.moldau.benchmarks.compare;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+
+/// Renders results as a table of medians, or as JSON with every run.
+final class Report {
+    private static final String ROW = "%-20s %-34s %12s %12s %13s\n";
+
+    private Report() {}
+
+    static String table(List<Result> results) {
+        var metricsByWorkload = new LinkedHashMap<String, Set<String>>();
+        for (var result : results) {
+            metricsByWorkload
+                    .computeIfAbsent(result.workload(), _ -> new LinkedHashSet<>())
+                    .addAll(result.metrics().keySet());
+        }
+        var table =
+                new StringBuilder(
+                        String.format(
+                                Locale.ROOT,
+                                ROW,
+                                "WORKLOAD",
+                                "METRIC",
+                                "KAFKA",
+                                "MOLDAU",
+                                "MOLDAU/KAFKA"));
+        metricsByWorkload.forEach((workload, metrics) -> {
+            for (var metric : metrics) {
+                double kafka = median(results, BrokerType.KAFKA, workload, metric);
+                double moldau = median(results, BrokerType.MOLDAU, workload, metric);
+                table.append(
+                        String.format(
+                                Locale.ROOT,
+                                ROW,
+                                workload,
+                                metric,
+                                number(kafka),
+                                number(moldau),
+                                number(moldau / kafka)));
+            }
+        });
+        for (var result : results) {
+            if (result.failed()) {
+                table.append(
+                        "FAILED "
+                                + result.system()
+                                + " "
+                                + result.workload()
+                                + ": "
+                                + result.error()
+                                + "\n");
+            }
+        }
+        return table.toString();
+    }
+
+    static String json(Map<String, Object> parameters, List<Result> results)
+            throws JsonProcessingException {
+        record Document(Map<String, Object> parameters, List<Result> results) {}
+        return new ObjectMapper()
+                        .writerWithDefaultPrettyPrinter()
+                        .writeValueAsString(new Document(parameters, results))
+                + "\n";
+    }
+
+    /// Returns NaN if the system has no successful run of the workload.
+    private static double median(
+            List<Result> results, BrokerType system, String workload, String metric) {
+        var values =
+                results.stream()
+                        .filter(result ->
+                                result.system().equals(system.toString())
+                                        && result.workload().equals(workload))
+                        .filter(result -> result.metrics().containsKey(metric))
+                        .mapToDouble(result -> result.metrics().get(metric))
+                        .sorted()
+                        .toArray();
+        return values.length == 0
+                ? Double.NaN
+                : (values[(values.length - 1) / 2] + values[values.length / 2]) / 2;
+    }
+
+    private static String number(double value) {
+        if (!Double.isFinite(value)) {
+            return "-";
+        }
+        return String.format(
+                Locale.ROOT, value >= 100 ? "%,.0f" : value >= 1 ? "%.2f" : "%.3f", value);
+    }
+}

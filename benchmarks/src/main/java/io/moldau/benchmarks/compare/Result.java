@@ -1,0 +1,21 @@
+package io.moldau.benchmarks.compare;
+
+import java.util.Map;
+
+/// The outcome of one run of a workload.
+///
+/// @param metrics the measured values in display order; empty if the run failed
+/// @param error the reason for the failure; empty if the run succeeded
+record Result(String system, String workload, Map<String, Double> metrics, String error) {
+    static Result success(BrokerType system, Workload workload, Map<String, Double> metrics) {
+        return new Result(system.toString(), workload.toString(), metrics, "");
+    }
+
+    static Result failure(BrokerType system, Workload workload, String error) {
+        return new Result(system.toString(), workload.toString(), Map.of(), error);
+    }
+
+    boolean failed() {
+        return !error.isEmpty();
+    }
+}

@@ -1,0 +1,6 @@
+/// The end-to-end comparison with Apache Kafka that `benchmarks/compare` runs.
+///
+/// `WorkloadRunner` starts a `Cluster` of each system in turn and runs each `Workload` against it.
+/// Workloads use only the Kafka Java client, and broker CPU time is read from the operating system,
+/// so both systems are measured in the same way. `Report` renders the results.
+package io.moldau.benchmarks.compare;

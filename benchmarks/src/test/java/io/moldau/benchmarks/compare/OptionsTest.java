@@ -1,0 +1,51 @@
+package io.moldau.benchmarks.compare;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+class OptionsTest {
+    private static Options parse(String... arguments) {
+        var options = new Options();
+        new CommandLine(options).setCaseInsensitiveEnumValuesAllowed(true).parseArgs(arguments);
+        options.validate();
+        return options;
+    }
+
+    @Test
+    void defaultWorkloadsIncludeFailoverOnlyOnThreeNodes() {
+        assertThat(parse().selectedWorkloads())
+                .contains(Workload.PRODUCE)
+                .doesNotContain(Workload.FAILOVER, Workload.FAILOVER_CONTROLLER);
+        assertThat(parse("--nodes=3").selectedWorkloads()).containsExactly(Workload.values());
+    }
+
+    @Test
+    void selectedWorkloadsAndSystemsKeepTheirOrder() {
+        var options = parse("--workloads=startup,produce-small", "--systems=moldau,kafka");
+
+        assertThat(options.selectedWorkloads())
+                .containsExactly(Workload.STARTUP, Workload.PRODUCE_SMALL);
+        assertThat(options.systems).containsExactly(BrokerType.MOLDAU, BrokerType.KAFKA);
+    }
+
+    @Test
+    void invalidValuesAreRejected() {
+        assertThatThrownBy(() -> parse("--nodes=2")).hasMessage("--nodes must be 1 or 3");
+        assertThatThrownBy(() -> parse("--duration=0")).hasMessageContaining("--duration");
+        assertThatThrownBy(() -> parse("--partitions=15")).hasMessageContaining("multiple of 10");
+        assertThatThrownBy(() -> parse("--workloads=failover")).hasMessageContaining("--nodes 3");
+    }
+
+    @Test
+    void missingFilesAreReportedWithARemedy(@TempDir Path empty) {
+        assertThatThrownBy(parse("--systems=moldau", "--moldau=" + empty)::requireFiles)
+                .hasMessageContainingAll("no Moldau executable", "--build");
+        assertThatThrownBy(parse("--systems=kafka", "--kafka-libs=" + empty)::requireFiles)
+                .hasMessageContainingAll("no Kafka broker jar", "--build");
+    }
+}
