@@ -9,6 +9,8 @@ import io.moldau.broker.net.BindFailedException;
 import io.moldau.broker.net.BoundListener;
 import io.moldau.broker.net.SocketServer;
 import io.moldau.env.Clock;
+import io.moldau.metadata.FeatureLevel;
+import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.NodeEndpoint;
 import io.moldau.metadata.UserImage;
 import io.moldau.peer.DnsCache;
@@ -185,9 +187,21 @@ public final class BrokerNode implements AutoCloseable {
                                 config.role(),
                                 membership.summary().isVoter(),
                                 quorum.image())));
+        finalizeIfNewAndAlone();
         reportSettings(node.settings());
         UncleanShutdownDetector.recordBootId(config.metadataDir());
         directories.onRegistered();
+    }
+
+    /// Gives a new single-node cluster all features before it reports that it is ready. Otherwise
+    /// they would be unavailable until the controller's next tick, which still finalizes the level
+    /// if this command fails.
+    private void finalizeIfNewAndAlone() {
+        if (quorum.image().isNew() && membership.summary().nodeIds().size() == 1) {
+            quorum.submit(new RaiseFeatureLevel(clusterId(), FeatureLevel.NEWEST))
+                    .exceptionally(_ -> null)
+                    .join();
+        }
     }
 
     /// Opens the port between nodes in the background. A standalone node already serves its clients
