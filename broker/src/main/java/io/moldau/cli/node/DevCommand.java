@@ -65,6 +65,10 @@ public final class DevCommand extends MoldauCommand {
 
     private final List<DevNode> nodes = new ArrayList<>();
     private List<Integer> adminPorts = List.of();
+
+    /// Set if a signal stops nodes that are all running, so that their exit is not a failure.
+    private volatile boolean stopRequested;
+
     private final Instant startTime = Instant.now();
 
     @Override
@@ -82,6 +86,9 @@ public final class DevCommand extends MoldauCommand {
             if (awaitReady(exited)) {
                 print(banner());
                 exited.take();
+            }
+            if (stopRequested) {
+                return ExitStatus.OK;
             }
             throw nodeExitFailure();
         } finally {
@@ -245,8 +252,8 @@ public final class DevCommand extends MoldauCommand {
     /// Uses `halt`, because the JVM would exit with 128 plus the signal number even after a clean
     /// shutdown.
     private void stopOnSignal() {
-        boolean allAlive = nodes.stream().allMatch(DevNode::isAlive);
+        stopRequested = nodes.stream().allMatch(DevNode::isAlive);
         stopAll();
-        Runtime.getRuntime().halt(allAlive ? ExitStatus.OK : ExitStatus.FAILURE);
+        Runtime.getRuntime().halt(stopRequested ? ExitStatus.OK : ExitStatus.FAILURE);
     }
 }

@@ -75,6 +75,7 @@ class DevIT {
                 .hasSizeGreaterThanOrEqualTo(DevProcess.NODES)
                 .noneMatch(ProcessHandle::isAlive);
         assertThat(output())
+                .doesNotContain("exited with status")
                 .contains("node 1 | ", "node 3 | ")
                 .contains("moldau produce greetings -b localhost:" + dev.port());
     }

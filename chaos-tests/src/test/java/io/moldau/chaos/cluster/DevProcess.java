@@ -46,6 +46,10 @@ final class DevProcess implements AutoCloseable {
                             Integer.toString(NODES),
                             "--port",
                             Integer.toString(port),
+                            // A broker of another test could take a default admin port at the same
+                            // time.
+                            "--override",
+                            "admin.listen=none",
                             "--data",
                             directory.resolve("data").toString());
             builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
