@@ -2,6 +2,7 @@ package io.moldau.broker.coordinator;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
+import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /// Compiles regular expressions that clients send.
@@ -10,7 +11,22 @@ import org.jspecify.annotations.Nullable;
 /// `((a{1000}){1000}){1000}` would compile to a billion instructions.
 public final class ClientRegex {
     private static final int INSTRUCTIONS_MAX = 100_000;
-    private static final Pattern REPETITION = Pattern.compile("\\{(\\d{1,4})(?:,(\\d{0,4}))?\\}");
+
+    /// A counted repetition, quoted text, an escape, a character class, flags, or one character.
+    private static final Pattern TOKEN =
+            Pattern.compile(
+                    String.join(
+                            "|",
+                            "\\{(\\d{1,4})(?:,(\\d{0,4}))?\\}",
+                            "\\\\Q.*?(?:\\\\E|$)",
+                            "\\\\.",
+                            "\\[\\^?\\]?(?:\\[:\\^?[a-z]+:\\]|\\\\.|[^\\]])*(?:\\]|$)",
+                            "\\(\\?[a-zA-Z-]*\\)",
+                            "."),
+                    Pattern.DOTALL);
+
+    /// Tokens after which a repetition still applies to the preceding operand.
+    private static final Pattern KEEPS_OPERAND = Pattern.compile("[*+?]|\\\\Q\\\\E|\\(\\?.*");
 
     private ClientRegex() {}
 
@@ -26,22 +42,30 @@ public final class ClientRegex {
         }
     }
 
-    /// Returns an upper bound without parsing: a repetition that may apply to a group is assumed to
-    /// repeat everything before it.
+    /// Returns an upper bound of the number of instructions, or any value above the limit.
     private static long expandedSize(String regex) {
+        var sizesAtOpenGroups = new ArrayDeque<Long>();
         long size = 0;
-        int end = 0;
-        var repetition = REPETITION.matcher(regex);
-        while (size <= INSTRUCTIONS_MAX && repetition.find()) {
-            int start = repetition.start();
-            int count = Math.max(count(repetition.group(1)), count(repetition.group(2)));
-            boolean mayRepeatGroup =
-                    regex.startsWith(")", start - 1) || regex.startsWith("\\E", start - 2);
-            size += start - end;
-            size = mayRepeatGroup ? size * count : size + count;
-            end = repetition.end();
+        long operandSize = 0;
+        var token = TOKEN.matcher(regex);
+        while (size <= INSTRUCTIONS_MAX && token.find()) {
+            var text = token.group();
+            if (token.group(1) != null) {
+                int count = Math.max(count(token.group(1)), count(token.group(2)));
+                size += operandSize * (count - 1);
+                operandSize *= count;
+                continue;
+            }
+            size += text.length();
+            if (text.equals("(")) {
+                sizesAtOpenGroups.push(size);
+            } else if (text.equals(")") && !sizesAtOpenGroups.isEmpty()) {
+                operandSize = size - sizesAtOpenGroups.pop();
+            } else if (!KEEPS_OPERAND.matches(text)) {
+                operandSize = 1;
+            }
         }
-        return size + regex.length() - end;
+        return size;
     }
 
     private static int count(@Nullable String digits) {

@@ -12,7 +12,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ClientRegexTest {
     @ParameterizedTest
     @ValueSource(
-            strings = {"((a{1000}){1000}){1000}", "(a{1,1000}){1000,}", "(a{1000})\\Q\\E{1000}"})
+            strings = {
+                "((a{1000}){1000}){1000}",
+                "(a{1,1000}){1000,}",
+                "(a{1000})\\Q\\E{1000}",
+                "(a{1000})(?i){1000}",
+                "(a{1000}[(]\\(){1000}",
+                "(a{1000}[][:alpha:](]){1000}"
+            })
     void nestedRepetitionsAreRejected(String regex) {
         assertThatThrownBy(() -> ClientRegex.compile(regex))
                 .isInstanceOf(PatternSyntaxException.class)
@@ -24,7 +31,8 @@ class ClientRegexTest {
             strings = {
                 "[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}",
                 "\\w{8}(-\\w{4}){3}-\\w{12}",
-                "(.){1,249}"
+                "(.){1,249}",
+                "([0-9a-f]){1,63}-([0-9a-f]){1,63}-([0-9a-f-]){1,63}"
             })
     void ordinaryRepetitionsAreAccepted(String regex) {
         assertThat(ClientRegex.compile(regex).matches(new UUID(1, 2).toString())).isTrue();
