@@ -57,9 +57,10 @@ public final class AdminEndpointClient {
         return address;
     }
 
+    /// Parses HOST:PORT, or a port of this machine.
     public static HostPort parse(String text) {
         try {
-            return HostPort.parse(text);
+            return HostPort.parse(text.matches("\\d+") ? ":" + text : text);
         } catch (IllegalArgumentException _) {
             throw CliException.usage("%s is not of the form HOST:PORT.".formatted(text));
         }
