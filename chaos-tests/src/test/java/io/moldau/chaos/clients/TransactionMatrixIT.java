@@ -40,8 +40,12 @@ class TransactionMatrixIT {
     static List<ClientLibrary> clients() {
         var clients = new ArrayList<>(ClientLibrary.all());
         clients.add(1, new ClientLibrary.Java("4.0.0", List.of()));
-        // These two have no transactional API.
-        clients.removeAll(List.of(new ClientLibrary.Kcat(), ClientLibrary.kafkaPython()));
+        // These drivers have no transactions. ExactlyOnceIT covers those of Spring.
+        clients.removeAll(
+                List.of(
+                        new ClientLibrary.Kcat(),
+                        ClientLibrary.kafkaPython(),
+                        new ClientLibrary.Spring(List.of())));
         return clients.stream().filter(ClientLibrary::isSelected).toList();
     }
 
