@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.TopicFixtures;
-import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -18,14 +17,12 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Kills the broker with `kill -9` while a log is being compacted, produced to and consumed.
 ///
 /// System properties: `moldau.clean.kills` (default 2), `moldau.clean.seed` (default random;
 /// printed).
-@Tag(Tier.FULL)
 class KillDuringCompactionIT {
     private static final int KILLS = Integer.getInteger("moldau.clean.kills", 2);
     private static final long SEED =

@@ -7,7 +7,6 @@ import io.moldau.chaos.clean.CompactedTopicReader;
 import io.moldau.chaos.clean.KeyCounterProducer;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
-import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -18,12 +17,10 @@ import java.util.Set;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests a follower that was offline while its leader compacted records that it had not yet
 /// replicated.
-@Tag(Tier.FULL)
 class CompactedFollowerIT {
     private static final String TOPIC = "balances";
     private static final int KEYS = 1_000;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.config.SettingSources;
 import io.moldau.chaos.run.AcceptanceSupport;
-import io.moldau.testing.Tier;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
@@ -13,12 +12,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Checks that `kafka-broker-settings.txt` lists exactly the broker settings that Kafka's jars
 /// define. `KafkaAgreementTest` compares Moldau's settings with that list.
-@Tag(Tier.FULL)
 class KafkaDefinitionsIT {
     @Test
     void theListHasEverySettingThatKafkaDefines() throws Exception {

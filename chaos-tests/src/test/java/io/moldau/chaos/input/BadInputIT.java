@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.TopicFixtures;
-import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -24,14 +23,12 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Sends random bytes, wrong frame sizes and truncated requests to a broker process, and leaves
 /// connections idle. The broker must keep serving, and its memory and open files must stay bounded.
 ///
 /// `-Dmoldau.bad.inputs` (20000) sets the number of inputs, and `-Dmoldau.bad.seed` replays a run.
-@Tag(Tier.FULL)
 class BadInputIT {
     private static final int INPUTS = Integer.getInteger("moldau.bad.inputs", 20_000);
     private static final long SEED =

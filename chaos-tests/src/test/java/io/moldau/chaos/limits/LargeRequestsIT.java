@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
-import io.moldau.testing.Tier;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -27,7 +26,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Sends the largest requests of every API to a node with a heap of 512 MB, while another client is
@@ -36,7 +34,6 @@ import org.junit.jupiter.api.Test;
 /// By default the node's limits are scaled down and only outcomes are checked. With
 /// `-Dmoldau.limits.full=true` the node has the default limits, and the times are checked and
 /// printed. `-Dmoldau.limits.apis=OffsetFetch,Metadata` selects APIs.
-@Tag(Tier.FULL)
 class LargeRequestsIT {
     private static final boolean FULL = Boolean.getBoolean("moldau.limits.full");
     private static final String APIS = System.getProperty("moldau.limits.apis", "");
