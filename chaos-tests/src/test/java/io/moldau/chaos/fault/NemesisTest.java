@@ -203,7 +203,7 @@ class NemesisTest {
                 .isEmpty();
         assertThat(listener.events)
                 .containsExactlyInAnyOrder(
-                        "skipped cut: not supported on an external cluster",
+                        "skipped partition: not supported on an external cluster",
                         "skipped disk-loss: not supported on an external cluster");
     }
 
