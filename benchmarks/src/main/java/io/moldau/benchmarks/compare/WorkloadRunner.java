@@ -67,7 +67,11 @@ final class WorkloadRunner {
                             Result.success(
                                     system,
                                     workload,
-                                    supervise(cluster, () -> workload.run(options, cluster))));
+                                    supervise(
+                                            cluster,
+                                            () ->
+                                                    WorkloadDispatcher.run(
+                                                            workload, options, cluster))));
                 } catch (ExecutionException e) {
                     results.add(Result.failure(system, workload, saveError(home, e.getCause())));
                     return i + 1;

@@ -1,0 +1,37 @@
+package io.moldau.benchmarks.compare;
+
+import java.util.Map;
+
+/// Connects each [Workload] to its implementation.
+final class WorkloadDispatcher {
+    private WorkloadDispatcher() {}
+
+    /// Runs the workload and returns its metrics. On success, all nodes are running afterwards.
+    static Map<String, Double> run(Workload workload, Options options, Cluster cluster)
+            throws Exception {
+        var metrics = new Measurement(cluster);
+        try (var clients = new Clients(cluster.bootstrapServers(), options)) {
+            var records = new RecordWorkloads(options, clients, metrics);
+            var commits = new CommitWorkloads(options, clients, metrics);
+            var availability = new AvailabilityWorkloads(options, cluster, clients, metrics);
+            switch (workload) {
+                case PRODUCE -> records.produce(options.records, 1000);
+                case PRODUCE_SMALL -> records.produce(options.records * 4, 100);
+                case CONSUME -> records.consume();
+                case LATENCY -> records.latency();
+                case COMMITS ->
+                        commits.offsets(
+                                /* groups= */ 20, /* partitionCount= */ 50, /* threads= */ 8);
+                case COMMITS_SMALL ->
+                        commits.offsets(
+                                /* groups= */ 64, /* partitionCount= */ 1, /* threads= */ 64);
+                case TRANSACTIONS -> commits.transactions();
+                case PARTITIONS -> availability.partitions();
+                case FAILOVER -> availability.failover(/* killController= */ false);
+                case FAILOVER_CONTROLLER -> availability.failover(/* killController= */ true);
+                case STARTUP -> availability.startup();
+            }
+        }
+        return metrics.values();
+    }
+}
