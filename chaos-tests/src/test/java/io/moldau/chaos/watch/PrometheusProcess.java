@@ -65,7 +65,11 @@ final class PrometheusProcess implements AutoCloseable {
                 home.resolve("moldau-alerts.yml"), rules.replaceAll("for: \\w+", "for: 4s"));
         // Warm up the endpoints: the first scrape loads many classes and would exceed the scrape
         // timeout.
-        addresses.forEach(node -> get("http://" + node + "/metrics"));
+        // A node responds to clients slightly before it serves its metrics.
+        addresses.forEach(node ->
+                await().atMost(Duration.ofMinutes(1))
+                        .ignoreException(UncheckedIOException.class)
+                        .untilAsserted(() -> get("http://" + node + "/metrics")));
         process =
                 new ProcessBuilder(
                                 PROGRAM,
