@@ -57,7 +57,7 @@ public final class LogDirectory implements AutoCloseable {
         this.disk = disk;
         this.clock = clock;
         this.lock = lock;
-        this.files = new FilePool(maxOpenFiles);
+        this.files = new FilePool(maxOpenFiles, directory -> SyncFailure.mark(disk, directory));
         this.fileDeleter = new AsyncFileDeleter(disk);
         this.cleanShutdown = CleanShutdown.hasMarker(disk, root);
         this.checkpoints = new DirectoryCheckpoints(disk, root);

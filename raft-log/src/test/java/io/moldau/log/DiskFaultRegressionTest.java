@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -127,6 +128,46 @@ class DiskFaultRegressionTest {
 
             // then
             assertThat(fixture.log.logEndOffset()).as("seed %s", seed).isEqualTo(3);
+        }
+    }
+
+    /// Simulation seed 3000617: the disk went offline while the flush was queued.
+    @Test
+    void rewritesDataAfterFailedSyncOfAbandonedLog() {
+        assertRecordsSurviveFailedSync((fixture, disk) -> {
+            var flush = fixture.log.beginFlush();
+            fixture.directory().abandonLog(fixture.log);
+            disk.failSyncs(1);
+            flush.sync();
+        });
+    }
+
+    @Test
+    void rewritesDataAfterFailedSyncOfTruncation() {
+        assertRecordsSurviveFailedSync((fixture, disk) -> {
+            fixture.append(1, 3);
+            disk.failSyncs(1, ".log");
+            assertThatThrownBy(() -> fixture.log.truncateTo(3))
+                    .isInstanceOf(UncheckedIOException.class);
+        });
+    }
+
+    /// Appends three records, lets `failSync` fail their first sync, and checks that the next
+    /// process makes them durable.
+    private static void assertRecordsSurviveFailedSync(BiConsumer<LogFixture, SimDisk> failSync) {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            var disk = disk(seed);
+            var fixture = fixture(disk);
+            fixture.append(1, 3);
+            failSync.accept(fixture, disk);
+            disk.kill();
+            fixture.open();
+
+            fixture.log.flush();
+            disk.crash();
+            fixture.open();
+
+            assertThat(fixture.values(0)).as("seed %s", seed).startsWith("0=v0", "1=v1", "2=v2");
         }
     }
 

@@ -36,6 +36,7 @@ public final class SimDisk implements Disk {
     private BiPredicate<DiskOperation, Path> ignoredOperations = (_, _) -> false;
     private long freeBytes = CAPACITY_BYTES;
     private int syncsToFail;
+    private String failingSyncSuffix = "";
     private int writesToLose;
     private int writesToMisdirect;
     private String faultySuffix = "";
@@ -133,7 +134,13 @@ public final class SimDisk implements Disk {
 
     /// Makes the next `count` file syncs fail. The data that they covered may never become durable.
     public void failSyncs(int count) {
+        failSyncs(count, "");
+    }
+
+    /// Like [#failSyncs(int)], for files with this suffix.
+    public void failSyncs(int count, String suffix) {
         syncsToFail = count;
+        failingSyncSuffix = suffix;
     }
 
     /// Makes the next `count` writes to files with this suffix never become durable, although syncs
@@ -233,7 +240,7 @@ public final class SimDisk implements Disk {
 
     void force(Path path, SimFile file) throws IOException {
         checkPower();
-        if (syncsToFail > 0) {
+        if (syncsToFail > 0 && path.toString().endsWith(failingSyncSuffix)) {
             syncsToFail--;
             file.failSync(random);
         }

@@ -4,7 +4,9 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.RemovalCause;
 import com.github.benmanes.caffeine.cache.Ticker;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A bounded cache of the open files of one log directory. Thread-safe.
@@ -15,12 +17,16 @@ public final class FilePool implements AutoCloseable {
     private static final Duration IDLE = Duration.ofSeconds(30);
 
     private final Cache<PooledFile, OpenFile> open;
+    private final Consumer<Path> onSyncFailure;
 
-    public FilePool(int maxOpenFiles) {
-        this(maxOpenFiles, Ticker.systemTicker());
+    /// @param onSyncFailure receives the partition directory of a file whose fsync has failed, on
+    ///   the thread that called it
+    public FilePool(int maxOpenFiles, Consumer<Path> onSyncFailure) {
+        this(maxOpenFiles, onSyncFailure, Ticker.systemTicker());
     }
 
-    FilePool(int maxOpenFiles, Ticker ticker) {
+    FilePool(int maxOpenFiles, Consumer<Path> onSyncFailure, Ticker ticker) {
+        this.onSyncFailure = onSyncFailure;
         this.open =
                 Caffeine.newBuilder()
                         .maximumSize(maxOpenFiles)
@@ -57,6 +63,10 @@ public final class FilePool implements AutoCloseable {
     /// Closes files that have not been used recently. Call periodically.
     public void closeIdle() {
         open.cleanUp();
+    }
+
+    void onSyncFailure(Path directory) {
+        onSyncFailure.accept(directory);
     }
 
     long count() {

@@ -192,6 +192,10 @@ public final class PooledFile implements ByteSource {
             file.channel().force(false);
             PROGRESS.compareAndSet(this, SYNCING, SYNCED);
         } catch (IOException e) {
+            // Also if the log was released meanwhile, because its files are opened again later.
+            if (stateSuffix.isEmpty()) {
+                pool.onSyncFailure(directory);
+            }
             throw new UncheckedIOException("cannot flush " + path(), e);
         } finally {
             file.release();

@@ -20,7 +20,7 @@ class FilePoolTest {
     private static final Path DIRECTORY = Path.of("/segments");
 
     private final AtomicLong nanos = new AtomicLong();
-    private final FilePool pool = new FilePool(8, nanos::get);
+    private final FilePool pool = new FilePool(8, _ -> {}, nanos::get);
     private final SimDisk delegate = new SimDisk(1);
     private final Disk disk = diskWithOpenListeners();
     private volatile OpenListener beforeOpen = _ -> {};

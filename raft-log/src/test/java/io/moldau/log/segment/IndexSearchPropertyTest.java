@@ -40,7 +40,12 @@ class IndexSearchPropertyTest {
         disk.createDirectories(DIRECTORY);
         var file =
                 new PooledFile(
-                        disk, new FilePool(4), DIRECTORY, BASE, SegmentNames.OFFSET_INDEX, "");
+                        disk,
+                        new FilePool(4, _ -> {}),
+                        DIRECTORY,
+                        BASE,
+                        SegmentNames.OFFSET_INDEX,
+                        "");
         var index = new OffsetIndex(file, BASE);
         index.file().initEmpty();
         var expected = new TreeMap<Long, Integer>();
