@@ -9,6 +9,7 @@ import io.moldau.broker.group.classic.GroupResponse.HeartbeatResult;
 import io.moldau.broker.group.classic.GroupResponse.JoinGroupResult;
 import io.moldau.broker.group.classic.GroupResponse.LeaveGroupResult;
 import io.moldau.broker.group.classic.GroupResponse.SyncGroupResult;
+import io.moldau.chaos.sim.cluster.SimNode;
 import io.moldau.chaos.sim.group.SimGroupCoordinator.EpochState;
 import io.moldau.chaos.sim.world.InvariantViolation;
 import java.util.List;
@@ -126,29 +127,25 @@ final class ClassicRequestSender {
             Function<Caller, GroupEvent> event,
             Function<Errors, A> errorResponse,
             Consumer<A> callback) {
-        var connection = member.connector.connection();
-        if (connection == null) {
-            return;
-        }
-        var pending = member.connector.trackRequest(connection, requestInfo.timeoutMs());
-        connection.sendRequest(() -> {
-            var coordinator = group.coordinator(connection.node());
-            BiConsumer<A, EpochState> respond =
-                    (response, epochState) -> {
-                        group.onClassicResponse(
-                                coordinator, epochState, member, requestInfo, response);
-                        member.connector.deliverResponse(
-                                connection, pending, () -> callback.accept(response));
-                    };
-            group.onClassicRequest(coordinator, requestInfo.type());
-            coordinator.<A>call(
-                    group.name(),
-                    groupCoordinator ->
-                            groupCoordinator.handleClassicRequest(
-                                    group.name(), requestInfo.type(), event),
-                    respond,
-                    failure -> respond.accept(errorResponse.apply(error(failure)), null));
-        });
+        BiConsumer<SimNode, Consumer<A>> handler =
+                (node, reply) -> {
+                    var coordinator = group.coordinator(node);
+                    BiConsumer<A, EpochState> respond =
+                            (response, epochState) -> {
+                                group.onClassicResponse(
+                                        coordinator, epochState, member, requestInfo, response);
+                                reply.accept(response);
+                            };
+                    group.onClassicRequest(coordinator, requestInfo.type());
+                    coordinator.<A>call(
+                            group.name(),
+                            groupCoordinator ->
+                                    groupCoordinator.handleClassicRequest(
+                                            group.name(), requestInfo.type(), event),
+                            respond,
+                            failure -> respond.accept(errorResponse.apply(error(failure)), null));
+                };
+        member.connector.send(requestInfo.timeoutMs(), handler, callback);
     }
 
     static Errors error(Throwable failure) {

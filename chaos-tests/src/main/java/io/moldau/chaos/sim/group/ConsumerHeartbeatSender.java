@@ -73,35 +73,36 @@ final class ConsumerHeartbeatSender {
     }
 
     private void send(ConsumerHeartbeat request, Consumer<ConsumerHeartbeatResult> callback) {
-        var connection = member.connector.connection();
-        if (connection == null) {
-            return;
-        }
-        var pending = member.connector.trackRequest(connection, CoordinatorConnector.TIMEOUT_MS);
-        connection.sendRequest(() -> {
-            var coordinator = group.coordinator(connection.node());
-            BiConsumer<ConsumerHeartbeatResult, EpochState> respond =
-                    (response, epochState) -> {
-                        if (request.memberEpoch() > 0) {
-                            group.onMemberResponse(
-                                    coordinator,
-                                    epochState,
-                                    request.memberId(),
-                                    request.memberEpoch(),
-                                    response.error());
-                        }
-                        member.connector.deliverResponse(
-                                connection, pending, () -> callback.accept(response));
-                    };
-            var received = group.cluster().hooks().heartbeat(request);
-            coordinator.<ConsumerHeartbeatResult>call(
-                    group.name(),
-                    groupCoordinator -> groupCoordinator.heartbeat(group.name(), received),
-                    respond,
-                    failure ->
-                            respond.accept(
-                                    errorResponse(ClassicRequestSender.error(failure)), null));
-        });
+        member.connector.send(
+                CoordinatorConnector.TIMEOUT_MS,
+                (node, reply) -> handle(request, group.coordinator(node), reply),
+                callback);
+    }
+
+    /// Runs on the node that receives the request.
+    private void handle(
+            ConsumerHeartbeat request,
+            SimGroupCoordinator coordinator,
+            Consumer<ConsumerHeartbeatResult> reply) {
+        BiConsumer<ConsumerHeartbeatResult, EpochState> respond =
+                (response, epochState) -> {
+                    if (request.memberEpoch() > 0) {
+                        group.onMemberResponse(
+                                coordinator,
+                                epochState,
+                                request.memberId(),
+                                request.memberEpoch(),
+                                response.error());
+                    }
+                    reply.accept(response);
+                };
+        var received = group.cluster().hooks().heartbeat(request);
+        coordinator.<ConsumerHeartbeatResult>call(
+                group.name(),
+                groupCoordinator -> groupCoordinator.heartbeat(group.name(), received),
+                respond,
+                failure ->
+                        respond.accept(errorResponse(ClassicRequestSender.error(failure)), null));
     }
 
     private static ConsumerHeartbeatResult errorResponse(Errors error) {

@@ -2,7 +2,10 @@ package io.moldau.chaos.sim.group;
 
 import io.moldau.broker.coordinator.CoordinatorPartition;
 import io.moldau.chaos.sim.cluster.SimCluster;
+import io.moldau.chaos.sim.cluster.SimNode;
 import io.moldau.chaos.sim.world.SimRandom;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Manages a member's single connection to its coordinator. A request timeout closes the
@@ -55,6 +58,23 @@ final class CoordinatorConnector {
             connection = null;
             member.onDisconnected();
         }
+    }
+
+    /// Sends a request, or drops it if the member is not connected.
+    ///
+    /// @param handler runs when the request arrives, with the node and a consumer of the response
+    /// @param callback runs in the member when the response arrives
+    <T> void send(long timeoutMs, BiConsumer<SimNode, Consumer<T>> handler, Consumer<T> callback) {
+        var requestConnection = connection;
+        if (requestConnection == null) {
+            return;
+        }
+        var pending = trackRequest(requestConnection, timeoutMs);
+        Consumer<T> respond =
+                response ->
+                        deliverResponse(
+                                requestConnection, pending, () -> callback.accept(response));
+        requestConnection.sendRequest(() -> handler.accept(requestConnection.node(), respond));
     }
 
     /// Delivers a response to the member. If the member is paused and the connection closes before

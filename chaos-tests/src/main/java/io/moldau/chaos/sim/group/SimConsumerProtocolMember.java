@@ -13,11 +13,8 @@ import org.apache.kafka.common.protocol.Errors;
 /// trusts the coordinator's responses.
 ///
 /// An instance represents one process, and is replaced after a crash.
-final class SimConsumerProtocolMember extends SimConsumerGroupMember {
+final class SimConsumerProtocolMember extends SimHeartbeatMember {
     private final ConsumerHeartbeatSender heartbeats;
-    private int epoch = ConsumerHeartbeat.JOINING;
-
-    private boolean heartbeatInFlight;
 
     SimConsumerProtocolMember(
             SimGroup<?> group,
@@ -29,72 +26,35 @@ final class SimConsumerProtocolMember extends SimConsumerGroupMember {
         heartbeats = new ConsumerHeartbeatSender(group, this);
     }
 
-    // ---- accessors ----
-
-    /// The member generates its own ID (KIP-1082).
-    @Override
-    String memberId() {
-        return processName();
-    }
-
-    @Override
-    int generation() {
-        return epoch;
-    }
-
-    @Override
-    boolean usesMemberEpochs() {
-        return true;
-    }
-
     // ---- poll loop ----
 
     @Override
-    void poll() {
-        // A member that resumes after a pause may commit before it learns of a rebalance.
-        boolean commitsFirst = random.chance(0.5);
-        if (commitsFirst) {
-            commit();
-        }
-        if (random.chance(0.7)) {
+    void process(boolean revokes) {
+        if (revokes) {
             revokeUnassigned();
         }
-        heartbeat();
-        if (!commitsFirst) {
-            commit();
-        }
-        fetchOffsetsIfNeeded();
     }
 
     @Override
     public void onDisconnected() {
         super.onDisconnected();
-        heartbeatInFlight = false;
         heartbeats.resetSentFields();
     }
 
     @Override
-    void sendLeave() {
-        boolean isTemporary = instanceId().isPresent() && random.chance(0.7);
-        heartbeats.leave(
-                isTemporary ? ConsumerHeartbeat.LEAVING_TEMPORARILY : ConsumerHeartbeat.LEAVING);
+    void sendLeaveHeartbeat(int leaveEpoch) {
+        heartbeats.leave(leaveEpoch);
     }
 
     // ---- heartbeats and assignment ----
 
-    private void heartbeat() {
-        if (!heartbeatInFlight) {
-            heartbeatInFlight = true;
-            heartbeats.heartbeat(
-                    owned(),
-                    response -> {
-                        heartbeatInFlight = false;
-                        onHeartbeatResponse(response);
-                    });
-        }
+    @Override
+    void sendHeartbeat() {
+        heartbeats.heartbeat(owned(), this::onHeartbeatResponse);
     }
 
     private void onHeartbeatResponse(ConsumerHeartbeatResult response) {
+        onHeartbeatCompleted();
         if (response.error() == Errors.NONE) {
             epoch = response.memberEpoch();
             response.assignment().ifPresent(this::onAssignment);

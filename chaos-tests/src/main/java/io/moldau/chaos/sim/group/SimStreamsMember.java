@@ -12,12 +12,10 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// A stream thread. It restores and processes its tasks, reports their offsets, commits, and
 /// revokes tasks after a random delay. It trusts the coordinator's responses.
-final class SimStreamsMember extends SimConsumerGroupMember {
+final class SimStreamsMember extends SimHeartbeatMember {
     private final SimStreamsGroup streams;
     private final SimStreamsInstance instance;
     private final StreamsHeartbeatSender heartbeats;
-    private int epoch = StreamsHeartbeat.JOINING;
-    private boolean heartbeatInFlight;
 
     /// The latest assignment, and the tasks that the member runs, including those to be revoked.
     private MemberTasks assignment = MemberTasks.NONE;
@@ -36,21 +34,6 @@ final class SimStreamsMember extends SimConsumerGroupMember {
         heartbeats = new StreamsHeartbeatSender(group, this);
     }
 
-    @Override
-    String memberId() {
-        return processName();
-    }
-
-    @Override
-    int generation() {
-        return epoch;
-    }
-
-    @Override
-    boolean usesMemberEpochs() {
-        return true;
-    }
-
     SimStreamsInstance instance() {
         return instance;
     }
@@ -62,19 +45,9 @@ final class SimStreamsMember extends SimConsumerGroupMember {
     // ---- poll loop ----
 
     @Override
-    void poll() {
-        // A member that resumes after a pause may commit before it learns of a rebalance.
-        boolean commitsFirst = random.chance(0.5);
-        if (commitsFirst) {
-            commit();
-        }
-        run(random.chance(0.7) ? assignment : tasks);
+    void process(boolean revokes) {
+        run(revokes ? assignment : tasks);
         tasks.all().forEach(this::advance);
-        heartbeat();
-        if (!commitsFirst) {
-            commit();
-        }
-        fetchOffsetsIfNeeded();
     }
 
     /// Restores a part of the task's changelog, or processes records once an active task is
@@ -105,24 +78,18 @@ final class SimStreamsMember extends SimConsumerGroupMember {
     @Override
     public void onDisconnected() {
         super.onDisconnected();
-        heartbeatInFlight = false;
         heartbeats.resetSentFields();
     }
 
     @Override
-    void sendLeave() {
-        boolean isTemporary = instanceId().isPresent() && random.chance(0.7);
-        heartbeats.leave(
-                isTemporary ? StreamsHeartbeat.LEAVING_TEMPORARILY : StreamsHeartbeat.LEAVING);
+    void sendLeaveHeartbeat(int leaveEpoch) {
+        heartbeats.leave(leaveEpoch);
     }
 
     // ---- heartbeats and assignment ----
 
-    private void heartbeat() {
-        if (heartbeatInFlight) {
-            return;
-        }
-        heartbeatInFlight = true;
+    @Override
+    void sendHeartbeat() {
         var endOffsets = new TreeMap<TaskId, Long>();
         for (var task : tasks.replicas()) {
             endOffsets.put(task, streams.endOffset(task));
@@ -136,15 +103,11 @@ final class SimStreamsMember extends SimConsumerGroupMember {
                         ? new StreamsHeartbeat.TaskReport(
                                 tasks, new TreeMap<>(instance.positions()), endOffsets)
                         : new StreamsHeartbeat.TaskReport(tasks, null, null);
-        heartbeats.heartbeat(
-                report,
-                response -> {
-                    heartbeatInFlight = false;
-                    onHeartbeatResponse(response);
-                });
+        heartbeats.heartbeat(report, this::onHeartbeatResponse);
     }
 
     private void onHeartbeatResponse(StreamsHeartbeatResult response) {
+        onHeartbeatCompleted();
         if (response.error() != Errors.NONE) {
             heartbeats.resetSentFields();
             onError(response.error());

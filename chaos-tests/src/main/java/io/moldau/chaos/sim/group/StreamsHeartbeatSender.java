@@ -76,45 +76,46 @@ final class StreamsHeartbeatSender {
     }
 
     private void send(StreamsHeartbeat request, Consumer<StreamsHeartbeatResult> callback) {
-        var connection = member.connector.connection();
-        if (connection == null) {
+        member.connector.send(
+                CoordinatorConnector.TIMEOUT_MS,
+                (node, reply) -> handle(request, group.coordinator(node), reply),
+                callback);
+    }
+
+    /// Runs on the node that receives the request.
+    private void handle(
+            StreamsHeartbeat request,
+            SimGroupCoordinator coordinator,
+            Consumer<StreamsHeartbeatResult> reply) {
+        BiConsumer<StreamsHeartbeatResult, EpochState> respond =
+                (response, epochState) -> {
+                    if (request.memberEpoch() > 0) {
+                        group.onMemberResponse(
+                                coordinator,
+                                epochState,
+                                request.memberId(),
+                                request.memberEpoch(),
+                                response.error());
+                    }
+                    if (response.details() != null) {
+                        group.createTopics(response.details().missingTopics());
+                    }
+                    reply.accept(response);
+                };
+        if (!SimStreamsGroup.isServed(coordinator.state().image())) {
+            respond.accept(
+                    StreamsHeartbeatResult.rejected(Errors.COORDINATOR_NOT_AVAILABLE, ""), null);
             return;
         }
-        var pending = member.connector.trackRequest(connection, CoordinatorConnector.TIMEOUT_MS);
-        connection.sendRequest(() -> {
-            var coordinator = group.coordinator(connection.node());
-            BiConsumer<StreamsHeartbeatResult, EpochState> respond =
-                    (response, epochState) -> {
-                        if (request.memberEpoch() > 0) {
-                            group.onMemberResponse(
-                                    coordinator,
-                                    epochState,
-                                    request.memberId(),
-                                    request.memberEpoch(),
-                                    response.error());
-                        }
-                        if (response.details() != null) {
-                            group.createTopics(response.details().missingTopics());
-                        }
-                        member.connector.deliverResponse(
-                                connection, pending, () -> callback.accept(response));
-                    };
-            if (!SimStreamsGroup.isServed(coordinator.state().image())) {
-                respond.accept(
-                        StreamsHeartbeatResult.rejected(Errors.COORDINATOR_NOT_AVAILABLE, ""),
-                        null);
-                return;
-            }
-            var received = group.cluster().hooks().heartbeat(request);
-            coordinator.<StreamsHeartbeatResult>call(
-                    group.name(),
-                    groups -> new StreamsGroupCoordinator(groups).heartbeat(group.name(), received),
-                    respond,
-                    failure ->
-                            respond.accept(
-                                    StreamsHeartbeatResult.rejected(
-                                            ClassicRequestSender.error(failure), ""),
-                                    null));
-        });
+        var received = group.cluster().hooks().heartbeat(request);
+        coordinator.<StreamsHeartbeatResult>call(
+                group.name(),
+                groups -> new StreamsGroupCoordinator(groups).heartbeat(group.name(), received),
+                respond,
+                failure ->
+                        respond.accept(
+                                StreamsHeartbeatResult.rejected(
+                                        ClassicRequestSender.error(failure), ""),
+                                null));
     }
 }
