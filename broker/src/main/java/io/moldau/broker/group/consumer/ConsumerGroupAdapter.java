@@ -1,9 +1,9 @@
 package io.moldau.broker.group.consumer;
 
-import com.google.protobuf.ByteString;
 import io.moldau.broker.group.classic.ClassicSubscriptions;
 import io.moldau.broker.group.common.Group;
 import io.moldau.broker.group.common.GroupView;
+import io.moldau.broker.group.common.HeartbeatGroup;
 import io.moldau.metadata.GroupImage;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.PartitionId;
@@ -14,11 +14,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// Adapts a [ConsumerGroup] to the [Group] interface.
-final class ConsumerGroupAdapter implements Group {
+final class ConsumerGroupAdapter extends HeartbeatGroup {
     static final String TYPE = "consumer";
 
     private final ConsumerGroup group;
-    private boolean isDead;
 
     ConsumerGroupAdapter(ConsumerGroup group) {
         this.group = group;
@@ -35,24 +34,8 @@ final class ConsumerGroupAdapter implements Group {
     }
 
     @Override
-    public boolean isIdle() {
-        return group.isEmpty();
-    }
-
-    @Override
     public boolean isEmpty() {
         return group.isEmpty();
-    }
-
-    /// A consumer group has no join phase in which its subscriptions are unknown.
-    @Override
-    public boolean isStable() {
-        return !group.isEmpty();
-    }
-
-    @Override
-    public boolean isDead() {
-        return isDead;
     }
 
     @Override
@@ -88,7 +71,7 @@ final class ConsumerGroupAdapter implements Group {
             Optional<String> instanceId,
             int generation,
             long nowMs) {
-        if (isDead) {
+        if (isDead()) {
             return Errors.COORDINATOR_NOT_AVAILABLE;
         }
         var partitions = new ArrayList<PartitionId>();
@@ -97,16 +80,6 @@ final class ConsumerGroupAdapter implements Group {
                     .forEach(p -> partitions.add(new PartitionId(topic.topicId(), p.partition())));
         }
         return group.offsetFencing().validateCommit(memberId, generation, partitions);
-    }
-
-    @Override
-    public Errors validateTransactionalCommit(
-            CommitOffsets commit,
-            String memberId,
-            Optional<String> instanceId,
-            int generation,
-            long nowMs) {
-        return validateCommit(commit, memberId, instanceId, generation, nowMs);
     }
 
     @Override
@@ -120,20 +93,6 @@ final class ConsumerGroupAdapter implements Group {
     }
 
     @Override
-    public Errors delete() {
-        if (isDead) {
-            return Errors.GROUP_ID_NOT_FOUND;
-        }
-        isDead = group.isEmpty();
-        return isDead ? Errors.NONE : Errors.NON_EMPTY_GROUP;
-    }
-
-    @Override
-    public Errors validateOffsetDelete() {
-        return isDead ? Errors.GROUP_ID_NOT_FOUND : Errors.NONE;
-    }
-
-    @Override
     public GroupView view() {
         return new GroupView(
                 groupId(),
@@ -142,21 +101,16 @@ final class ConsumerGroupAdapter implements Group {
                 ClassicSubscriptions.CONSUMER,
                 "",
                 false,
-                group.view().members().stream().map(ConsumerGroupAdapter::asClassic).toList());
+                group.view().members().stream().map(ConsumerGroupAdapter::identityOf).toList());
     }
 
-    /// Converts only the member's identity. ConsumerGroupDescribe returns its subscription and
-    /// assignment.
-    private static GroupImage.Member asClassic(ConsumerGroupView.Member member) {
+    private static GroupImage.Member identityOf(ConsumerGroupView.Member member) {
         var image = member.image();
-        return new GroupImage.Member(
+        return GroupView.memberIdentity(
                 image.memberId(),
                 image.instanceId(),
                 image.clientId(),
                 image.clientHost(),
-                0,
-                image.rebalanceTimeoutMs(),
-                ByteString.EMPTY,
-                ByteString.EMPTY);
+                image.rebalanceTimeoutMs());
     }
 }

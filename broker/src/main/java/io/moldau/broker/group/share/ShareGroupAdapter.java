@@ -1,9 +1,8 @@
 package io.moldau.broker.group.share;
 
-import com.google.protobuf.ByteString;
 import io.moldau.broker.group.common.Group;
 import io.moldau.broker.group.common.GroupView;
-import io.moldau.metadata.GroupImage;
+import io.moldau.broker.group.common.HeartbeatGroup;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import java.util.Optional;
 import java.util.Set;
@@ -12,9 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Adapts a [ShareGroup] to the [Group] interface. A share group has no committed offsets, so it
 /// rejects the requests for them as Kafka does.
-final class ShareGroupAdapter implements Group {
+final class ShareGroupAdapter extends HeartbeatGroup {
     private final ShareGroup group;
-    private boolean isDead;
 
     ShareGroupAdapter(ShareGroup group) {
         this.group = group;
@@ -31,23 +29,8 @@ final class ShareGroupAdapter implements Group {
     }
 
     @Override
-    public boolean isIdle() {
-        return isEmpty();
-    }
-
-    @Override
     public boolean isEmpty() {
         return group.size() == 0;
-    }
-
-    @Override
-    public boolean isStable() {
-        return !isEmpty();
-    }
-
-    @Override
-    public boolean isDead() {
-        return isDead;
     }
 
     /// An empty share group is a queue without consumers, and its position must be kept.
@@ -92,25 +75,6 @@ final class ShareGroupAdapter implements Group {
     }
 
     @Override
-    public Errors validateTransactionalCommit(
-            CommitOffsets commit,
-            String memberId,
-            Optional<String> instanceId,
-            int generation,
-            long nowMs) {
-        return Errors.GROUP_ID_NOT_FOUND;
-    }
-
-    @Override
-    public Errors delete() {
-        if (isDead) {
-            return Errors.GROUP_ID_NOT_FOUND;
-        }
-        isDead = isEmpty();
-        return isDead ? Errors.NONE : Errors.NON_EMPTY_GROUP;
-    }
-
-    @Override
     public Errors validateOffsetDelete() {
         return Errors.GROUP_ID_NOT_FOUND;
     }
@@ -132,15 +96,12 @@ final class ShareGroupAdapter implements Group {
                 view.members().stream()
                         .map(ShareGroupView.Member::image)
                         .map(member ->
-                                new GroupImage.Member(
+                                GroupView.memberIdentity(
                                         member.memberId(),
                                         null,
                                         member.clientId(),
                                         member.clientHost(),
-                                        0,
-                                        0,
-                                        ByteString.EMPTY,
-                                        ByteString.EMPTY))
+                                        0))
                         .toList();
         return new GroupView(
                 groupId(),

@@ -1,8 +1,8 @@
 package io.moldau.broker.group.streams;
 
 import com.google.protobuf.ByteString;
-import io.moldau.broker.group.common.Group;
 import io.moldau.broker.group.common.GroupView;
+import io.moldau.broker.group.common.HeartbeatGroup;
 import io.moldau.broker.group.history.RebalanceEvent;
 import io.moldau.metadata.GroupImage;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// This is a pure state machine that takes a heartbeat and the time and returns the response. The
 /// caller obtains the changes from [#beginSave()], and must hold a member's response until its
 /// changes are saved.
-final class StreamsGroup implements Group {
+final class StreamsGroup extends HeartbeatGroup {
     /// The group type and the protocol type, as in Kafka's tools.
     static final String TYPE = "streams";
 
@@ -35,7 +35,6 @@ final class StreamsGroup implements Group {
     private final StreamsGroupState state;
     private final StreamsMembers members;
     private final StreamsHeartbeatProcessor heartbeats;
-    private boolean isDead;
 
     private StreamsGroup(String groupId, StreamsGroupState state) {
         this.groupId = groupId;
@@ -149,7 +148,7 @@ final class StreamsGroup implements Group {
             Optional<String> instanceId,
             int generation,
             long nowMs) {
-        if (isDead) {
+        if (isDead()) {
             return Errors.COORDINATOR_NOT_AVAILABLE;
         }
         if (generation < 0 && members.isEmpty()) {
@@ -188,27 +187,12 @@ final class StreamsGroup implements Group {
     }
 
     @Override
-    public Errors validateTransactionalCommit(
-            CommitOffsets commit,
-            String memberId,
-            Optional<String> instanceId,
-            int generation,
-            long nowMs) {
-        return validateCommit(commit, memberId, instanceId, generation, nowMs);
-    }
-
-    @Override
     public Errors validateOffsetFetch(@Nullable String memberId, int memberEpoch) {
         var member = members.get(memberId);
         if (member == null) {
             return Errors.UNKNOWN_MEMBER_ID;
         }
         return memberEpoch == member.epoch ? Errors.NONE : Errors.STALE_MEMBER_EPOCH;
-    }
-
-    @Override
-    public Errors validateOffsetDelete() {
-        return isDead ? Errors.GROUP_ID_NOT_FOUND : Errors.NONE;
     }
 
     @Override
@@ -224,15 +208,6 @@ final class StreamsGroup implements Group {
     @Override
     public boolean isSubscribedTo(String topic) {
         return !members.isEmpty() && state.topology.inputTopics().contains(topic);
-    }
-
-    @Override
-    public Errors delete() {
-        if (isDead) {
-            return Errors.GROUP_ID_NOT_FOUND;
-        }
-        isDead = members.isEmpty();
-        return isDead ? Errors.NONE : Errors.NON_EMPTY_GROUP;
     }
 
     // ---- views ----
@@ -285,15 +260,12 @@ final class StreamsGroup implements Group {
 
     private static GroupImage.Member identityOf(StreamsMember member) {
         var metadata = member.metadata;
-        return new GroupImage.Member(
+        return GroupView.memberIdentity(
                 member.id,
                 metadata.instanceId(),
                 metadata.clientId(),
                 metadata.clientHost(),
-                0,
-                metadata.rebalanceTimeoutMs(),
-                ByteString.EMPTY,
-                ByteString.EMPTY);
+                metadata.rebalanceTimeoutMs());
     }
 
     int memberCount() {
@@ -319,24 +291,8 @@ final class StreamsGroup implements Group {
     }
 
     @Override
-    public boolean isIdle() {
-        return members.isEmpty();
-    }
-
-    @Override
     public boolean isEmpty() {
         return members.isEmpty();
-    }
-
-    /// A streams group has no join phase in which its topics are unknown.
-    @Override
-    public boolean isStable() {
-        return !members.isEmpty();
-    }
-
-    @Override
-    public boolean isDead() {
-        return isDead;
     }
 
     @Override
