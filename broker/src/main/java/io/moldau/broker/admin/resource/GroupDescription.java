@@ -7,6 +7,7 @@ import io.moldau.broker.admin.route.ApiException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -107,21 +108,7 @@ record GroupDescription(
                         .groups()
                         .getFirst();
         ApiException.check(group.errorCode(), group.errorMessage());
-        var members =
-                group.members().stream()
-                        .map(member ->
-                                new GroupMember(
-                                        member.memberId(),
-                                        member.instanceId(),
-                                        member.clientId(),
-                                        member.clientHost(),
-                                        byTopic(
-                                                member.assignment().topicPartitions().stream()
-                                                        .flatMap(topic ->
-                                                                partitions(
-                                                                        topic.topicName(),
-                                                                        topic.partitions())))))
-                        .toList();
+        var members = group.members().stream().map(GroupDescription::member).toList();
         return new GroupDescription(
                 group.groupState(), StoredGroups.CONSUMER, group.assignorName(), members);
     }
@@ -136,21 +123,7 @@ record GroupDescription(
                         .groups()
                         .getFirst();
         ApiException.check(group.errorCode(), group.errorMessage());
-        var members =
-                group.members().stream()
-                        .map(member ->
-                                new GroupMember(
-                                        member.memberId(),
-                                        null,
-                                        member.clientId(),
-                                        member.clientHost(),
-                                        byTopic(
-                                                member.assignment().topicPartitions().stream()
-                                                        .flatMap(topic ->
-                                                                partitions(
-                                                                        topic.topicName(),
-                                                                        topic.partitions())))))
-                        .toList();
+        var members = group.members().stream().map(GroupDescription::member).toList();
         return new GroupDescription(
                 group.groupState(), StoredGroups.SHARE, group.assignorName(), members);
     }
@@ -178,30 +151,45 @@ record GroupDescription(
                                                             .map(topic -> topic.name()))
                                             .toList()));
         }
-        var members =
-                group.members().stream()
-                        .map(member ->
-                                new GroupMember(
-                                        member.memberId(),
-                                        member.instanceId(),
-                                        member.clientId(),
-                                        member.clientHost(),
-                                        byTopic(
-                                                member.assignment().activeTasks().stream()
-                                                        .flatMap(tasks ->
-                                                                sources
-                                                                        .getOrDefault(
-                                                                                tasks
-                                                                                        .subtopologyId(),
-                                                                                List.of())
-                                                                        .stream()
-                                                                        .flatMap(topic ->
-                                                                                partitions(
-                                                                                        topic,
-                                                                                        tasks
-                                                                                                .partitions()))))))
-                        .toList();
+        var members = group.members().stream().map(member -> member(member, sources)).toList();
         return new GroupDescription(group.groupState(), StoredGroups.STREAMS, null, members);
+    }
+
+    private static GroupMember member(ConsumerGroupDescribeResponseData.Member member) {
+        var assigned =
+                member.assignment().topicPartitions().stream()
+                        .flatMap(topic -> partitions(topic.topicName(), topic.partitions()));
+        return new GroupMember(
+                member.memberId(),
+                member.instanceId(),
+                member.clientId(),
+                member.clientHost(),
+                byTopic(assigned));
+    }
+
+    private static GroupMember member(ShareGroupDescribeResponseData.Member member) {
+        var assigned =
+                member.assignment().topicPartitions().stream()
+                        .flatMap(topic -> partitions(topic.topicName(), topic.partitions()));
+        return new GroupMember(
+                member.memberId(), null, member.clientId(), member.clientHost(), byTopic(assigned));
+    }
+
+    /// @param sources the input topics of each subtopology
+    private static GroupMember member(
+            StreamsGroupDescribeResponseData.Member member, Map<String, List<String>> sources) {
+        var assigned = Stream.<TopicPartition>builder();
+        for (var tasks : member.assignment().activeTasks()) {
+            for (var topic : sources.getOrDefault(tasks.subtopologyId(), List.of())) {
+                partitions(topic, tasks.partitions()).forEach(assigned);
+            }
+        }
+        return new GroupMember(
+                member.memberId(),
+                member.instanceId(),
+                member.clientId(),
+                member.clientHost(),
+                byTopic(assigned.build()));
     }
 
     private static Stream<TopicPartition> partitions(String topic, List<Integer> indexes) {

@@ -1,9 +1,8 @@
 package io.moldau.broker.api.group;
 
 import io.moldau.broker.api.AuthorizedOperations;
-import io.moldau.broker.api.Futures;
+import io.moldau.broker.api.DescribedGroups;
 import io.moldau.broker.api.RequestContext;
-import io.moldau.broker.api.RequestFailure;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.group.GroupCoordinator;
 import io.moldau.broker.group.consumer.ConsumerGroupView;
@@ -64,42 +63,28 @@ public final class ConsumerGroupDescribeHandler
                             Errors.UNSUPPORTED_VERSION,
                             ConsumerGroupHeartbeatHandler.DISABLED));
         }
-        return Futures.offloadIfMany(request.groupIds().size(), () -> describeAll(request));
-    }
-
-    private CompletableFuture<ConsumerGroupDescribeResponseData> describeAll(
-            ConsumerGroupDescribeRequestData request) {
-        var described =
-                request.groupIds().stream()
-                        .map(groupId -> describe(groupId, request.includeAuthorizedOperations()))
-                        .toList();
-        return Futures.inOrder(described)
+        return DescribedGroups.describeAll(
+                        key(),
+                        request.groupIds(),
+                        groupId -> describe(groupId, request.includeAuthorizedOperations()),
+                        ConsumerGroupDescribeHandler::groupError)
                 .thenApply(all -> new ConsumerGroupDescribeResponseData().setGroups(all));
     }
 
     private CompletableFuture<DescribedGroup> describe(String groupId, boolean withOperations) {
-        if (groupId.isEmpty()) {
-            return CompletableFuture.completedFuture(
-                    groupError(groupId, Errors.INVALID_GROUP_ID, "The group id is empty."));
-        }
         return groups.describeConsumerGroup(groupId)
                 .thenApply(view -> {
                     if (view.isEmpty()) {
                         return groupError(
                                 groupId,
                                 Errors.GROUP_ID_NOT_FOUND,
-                                !store.image().hasGroup(groupId)
-                                        ? "Group " + groupId + " not found."
-                                        : "Group %s is not a consumer group.".formatted(groupId));
+                                DescribedGroups.notFoundMessage(
+                                        groupId, "consumer", store.image().hasGroup(groupId)));
                     }
                     var group = describe(view.get(), store.image());
                     return withOperations
                             ? group.setAuthorizedOperations(AuthorizedOperations.GROUP)
                             : group;
-                })
-                .exceptionally(failure -> {
-                    var mapped = RequestFailure.of(key(), failure);
-                    return groupError(groupId, mapped.error(), mapped.message());
                 });
     }
 

@@ -1,9 +1,8 @@
 package io.moldau.broker.api.share;
 
 import io.moldau.broker.api.AuthorizedOperations;
-import io.moldau.broker.api.Futures;
+import io.moldau.broker.api.DescribedGroups;
 import io.moldau.broker.api.RequestContext;
-import io.moldau.broker.api.RequestFailure;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.group.ShareGroupCoordinator;
 import io.moldau.broker.group.share.ShareGroupView;
@@ -40,25 +39,15 @@ final class ShareGroupDescribeHandler
     @Override
     public CompletableFuture<ShareGroupDescribeResponseData> handle(
             RequestContext context, ShareGroupDescribeRequestData request) {
-        return Futures.offloadIfMany(
-                        request.groupIds().size(),
-                        () ->
-                                Futures.inOrder(
-                                        request.groupIds().stream()
-                                                .map(groupId ->
-                                                        describe(
-                                                                groupId,
-                                                                request
-                                                                        .includeAuthorizedOperations()))
-                                                .toList()))
-                .thenApply(described -> new ShareGroupDescribeResponseData().setGroups(described));
+        return DescribedGroups.describeAll(
+                        key(),
+                        request.groupIds(),
+                        groupId -> describe(groupId, request.includeAuthorizedOperations()),
+                        ShareGroupDescribeHandler::groupError)
+                .thenApply(all -> new ShareGroupDescribeResponseData().setGroups(all));
     }
 
     private CompletableFuture<DescribedGroup> describe(String groupId, boolean withOperations) {
-        if (groupId.isEmpty()) {
-            return CompletableFuture.completedFuture(
-                    groupError(groupId, Errors.INVALID_GROUP_ID, "The group id is empty."));
-        }
         return groups.describe(groupId)
                 .thenApply(view -> {
                     if (view.isEmpty()) {
@@ -68,17 +57,12 @@ final class ShareGroupDescribeHandler
                         return groupError(
                                 groupId,
                                 Errors.GROUP_ID_NOT_FOUND,
-                                (exists ? "Group %s is not a share group." : "Group %s not found.")
-                                        .formatted(groupId));
+                                DescribedGroups.notFoundMessage(groupId, "share", exists));
                     }
                     var group = describe(view.get(), store.image());
                     return withOperations
                             ? group.setAuthorizedOperations(AuthorizedOperations.GROUP)
                             : group;
-                })
-                .exceptionally(failure -> {
-                    var mapped = RequestFailure.of(key(), failure);
-                    return groupError(groupId, mapped.error(), mapped.message());
                 });
     }
 

@@ -1,9 +1,9 @@
 package io.moldau.broker.api.streams;
 
 import io.moldau.broker.api.AuthorizedOperations;
+import io.moldau.broker.api.DescribedGroups;
 import io.moldau.broker.api.Futures;
 import io.moldau.broker.api.RequestContext;
-import io.moldau.broker.api.RequestFailure;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.group.StreamsGroupCoordinator;
 import io.moldau.broker.group.streams.StreamsGroupView;
@@ -66,33 +66,23 @@ final class StreamsGroupDescribeHandler
                     errorResponse(
                             request, Errors.UNSUPPORTED_VERSION, StreamsProtocolGate.DISABLED));
         }
-        return Futures.offloadIfMany(
-                        request.groupIds().size(),
-                        () ->
-                                Futures.inOrder(
-                                        request.groupIds().stream()
-                                                .map(id -> describe(id, request))
-                                                .toList()))
+        return DescribedGroups.describeAll(
+                        key(),
+                        request.groupIds(),
+                        groupId -> describe(groupId, request),
+                        StreamsGroupDescribeHandler::groupError)
                 .thenApply(all -> new StreamsGroupDescribeResponseData().setGroups(all));
     }
 
     private CompletableFuture<DescribedGroup> describe(
             String groupId, StreamsGroupDescribeRequestData request) {
-        if (groupId.isEmpty()) {
-            return CompletableFuture.completedFuture(
-                    groupError(groupId, Errors.INVALID_GROUP_ID, "The group id is empty."));
-        }
         // A large group takes too long to convert on the coordinator's thread.
         return groups.describe(groupId)
                 .thenApplyAsync(
                         view ->
                                 view.map(group -> describeGroup(group, request))
                                         .orElseGet(() -> notFound(groupId)),
-                        Futures.BACKGROUND_EXECUTOR)
-                .exceptionally(failure -> {
-                    var mapped = RequestFailure.of(key(), failure);
-                    return groupError(groupId, mapped.error(), mapped.message());
-                });
+                        Futures.BACKGROUND_EXECUTOR);
     }
 
     private DescribedGroup notFound(String groupId) {
@@ -100,9 +90,7 @@ final class StreamsGroupDescribeHandler
         return groupError(
                 groupId,
                 Errors.GROUP_ID_NOT_FOUND,
-                exists
-                        ? "Group %s is not a streams group.".formatted(groupId)
-                        : "Group %s not found.".formatted(groupId));
+                DescribedGroups.notFoundMessage(groupId, "streams", exists));
     }
 
     private static DescribedGroup groupError(String groupId, Errors error, String message) {
