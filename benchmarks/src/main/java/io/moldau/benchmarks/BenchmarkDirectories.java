@@ -5,7 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Comparator;
+import org.apache.kafka.common.utils.Utils;
 
 /// Creates, copies and deletes temporary directories. `-Dbench.dir=` sets their parent directory.
 final class BenchmarkDirectories {
@@ -35,10 +35,8 @@ final class BenchmarkDirectories {
     }
 
     static void delete(Path directory) {
-        try (var paths = Files.walk(directory)) {
-            for (var path : paths.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
+        try {
+            Utils.delete(directory.toFile());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -6,10 +6,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.apache.kafka.common.utils.Utils;
 
 /// The directories that an import writes.
 public final class ImportTargets implements AutoCloseable {
@@ -132,17 +132,9 @@ public final class ImportTargets implements AutoCloseable {
             DurableFiles.sync(directory);
             for (var name : KafkaLogFiles.names(directory)) {
                 if (!KEPT.contains(name)) {
-                    deleteTree(directory.resolve(name));
+                    // Utils.delete does not follow symbolic links.
+                    Utils.delete(directory.resolve(name).toFile());
                 }
-            }
-        }
-    }
-
-    /// Does not follow symbolic links.
-    private static void deleteTree(Path root) throws IOException {
-        try (var files = Files.walk(root)) {
-            for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
             }
         }
     }
