@@ -87,7 +87,7 @@ public final class OffsetHistory {
     }
 
     /// Returns the index of the entry whose neighbours are closest together relative to its age.
-    /// Removing it keeps a resolution of minutes for the last hour and of hours for the last week.
+    /// Removing it keeps the distance between entries about proportional to their age.
     private static int mostRedundantIndex(List<OffsetBlock> entries) {
         long nowMs = entries.getLast().commitTimestampMs();
         int bestIndex = 1;

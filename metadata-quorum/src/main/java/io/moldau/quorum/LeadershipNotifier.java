@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 final class LeadershipNotifier {
     private static final Logger LOGGER = LoggerFactory.getLogger(LeadershipNotifier.class);
     private static final Executor EXECUTOR =
-            task -> Thread.ofVirtual().name("leader-news").start(task);
+            task -> Thread.ofVirtual().name("leadership-notifier").start(task);
     static final int NO_LEADER = -1;
 
     private record LeaderInfo(long term, int leader, boolean isLocalLeader) {}

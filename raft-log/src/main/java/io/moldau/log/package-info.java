@@ -4,7 +4,7 @@
 /// A log is accessed only by its partition's shard thread, unless a method states otherwise.
 ///
 /// The file formats are those of Apache Kafka, so Kafka's tools can read the partition directories
-/// and users can migrate in either direction.
+/// and `moldau import` can use Kafka's segments unchanged.
 @NullMarked
 package io.moldau.log;
 

@@ -28,7 +28,7 @@ public final class DiskMonitor implements AutoCloseable {
     private final Consumer<DataDir> listener;
     private final ScheduledExecutorService executor =
             Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofPlatform().name("disk-watch").daemon(true).factory());
+                    Thread.ofPlatform().name("disk-monitor").daemon(true).factory());
     private final long startMs;
 
     private DiskMonitor(Clock clock, BooleanSupplier isSingleNode, Consumer<DataDir> listener) {

@@ -36,7 +36,7 @@ final class DirectoryMaintenance implements AutoCloseable {
         this.directory = directory;
         this.clock = clock;
         this.checkpointIntervalMs = checkpointIntervalMs;
-        this.thread = threadBuilder("upkeep").start(this::run);
+        this.thread = threadBuilder("dir-maintenance").start(this::run);
     }
 
     private Thread.Builder threadBuilder(String prefix) {
@@ -80,7 +80,8 @@ final class DirectoryMaintenance implements AutoCloseable {
         logs.closeIdleFiles();
         logs.pruneRemovedStrays();
         if (logs.isSweepDue() && (deletionThread == null || !deletionThread.isAlive())) {
-            deletionThread = threadBuilder("remove").start(() -> runStep(LogDirectory::sweep));
+            deletionThread =
+                    threadBuilder("file-deletion").start(() -> runStep(LogDirectory::sweep));
         }
     }
 

@@ -114,12 +114,14 @@ final class AclOptions {
 
         @Option(
                 names = "--principal",
+                paramLabel = "PRINCIPAL",
                 required = true,
                 description = "principal, as User:NAME or NAME; 'User:*' for all users")
         private String principal;
 
         @Option(
                 names = "--operation",
+                paramLabel = "OPERATION",
                 required = true,
                 split = ",",
                 description =
@@ -130,6 +132,7 @@ final class AclOptions {
 
         @Option(
                 names = "--host",
+                paramLabel = "ADDRESS",
                 defaultValue = "*",
                 description = "the client's IP address, or a CIDR range such as 10.0.0.0/8")
         private String host;

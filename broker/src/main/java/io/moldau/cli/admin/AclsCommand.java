@@ -58,6 +58,7 @@ public final class AclsCommand extends CommandGroup {
 
         @Option(
                 names = "--principal",
+                paramLabel = "PRINCIPAL",
                 description = "only the ACLs of this principal, as User:NAME")
         private String principal;
 
@@ -129,9 +130,10 @@ public final class AclsCommand extends CommandGroup {
 
     @Command(
             name = "allow",
-            description =
-                    "Add an allow ACL: moldau acls allow --principal edu --operation Read --topic"
-                            + " t")
+            description = {
+                "Add an allow ACL.",
+                "moldau acls allow --principal edu --operation Read --topic t"
+            })
     static final class Allow extends AdminCommand {
         @Mixin private AclOptions.BindingOptions options;
 

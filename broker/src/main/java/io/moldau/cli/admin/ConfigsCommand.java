@@ -147,7 +147,11 @@ public final class ConfigsCommand extends CommandGroup {
                 "moldau configs set brokers log.retention.ms=86400000"
             })
     static final class SetConfigs extends ResourceCommand {
-        @Parameters(index = "1..*", arity = "1..*", paramLabel = "[NAME] KEY=VALUE…")
+        @Parameters(
+                index = "1..*",
+                arity = "1..*",
+                paramLabel = "[NAME] KEY=VALUE…",
+                description = "topic name, broker id or group id, and the settings to set")
         private List<String> arguments;
 
         @Override
@@ -178,7 +182,11 @@ public final class ConfigsCommand extends CommandGroup {
             name = "delete",
             description = "Delete dynamic settings, so that the inherited or default values apply.")
     static final class DeleteConfigs extends ResourceCommand {
-        @Parameters(index = "1..*", arity = "1..*", paramLabel = "[NAME] KEY…")
+        @Parameters(
+                index = "1..*",
+                arity = "1..*",
+                paramLabel = "[NAME] KEY…",
+                description = "topic name, broker id or group id, and the settings to delete")
         private List<String> arguments;
 
         @Override

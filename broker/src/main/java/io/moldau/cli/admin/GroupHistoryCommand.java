@@ -14,8 +14,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "history",
         description = {
-            "Show a group's offset history: an entry per minute for the last hour, an entry every"
-                    + " few hours for the last week, and the offsets when the last member left.",
+            "Show a group's offset history: its offsets at most once a minute, and when the last"
+                    + " member left. Older entries are further apart.",
             "reset-offsets --to restores an entry. The history of a deleted group is retained."
         })
 final class GroupHistoryCommand extends DiagnosticsCommand {

@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "groups",
         description =
-                "List, describe, explain and delete consumer groups, and reset their offsets.",
+                "List, describe, explain and delete groups of all types, and reset their offsets.",
         subcommands = {
             GroupsCommand.ListGroups.class,
             GroupsCommand.DescribeGroups.class,

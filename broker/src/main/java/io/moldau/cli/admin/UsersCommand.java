@@ -114,7 +114,7 @@ public final class UsersCommand extends CommandGroup {
                 "Credentials are created for SCRAM-SHA-256 and SCRAM-SHA-512."
             })
     static final class AddUser extends AdminCommand {
-        @Parameters(paramLabel = "NAME")
+        @Parameters(paramLabel = "NAME", description = "user name")
         private String name;
 
         @Mixin private NewPassword password;
@@ -135,7 +135,7 @@ public final class UsersCommand extends CommandGroup {
             name = "password",
             description = "Change a user's password. The old password stops working immediately.")
     static final class ChangePassword extends AdminCommand {
-        @Parameters(paramLabel = "NAME")
+        @Parameters(paramLabel = "NAME", description = "user name")
         private String name;
 
         @Mixin private NewPassword password;
@@ -153,7 +153,7 @@ public final class UsersCommand extends CommandGroup {
 
     @Command(name = "remove", description = "Remove users and their credentials.")
     static final class RemoveUsers extends AdminCommand {
-        @Parameters(paramLabel = "NAME", arity = "1..*")
+        @Parameters(paramLabel = "NAME", arity = "1..*", description = "user names")
         private List<String> names;
 
         @Override

@@ -76,7 +76,7 @@ abstract class CutoverCommand extends NamedLinkCommand {
     @Command(
             name = "promote",
             description = {
-                "Wait until the source takes no more writes and all records are copied, copy the committed offsets once more, and open the topics for writes. It completes for all topics or for none, even if this command is interrupted.",
+                "Wait until the source receives no more writes and all records are copied, copy the committed offsets once more, and open the topics for writes. It completes for all topics or for none, even if this command is interrupted.",
                 "moldau link promote old --fence-source"
             })
     static final class Promote extends CutoverCommand {

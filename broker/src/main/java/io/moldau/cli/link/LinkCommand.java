@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
         })
 public final class LinkCommand extends CommandGroup {
     private static final String THROTTLE =
-            "most bytes per second that each node copies, such as 50M; 0 for no limit";
+            "maximum bytes per second that each node copies, such as 50M; 0 for no limit";
 
     /// The values of `--skip`.
     enum Skipped {

@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "recover",
         description = {
-            "Make a new metadata quorum from this stopped node, after most voters were lost for good.",
+            "Create a new metadata quorum from this stopped node, after a majority of the voters was permanently lost.",
             "It shows what may be lost, and asks before it changes anything.",
             "Give it the options of moldau start."
         })

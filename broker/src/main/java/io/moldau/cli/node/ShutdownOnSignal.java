@@ -35,7 +35,7 @@ public final class ShutdownOnSignal {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException stopping) {
-            hook.setName("stop, under way");
+            hook.setName("stop-in-progress");
         }
     }
 

@@ -268,7 +268,7 @@ public final class RunCommand implements Callable<Integer> {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException alreadyShuttingDown) {
-            hook.setName("chaos-stop, under way");
+            hook.setName("chaos-stop-in-progress");
         }
     }
 

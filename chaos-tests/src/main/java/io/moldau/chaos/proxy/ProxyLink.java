@@ -43,7 +43,7 @@ public final class ProxyLink implements AutoCloseable {
     public static ProxyLink open(InetSocketAddress listen, InetSocketAddress target) {
         var link = new ProxyLink(listen, target);
         link.updateListener();
-        Thread.ofVirtual().name("link-look").start(link::probeWhileTargetDown);
+        Thread.ofVirtual().name("link-probe").start(link::probeWhileTargetDown);
         return link;
     }
 
@@ -142,7 +142,7 @@ public final class ProxyLink implements AutoCloseable {
 
     private void onAccepted(Socket source) {
         Thread.ofVirtual()
-                .name("link-dial")
+                .name("link-connect")
                 .start(() -> {
                     try {
                         serve(source);

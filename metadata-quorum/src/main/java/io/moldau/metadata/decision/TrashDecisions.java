@@ -169,7 +169,7 @@ final class TrashDecisions {
                             .formatted(trashed.name(), taken));
         }
         // A producer older than Kafka 4.0 keeps its epoch, so a marker of its earlier transaction
-        // cannot be told from one of its current transaction.
+        // cannot be distinguished from one of its current transaction.
         for (var decided : trashed.decidedTransactions()) {
             var current = image.transactions().byProducerId(decided.producer().producerId());
             if (image.transactions().decided(decided.producer()) != null

@@ -179,7 +179,7 @@ public final class QuorumMonitor implements AutoCloseable {
         }
         return ("The metadata quorum has no majority: it needs %s of its %s voters, and this node cannot reach %s."
                         + " Start them; if they have new addresses, list those in cluster.join."
-                        + " If their disks are lost for good, stop this node and run moldau recover on it.")
+                        + " If their disks are permanently lost, stop this node and run moldau recover on it.")
                 .formatted(required, voters.size(), String.join(", ", missing));
     }
 

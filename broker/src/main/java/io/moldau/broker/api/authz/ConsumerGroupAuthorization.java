@@ -52,13 +52,13 @@ final class ConsumerGroupAuthorization {
                         ConsumerGroupDescribeResponseData::groups),
                 (context, request, next) ->
                         next.apply(request)
-                                .thenApply(response -> {
-                                    return response.setGroups(
-                                            response.groups().stream()
-                                                    .map(group ->
-                                                            authorizeAssignedTopics(context, group))
-                                                    .toList());
-                                }),
+                                .thenApply(response ->
+                                        response.setGroups(
+                                                response.groups().stream()
+                                                        .map(group ->
+                                                                authorizeAssignedTopics(
+                                                                        context, group))
+                                                        .toList())),
                 AuthorizedOperationsFilter.ofConsumerGroups());
     }
 

@@ -52,7 +52,7 @@ public final class BalancerSettingDefinitions {
                     ofInt(
                                     MOVES_PER_NODE,
                                     2,
-                                    "The most partitions that the balancer has one node send or receive at a time. Sixteen partitions of up to 1 MiB count as one.")
+                                    "The maximum number of the balancer's moves that one node sends or receives at a time. Sixteen partitions of up to 1 MiB count as one.")
                             .withValidator(Range.between(1, 1000))
                             .clusterWide(),
                     ofInt(
@@ -70,7 +70,7 @@ public final class BalancerSettingDefinitions {
                     ofInt(
                                     DISK_LIMIT,
                                     85,
-                                    "The disk usage above which the balancer moves replicas off a node. It evens out the load only onto nodes that stay five points below this value.")
+                                    "The disk usage above which the balancer moves replicas off a node. It evens out the load only onto nodes that stay five percentage points below this value.")
                             .withValidator(Range.between(10, 100))
                             .clusterWide(),
                     ofLong(

@@ -146,7 +146,7 @@ final class TopicSync {
     }
 
     /// The topic gets an ID of its own. With the source's, a topic that is deleted here and copied
-    /// again could not be told from its predecessor.
+    /// again could not be distinguished from its predecessor.
     private void create(TopicDescription description, Map<String, String> overrides)
             throws LinkException {
         var image = link.image();
