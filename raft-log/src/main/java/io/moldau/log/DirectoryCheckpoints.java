@@ -1,5 +1,6 @@
 package io.moldau.log;
 
+import io.moldau.log.layout.OffsetCheckpoint;
 import io.moldau.env.Disk;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -21,6 +22,9 @@ final class DirectoryCheckpoints {
     private final Checkpoint highWatermarks;
     private final Checkpoint cleaned;
     private final Checkpoint dataLosses;
+
+    /// The checkpointed offsets of a log that is moved into this directory.
+    record Offsets(long start, long end, long highWatermark, long cleanedUpTo) {}
 
     DirectoryCheckpoints(Disk disk, Path root) {
         recoveryPoints =
@@ -150,7 +154,7 @@ final class DirectoryCheckpoints {
     }
 
     /// Sets the offsets of a log that is moved into this directory.
-    void put(TopicPartition partition, FutureLog.Offsets offsets) {
+    void put(TopicPartition partition, Offsets offsets) {
         recoveryPoints.loaded.put(partition, offsets.end());
         logStarts.loaded.put(partition, offsets.start());
         highWatermarks.loaded.put(partition, offsets.highWatermark());

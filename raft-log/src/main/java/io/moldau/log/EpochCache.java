@@ -1,5 +1,6 @@
 package io.moldau.log;
 
+import io.moldau.log.layout.CheckpointFile;
 import io.moldau.env.Disk;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.moldau.log;
 
+import io.moldau.log.layout.PartitionMetadata;
 import io.moldau.env.AtomicFile;
 import io.moldau.env.DiskErrorType;
 import io.moldau.env.Invariant;

@@ -1,8 +1,12 @@
 package io.moldau.log;
 
+import io.moldau.log.DirectoryCheckpoints.Offsets;
+import io.moldau.log.layout.StrayLog;
+import io.moldau.log.layout.PartitionMetadata;
+import io.moldau.log.layout.PartitionDirectoryName;
+import io.moldau.log.layout.CheckpointFile;
 import io.moldau.env.Disk;
 import io.moldau.env.Invariant;
-import io.moldau.log.clean.IoThrottler;
 import io.moldau.log.segment.AsyncFileDeleter;
 import io.moldau.log.segment.SegmentNames;
 import java.nio.file.Path;
@@ -38,9 +42,6 @@ public final class FutureLog {
 
     private static final int PENDING_LINES = 3;
     private static final int COMPLETE_LINES = 7;
-
-    /// The checkpointed offsets of a complete copy.
-    record Offsets(long start, long end, long highWatermark, long cleanedUpTo) {}
 
     private final LogDirectory target;
     private final Disk disk;
@@ -119,6 +120,10 @@ public final class FutureLog {
 
     public LogName name() {
         return name;
+    }
+
+    Disk disk() {
+        return disk;
     }
 
     Path path() {
@@ -245,10 +250,5 @@ public final class FutureLog {
                 .addKeyValue("directory", stray)
                 .addKeyValue("reason", reason)
                 .log("copy of a moved partition set aside, not deleted; see moldau strays list");
-    }
-
-    /// Returns a copier that starts with the first segment.
-    public LogCopier newCopier(IoThrottler throttler) {
-        return new LogCopier(this, disk, throttler);
     }
 }

@@ -1,5 +1,6 @@
 package io.moldau.log;
 
+import io.moldau.log.layout.PartitionMetadata;
 import io.moldau.env.Disk;
 import io.moldau.log.clean.IoThrottler;
 import io.moldau.log.segment.Segment;
@@ -66,9 +67,10 @@ public final class LogCopier {
         }
     }
 
-    LogCopier(FutureLog future, Disk disk, IoThrottler throttler) {
+    /// Creates a copier that starts with the first segment.
+    public LogCopier(FutureLog future, IoThrottler throttler) {
         this.future = future;
-        this.disk = disk;
+        this.disk = future.disk();
         this.throttler = throttler;
     }
 
@@ -179,7 +181,7 @@ public final class LogCopier {
         }
         disk.syncDirectory(future.path());
         future.markComplete(
-                new FutureLog.Offsets(
+                new DirectoryCheckpoints.Offsets(
                         log.logStartOffset(),
                         log.logEndOffset(),
                         log.highWatermark(),

@@ -1,5 +1,8 @@
 package io.moldau.log;
 
+import io.moldau.log.layout.StrayLog;
+import io.moldau.log.layout.ScrubPosition;
+import io.moldau.log.layout.PartitionDirectoryName;
 import io.moldau.env.Clock;
 import io.moldau.env.Disk;
 import io.moldau.log.segment.AsyncFileDeleter;
@@ -103,7 +106,7 @@ public final class LogDirectory implements AutoCloseable {
                 var directory = new LogDirectory(root, disk, clock, maxOpenFiles, lock);
                 CleanShutdown.deleteMarker(disk, root); // A crash from now on is detected.
                 directory.partitionDirectories.findLeftovers(
-                        directory.fileDeleter, directory.trash, clock.wallMs());
+                        directory.fileDeleter, directory.trash::onFileFound, clock.wallMs());
                 opened = directory;
                 return directory;
             } finally {

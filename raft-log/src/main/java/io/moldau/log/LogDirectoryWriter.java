@@ -1,5 +1,7 @@
 package io.moldau.log;
 
+import io.moldau.log.layout.PartitionMetadata;
+import io.moldau.log.layout.OffsetCheckpoint;
 import io.moldau.env.Disk;
 import java.nio.file.Path;
 import java.util.HashMap;

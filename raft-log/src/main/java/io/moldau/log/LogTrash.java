@@ -1,5 +1,7 @@
 package io.moldau.log;
 
+import io.moldau.log.layout.StrayLog;
+import io.moldau.log.layout.PartitionDirectoryName;
 import io.moldau.env.AtomicFile;
 import io.moldau.env.Disk;
 import java.io.UncheckedIOException;

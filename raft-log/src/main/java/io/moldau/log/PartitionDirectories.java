@@ -1,5 +1,8 @@
 package io.moldau.log;
 
+import java.util.function.Consumer;
+import io.moldau.log.layout.PartitionMetadata;
+import io.moldau.log.layout.PartitionDirectoryName;
 import io.moldau.env.Disk;
 import io.moldau.log.segment.AsyncFileDeleter;
 import io.moldau.log.segment.SegmentNames;
@@ -50,16 +53,16 @@ final class PartitionDirectories {
         this.checkpoint = checkpoint;
     }
 
-    /// Finds the strays and the trash, and queues the deletions that earlier processes did not
+    /// Finds the strays, and queues the deletions that earlier processes did not
     /// finish.
-    void findLeftovers(AsyncFileDeleter fileDeleter, LogTrash trash, long nowMs) {
+    void findLeftovers(AsyncFileDeleter fileDeleter, Consumer<String> onOtherFile, long nowMs) {
         for (var name : disk.list(root)) {
             if (PartitionDirectoryName.isDeleted(name)) {
                 fileDeleter.add(root.resolve(name), nowMs);
             } else if (PartitionDirectoryName.parseStray(name).isPresent()) {
                 onStrayFound(root.resolve(name));
             } else {
-                trash.onFileFound(name);
+                onOtherFile.accept(name);
             }
         }
         if (strayCount() > 0) {

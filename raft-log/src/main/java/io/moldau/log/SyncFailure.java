@@ -1,5 +1,6 @@
 package io.moldau.log;
 
+import io.moldau.log.layout.PartitionMetadata;
 import io.moldau.env.Disk;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -16,7 +17,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// See "Can applications recover from fsync failures?", USENIX ATC 2020.
 final class SyncFailure {
-    static final String FILE = "sync-failed";
+    static final String FILE = PartitionMetadata.SYNC_FAILURE_FILE;
 
     private static final Logger LOGGER = LoggerFactory.getLogger(SyncFailure.class);
 

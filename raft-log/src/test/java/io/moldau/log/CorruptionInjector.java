@@ -1,5 +1,6 @@
 package io.moldau.log;
 
+import io.moldau.log.layout.OffsetCheckpoint;
 import io.moldau.log.segment.LogCorruption;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

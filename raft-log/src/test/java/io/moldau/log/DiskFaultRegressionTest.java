@@ -4,6 +4,7 @@ import static io.moldau.log.batch.TestBatches.batchOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.log.layout.OffsetCheckpoint;
 import io.moldau.env.SystemError;
 import io.moldau.env.sim.DiskFault;
 import io.moldau.env.sim.SimDisk;

@@ -1,5 +1,6 @@
 package io.moldau.log;
 
+import io.moldau.log.layout.PartitionMetadata;
 import io.moldau.env.sim.DiskFault;
 import io.moldau.env.sim.SimDisk;
 import io.moldau.log.AppendResult.Appended;

@@ -2,6 +2,7 @@ package io.moldau.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.log.layout.OffsetCheckpoint;
 import io.moldau.env.Disk;
 import io.moldau.log.batch.TestBatches;
 import java.io.IOException;

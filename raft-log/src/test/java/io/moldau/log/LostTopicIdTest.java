@@ -3,6 +3,7 @@ package io.moldau.log;
 import static io.moldau.log.batch.TestBatches.batchOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.log.layout.PartitionMetadata;
 import io.moldau.env.Clock;
 import io.moldau.env.sim.DiskFault;
 import io.moldau.env.sim.SimDisk;

@@ -2,6 +2,7 @@ package io.moldau.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.log.layout.ScrubPosition;
 import io.moldau.env.Clock;
 import io.moldau.env.Disk;
 import java.nio.file.Files;

@@ -115,7 +115,7 @@ final class LogDirMove {
         }
         long startNanos = clock.monotonicNanos();
         throttledNanos = startNanos;
-        var running = copy.newCopier(this::onCopied);
+        var running = new LogCopier(copy, this::onCopied);
         copier = running;
         long lastRoundBytes = LAST_ROUND_BYTES_MIN;
         while (!planOrFinish(running, lastRoundBytes)) {

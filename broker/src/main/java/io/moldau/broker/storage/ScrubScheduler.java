@@ -4,7 +4,7 @@ import io.moldau.broker.disk.DataDir;
 import io.moldau.env.Clock;
 import io.moldau.log.LogDirectory;
 import io.moldau.log.PartitionLog;
-import io.moldau.log.ScrubPosition;
+import io.moldau.log.layout.ScrubPosition;
 import io.moldau.log.ScrubTicket;
 import io.moldau.log.segment.LogCorruption;
 import java.io.UncheckedIOException;

@@ -6,7 +6,7 @@ import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.SettingSources;
 import io.moldau.env.Clock;
 import io.moldau.env.Disk;
-import io.moldau.log.StrayLog;
+import io.moldau.log.layout.StrayLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

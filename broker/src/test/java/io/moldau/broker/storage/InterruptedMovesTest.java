@@ -2,6 +2,7 @@ package io.moldau.broker.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.log.LogCopier;
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.DiskSpaceThresholds;
 import io.moldau.env.Clock;
@@ -93,7 +94,7 @@ class InterruptedMovesTest {
         /// Runs all steps up to the complete copy, with `change` between the rounds.
         FutureLog copy(Runnable change) {
             var future = FutureLog.create(logs(TARGET), ORDERS);
-            var copier = future.newCopier(IoThrottler.UNLIMITED);
+            var copier = new LogCopier(future, IoThrottler.UNLIMITED);
             copier.plan(log);
             copier.copy();
             change.run();

@@ -7,7 +7,7 @@ import io.moldau.broker.disk.DataDir;
 import io.moldau.env.Clock;
 import io.moldau.log.LogConfig;
 import io.moldau.log.LogDirectory;
-import io.moldau.log.ScrubPosition;
+import io.moldau.log.layout.ScrubPosition;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.apache.kafka.common.TopicPartition;

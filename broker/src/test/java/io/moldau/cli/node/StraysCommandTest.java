@@ -10,7 +10,7 @@ import io.moldau.env.Clock;
 import io.moldau.env.Disk;
 import io.moldau.log.LogConfig;
 import io.moldau.log.LogDirectory;
-import io.moldau.log.StrayLog;
+import io.moldau.log.layout.StrayLog;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.env.Clock;
 import io.moldau.log.LogDirectory;
-import io.moldau.log.ScrubPosition;
+import io.moldau.log.layout.ScrubPosition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package io.moldau.log;
+package io.moldau.log.layout;
 
 import io.moldau.env.Disk;
 import java.nio.file.Path;
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /// @param partition the partition being scrubbed; null between rounds
 /// @param offset the offset up to which that partition is scrubbed
 public record ScrubPosition(long endedMs, @Nullable TopicPartition partition, long offset) {
-    static final String FILE = "scrub-checkpoint";
+    public static final String FILE = "scrub-checkpoint";
 
     /// The order in which partitions are scrubbed.
     public static final Comparator<TopicPartition> ORDER =
@@ -55,7 +55,7 @@ public record ScrubPosition(long endedMs, @Nullable TopicPartition partition, lo
         return order < 0 ? -1 : order == 0 ? offset : 0;
     }
 
-    static ScrubPosition read(Disk disk, Path root) {
+    public static ScrubPosition read(Disk disk, Path root) {
         var lines = CheckpointFile.read(disk, root.resolve(FILE)).orElse(List.of());
         return lines.isEmpty() ? NONE : parse(lines.getFirst());
     }
@@ -77,7 +77,7 @@ public record ScrubPosition(long endedMs, @Nullable TopicPartition partition, lo
         }
     }
 
-    void write(Disk disk, Path root) {
+    public void write(Disk disk, Path root) {
         var line =
                 partition == null
                         ? Long.toString(endedMs)

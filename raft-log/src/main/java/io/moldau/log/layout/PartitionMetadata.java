@@ -1,4 +1,4 @@
-package io.moldau.log;
+package io.moldau.log.layout;
 
 import io.moldau.env.AtomicFile;
 import io.moldau.env.Disk;
@@ -12,29 +12,32 @@ import org.apache.kafka.common.Uuid;
 /// version: 0
 /// topic_id: 5Qm7w0aXQ1m3cyGqT5a2Gw
 /// ```
-final class PartitionMetadata {
-    static final String FILE = "partition.metadata";
+public final class PartitionMetadata {
+    public static final String FILE = "partition.metadata";
+
+    /// The marker of a failed fsync, which may hold the topic id instead.
+    public static final String SYNC_FAILURE_FILE = "sync-failed";
 
     private static final String TOPIC_ID = "topic_id:";
 
     private PartitionMetadata() {}
 
-    static void write(Disk disk, Path directory, Uuid topicId) {
+    public static void write(Disk disk, Path directory, Uuid topicId) {
         write(disk, directory, topicId, false);
     }
 
     /// @param durable see [AtomicFile#replace]; if false, the first flush fsyncs the file
-    static void write(Disk disk, Path directory, Uuid topicId, boolean durable) {
+    public static void write(Disk disk, Path directory, Uuid topicId, boolean durable) {
         var text = "version: 0\n" + TOPIC_ID + ' ' + topicId + '\n';
         var bytes = StandardCharsets.UTF_8.encode(text);
         AtomicFile.replace(disk, directory.resolve(FILE), bytes, durable);
     }
 
     /// Returns the topic id, or [Uuid#ZERO_UUID] if the file is missing or corrupt.
-    static Uuid read(Disk disk, Path directory) {
+    public static Uuid read(Disk disk, Path directory) {
         var id = readTopicId(disk, directory.resolve(FILE));
         return id.equals(Uuid.ZERO_UUID)
-                ? readTopicId(disk, directory.resolve(SyncFailure.FILE))
+                ? readTopicId(disk, directory.resolve(SYNC_FAILURE_FILE))
                 : id;
     }
 

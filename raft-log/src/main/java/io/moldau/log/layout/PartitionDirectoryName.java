@@ -1,4 +1,4 @@
-package io.moldau.log;
+package io.moldau.log.layout;
 
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -7,10 +7,10 @@ import org.apache.kafka.common.Uuid;
 
 /// Kafka's names for partition directories: `<topic>-<partition>`, with a suffix for deleted, stray
 /// and future directories.
-final class PartitionDirectoryName {
-    static final String DELETED = "-delete";
-    static final String STRAY = "-stray";
-    static final String FUTURE = "-future";
+public final class PartitionDirectoryName {
+    public static final String DELETED = "-delete";
+    public static final String STRAY = "-stray";
+    public static final String FUTURE = "-future";
 
     private static final int NAME_MAX = 255;
     private static final Pattern LIVE = Pattern.compile("([a-zA-Z0-9._-]+)-([0-9]{1,9})");
@@ -26,31 +26,31 @@ final class PartitionDirectoryName {
 
     private PartitionDirectoryName() {}
 
-    static String of(TopicPartition partition) {
+    public static String of(TopicPartition partition) {
         return partition.topic() + '-' + partition.partition();
     }
 
     /// Returns a unique name that cannot belong to a live partition. Long topic names are shortened
     /// to fit the file name limit.
-    static String withSuffix(TopicPartition partition, Uuid unique, String suffix) {
+    public static String withSuffix(TopicPartition partition, Uuid unique, String suffix) {
         var tail = '.' + unique.toString().replace('-', '_') + suffix;
         var head = of(partition);
         return head.substring(0, Math.min(head.length(), NAME_MAX - tail.length())) + tail;
     }
 
     /// Returns true if Moldau renamed this directory in order to delete it.
-    static boolean isDeleted(String name) {
+    public static boolean isDeleted(String name) {
         return OWN_DELETED.matcher(name).matches();
     }
 
-    /// Returns true if this is the directory of a [FutureLog].
-    static boolean isFuture(String name) {
+    /// Returns true if this is the directory of a `FutureLog`.
+    public static boolean isFuture(String name) {
         return OWN_FUTURE.matcher(name).matches();
     }
 
     /// Returns the former name of a stray directory: one that Moldau marked as stray, or one that
     /// Kafka left as `-stray`, `-delete` or `-future`. Empty for any other name.
-    static Optional<String> parseStray(String name) {
+    public static Optional<String> parseStray(String name) {
         var matcher = ANY_SUFFIXED.matcher(name);
         return matcher.matches() && !isDeleted(name) && !isFuture(name)
                 ? Optional.of(matcher.group(1))
@@ -58,7 +58,7 @@ final class PartitionDirectoryName {
     }
 
     /// Returns the partition, or empty if this is not the name of a live partition directory.
-    static Optional<TopicPartition> parse(String name) {
+    public static Optional<TopicPartition> parse(String name) {
         var matcher = LIVE.matcher(name);
         return matcher.matches()
                 ? Optional.of(

@@ -1,4 +1,4 @@
-package io.moldau.log;
+package io.moldau.log.layout;
 
 import io.moldau.env.Disk;
 import java.nio.file.Path;
@@ -12,19 +12,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A checkpoint file that stores one offset for each partition of a log directory.
-final class OffsetCheckpoint {
-    static final String RECOVERY_POINTS = "recovery-point-offset-checkpoint";
-    static final String LOG_STARTS = "log-start-offset-checkpoint";
+public final class OffsetCheckpoint {
+    public static final String RECOVERY_POINTS = "recovery-point-offset-checkpoint";
+    public static final String LOG_STARTS = "log-start-offset-checkpoint";
 
-    static final String CLEANED = "cleaner-offset-checkpoint";
-    static final String DATA_LOSSES = "lacked-offset-checkpoint";
-    static final String HIGH_WATERMARKS = "replication-offset-checkpoint";
+    public static final String CLEANED = "cleaner-offset-checkpoint";
+    public static final String DATA_LOSSES = "lacked-offset-checkpoint";
+    public static final String HIGH_WATERMARKS = "replication-offset-checkpoint";
 
     private static final Logger LOGGER = LoggerFactory.getLogger(OffsetCheckpoint.class);
 
     private OffsetCheckpoint() {}
 
-    static void write(Disk disk, Path file, Map<TopicPartition, Long> offsets, boolean durable) {
+    public static void write(Disk disk, Path file, Map<TopicPartition, Long> offsets, boolean durable) {
         var lines = new ArrayList<String>(offsets.size());
         offsets.forEach((partition, offset) ->
                 lines.add(partition.topic() + ' ' + partition.partition() + ' ' + offset));
@@ -33,7 +33,7 @@ final class OffsetCheckpoint {
 
     /// Returns the entries that can be parsed. A missing or corrupt checkpoint only increases the
     /// recovery time.
-    static Map<TopicPartition, Long> read(Disk disk, Path file) {
+    public static Map<TopicPartition, Long> read(Disk disk, Path file) {
         var offsets = new HashMap<TopicPartition, Long>();
         var lines = CheckpointFile.read(disk, file);
         if (lines.isEmpty() && disk.exists(file)) {

@@ -1,4 +1,4 @@
-package io.moldau.log;
+package io.moldau.log.layout;
 
 import io.moldau.env.Disk;
 import io.moldau.log.segment.SegmentNames;

@@ -1,4 +1,4 @@
-package io.moldau.log;
+package io.moldau.log.layout;
 
 import io.moldau.env.Disk;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.moldau.log;
+package io.moldau.log.layout;
 
 import io.moldau.env.AtomicFile;
 import io.moldau.env.Disk;
@@ -16,12 +16,12 @@ import java.util.Optional;
 /// orders 0 418
 /// orders 1 90
 /// ```
-final class CheckpointFile {
+public final class CheckpointFile {
     private static final String VERSION = "0";
 
     private CheckpointFile() {}
 
-    static void write(Disk disk, Path file, List<String> entries, boolean durable) {
+    public static void write(Disk disk, Path file, List<String> entries, boolean durable) {
         var text = new StringBuilder(32 * (entries.size() + 2));
         text.append(VERSION).append('\n').append(entries.size()).append('\n');
         for (var entry : entries) {
@@ -32,7 +32,7 @@ final class CheckpointFile {
     }
 
     /// Returns the entries, or empty if the file is missing or corrupt.
-    static Optional<List<String>> read(Disk disk, Path file) {
+    public static Optional<List<String>> read(Disk disk, Path file) {
         var text = StandardCharsets.UTF_8.decode(AtomicFile.read(disk, file)).toString();
         if (!text.endsWith("\n")) { // Torn write: the last number may have lost digits.
             return Optional.empty();
