@@ -6,14 +6,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.Images;
+import io.moldau.metadata.MetadataCommand.AlterReassignments;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
+import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
+import io.moldau.metadata.MetadataCommand.Reassignment;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.quorum.controller.ControllerSettings;
 import io.moldau.quorum.session.NodeRegistration;
 import io.moldau.quorum.session.NodeSession;
 import io.moldau.quorum.session.QuorumController;
 import io.moldau.quorum.session.SessionService;
+import io.moldau.testing.Tier;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -21,10 +26,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -75,6 +83,18 @@ class ThreeNodeControllerTest {
                 QuorumController.open(node.quorum(), node.id, node::channels, () -> SETTINGS);
         var service = new SessionService(controller, () -> node.quorum().image().clusterId());
         node.server().serve(service.bindService());
+        synchronized (this) {
+            controllers.put(node.id, controller);
+        }
+        openSession(node, clean, (_, _) -> false);
+    }
+
+    private void openSession(
+            TestCluster.Node node, boolean clean, BiPredicate<TopicPartition, Uuid> isLogMissing) {
+        QuorumController controller;
+        synchronized (this) {
+            controller = controllers.get(node.id);
+        }
         var address = Objects.requireNonNull(node.member().address());
         var session =
                 NodeSession.open(
@@ -88,12 +108,13 @@ class ThreeNodeControllerTest {
                                 List.of(),
                                 address,
                                 null,
-                                clean),
+                                clean,
+                                isLogMissing,
+                                List.of()),
                         node.quorum()::appliedIndex,
                         SETTINGS.sessionTimeoutMs(),
                         _ -> {});
         synchronized (this) {
-            controllers.put(node.id, controller);
             sessions.put(node.id, session);
         }
         session.registered().orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
@@ -126,6 +147,41 @@ class ThreeNodeControllerTest {
     private static int leader(ClusterImage image, int number) {
         var partition = Objects.requireNonNull(image.partition("t", number));
         return partition.leader() == number + 1 ? PartitionImage.NO_LEADER : partition.leader();
+    }
+
+    @Test
+    @Tag(Tier.FULL)
+    void theTargetOfAMoveLeadsOnlyIfTheOnlyReplicaReturnsWithoutItsLog() {
+        // given
+        var controller = cluster.leader();
+        var source = cluster.follower();
+        var only = List.of(source.id);
+        var target = List.of(controller.id);
+        submitAndWait(
+                controller,
+                new RaiseFeatureLevel(
+                        controller.quorum().image().clusterId(), FeatureLevel.NEWEST));
+        submitAndWait(
+                controller,
+                new CreateTopic(
+                        "single", Images.id(2), -1, (short) -1, List.of(only, only), Map.of(), 0));
+        submitAndWait(
+                controller,
+                new AlterReassignments(
+                        List.of(
+                                new Reassignment("single", 0, target),
+                                new Reassignment("single", 1, target))));
+        sessions.remove(source.id).close();
+        awaitImage(source, image -> image.node(source.id).fenced());
+
+        // when
+        openSession(source, false, (name, _) -> name.partition() == 0);
+        awaitEligible(controller, source.id);
+
+        // then
+        assertThat(controller.quorum().image().topic("single").partitions())
+                .extracting(PartitionImage::leader)
+                .containsExactly(controller.id, source.id);
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.moldau.broker.limits.LimitedStore;
 import io.moldau.broker.net.BindFailedException;
 import io.moldau.broker.net.BoundListener;
 import io.moldau.broker.net.SocketServer;
+import io.moldau.broker.storage.LogManager;
 import io.moldau.env.Clock;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
@@ -152,7 +153,7 @@ public final class BrokerNode implements AutoCloseable {
                         clientRouter,
                         telemetry);
         socketServer = network.server();
-        register(node, directories, isDataIntact);
+        register(node, directories, storage.replicaManager().logManager(), isDataIntact);
         coordinators.start();
         links.start();
         shareGroups.start();
@@ -260,7 +261,8 @@ public final class BrokerNode implements AutoCloseable {
     }
 
     /// Registers the node and its bound listeners with the controller.
-    private void register(NodeContext node, DataDirectories directories, boolean isDataIntact) {
+    private void register(
+            NodeContext node, DataDirectories directories, LogManager logs, boolean isDataIntact) {
         clusterServices.register(
                 NodeRegistrations.of(
                         config,
@@ -268,6 +270,7 @@ public final class BrokerNode implements AutoCloseable {
                         membership.directoryId(),
                         membership.address(),
                         isDataIntact,
+                        logs::wasMissingAtStart,
                         RoleEnforcement.beforeSession(
                                 nodeId(),
                                 config.role(),

@@ -9,6 +9,8 @@ import io.moldau.metadata.NodeEndpoint;
 import io.moldau.quorum.session.NodeRegistration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiPredicate;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /// Builds this node's registration once its ports are bound.
@@ -23,6 +25,7 @@ final class NodeRegistrations {
             Uuid directoryId,
             HostPort clusterAddress,
             boolean clean,
+            BiPredicate<TopicPartition, Uuid> isLogMissing,
             List<MetadataCommand> beforeSession) {
         return new NodeRegistration(
                 config.nodeId(),
@@ -34,6 +37,7 @@ final class NodeRegistrations {
                 clusterAddress,
                 config.rack().orElse(null),
                 clean,
+                isLogMissing,
                 beforeSession);
     }
 

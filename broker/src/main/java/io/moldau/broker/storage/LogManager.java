@@ -14,6 +14,7 @@ import io.moldau.metadata.ClusterImage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +55,8 @@ public final class LogManager implements LogProvider, AutoCloseable {
     private final Set<TopicPartition> unresolvedMoves = ConcurrentHashMap.newKeySet();
 
     private List<InterruptedMoves.Move> interruptedMoves = List.of();
+    private volatile Set<Uuid> trashedAtStart = Set.of();
+    private volatile @Nullable Set<TopicPartition> foundAtStart;
     private final AtomicLong corruptions = new AtomicLong();
     private final AtomicLong repairs = new AtomicLong();
     private final AtomicLong scrubbedBytes = new AtomicLong();
@@ -107,6 +111,20 @@ public final class LogManager implements LogProvider, AutoCloseable {
         interruptedMoves = InterruptedMoves.resolve(directories());
         new StartupReconciler(managedDirectories, directoryByPartition, assigned, trash)
                 .reconcile(nodeId, image);
+        if (directories().stream().allMatch(DataDir::isOnline)) {
+            trashedAtStart =
+                    directories().stream()
+                            .flatMap(dir -> trash.topicsIn(dir).stream())
+                            .collect(Collectors.toSet());
+            foundAtStart = new HashSet<>(directoryByPartition.keySet());
+        }
+    }
+
+    /// Returns true if [#reconcile] found no log of the partition, not even in the trash, and no
+    /// directory was offline. Thread-safe.
+    public boolean wasMissingAtStart(TopicPartition partition, Uuid topicId) {
+        var found = foundAtStart;
+        return found != null && !found.contains(partition) && !trashedAtStart.contains(topicId);
     }
 
     /// Must be called for each later image, before a log is opened or deleted because of it.

@@ -6,6 +6,8 @@ import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.RegisterNode;
 import io.moldau.metadata.NodeEndpoint;
 import java.util.List;
+import java.util.function.BiPredicate;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param directoryId the id of the node's metadata directory
 /// @param clusterAddress the node's inter-node address; `null` for a single node
 /// @param clean true if everything that the node had acknowledged is still on its disk
+/// @param isLogMissing returns true if the node certainly started without a log of the partition
 /// @param beforeSession commands that are committed after the registration and before the node
 ///   opens a session
 public record NodeRegistration(
@@ -25,6 +28,7 @@ public record NodeRegistration(
         @Nullable HostPort clusterAddress,
         @Nullable String rack,
         boolean clean,
+        BiPredicate<TopicPartition, Uuid> isLogMissing,
         List<MetadataCommand> beforeSession) {
     public NodeRegistration(
             int nodeId,
@@ -34,7 +38,16 @@ public record NodeRegistration(
             @Nullable HostPort clusterAddress,
             @Nullable String rack,
             boolean clean) {
-        this(nodeId, incarnation, directoryId, endpoints, clusterAddress, rack, clean, List.of());
+        this(
+                nodeId,
+                incarnation,
+                directoryId,
+                endpoints,
+                clusterAddress,
+                rack,
+                clean,
+                (_, _) -> false,
+                List.of());
     }
 
     RegisterNode command(long knownEpoch) {

@@ -12,6 +12,7 @@ import io.moldau.quorum.session.SessionHost.HeartbeatResponse;
 import io.moldau.quorum.session.SessionHost.Hello;
 import io.moldau.quorum.session.SessionHost.SessionClient;
 import io.moldau.quorum.session.SessionHost.SessionEnd;
+import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -261,10 +262,12 @@ public final class NodeSession implements AutoCloseable {
         if (!(outcome instanceof Outcome.NodeRegistered)) {
             return CompletableFuture.completedFuture(outcome);
         }
+        var commands = new ArrayList<>(registration.beforeSession());
+        if (nodeEpoch < 0) { // After its first session, the node has created its missing logs.
+            commands.addAll(LostLogElections.of(registration, quorum.image()));
+        }
         return CompletableFuture.allOf(
-                        registration.beforeSession().stream()
-                                .map(quorum::submit)
-                                .toArray(CompletableFuture<?>[]::new))
+                        commands.stream().map(quorum::submit).toArray(CompletableFuture<?>[]::new))
                 .thenApply(_ -> outcome);
     }
 
