@@ -41,6 +41,7 @@ public final class BalancerCore {
     private final RunningMoves running = new RunningMoves();
     private final MoveQueue queue = new MoveQueue();
     private final MoveTotals totals = new MoveTotals();
+    private final DataLossAcceptances acceptances = new DataLossAcceptances();
     private final Map<PartitionId, Long> movedAtMs = new HashMap<>();
 
     private ClusterImage image = ClusterImage.empty();
@@ -98,6 +99,13 @@ public final class BalancerCore {
         }
         checkPremises(nowMs);
         if (isSubmitting) {
+            return;
+        }
+        var withdrawal =
+                acceptances.update(image, reports, settings.reportIntervalMs(), nowMs, effects);
+        if (withdrawal != null) {
+            isSubmitting = true;
+            effects.add(new BalancerEffect.Submit(withdrawal));
             return;
         }
         var moves = new ArrayList<Move>();

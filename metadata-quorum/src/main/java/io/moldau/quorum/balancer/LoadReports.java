@@ -44,6 +44,12 @@ final class LoadReports {
         }
     }
 
+    /// Returns true if the node has responded to a request that was sent at or after `sinceMs`.
+    boolean hasResponded(int nodeId, long sinceMs) {
+        return loads.containsKey(nodeId)
+                && completedMs.getOrDefault(nodeId, Long.MIN_VALUE) >= sinceMs;
+    }
+
     Map<Integer, NodeLoad> all() {
         return loads;
     }

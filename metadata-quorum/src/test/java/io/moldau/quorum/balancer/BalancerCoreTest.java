@@ -333,6 +333,59 @@ class BalancerCoreTest {
     }
 
     @Test
+    void acceptedDataLossDoesNotApplyToALaterOutage() {
+        // given
+        var cluster = ModelCluster.of(2);
+        cluster.createManually("single", List.of(List.of(2)), MIB);
+        cluster.copies = false;
+        cluster.fence(2);
+        cluster.request(new SetPaused(true));
+        cluster.request(new StartDrain(new Drain(2, 1, false, true)));
+        cluster.run(3_000);
+        var whileOffline = cluster.image.balancer().drains().get(2);
+        cluster.apply(Images.node(2, 99, null));
+        cluster.apply(Images.unfence(2, cluster.image));
+        cluster.request(new SetPaused(false));
+        cluster.run(5_000);
+
+        // when
+        cluster.fence(2);
+        cluster.run(2 * INTERVAL_MS);
+
+        // then
+        assertThat(whileOffline.acceptDataLoss()).isTrue();
+        assertThat(cluster.partitions("single").getFirst().elr()).containsExactly(2);
+        assertThat(cluster.image.balancer().drains().get(2))
+                .isEqualTo(new Drain(2, 1, false, false));
+    }
+
+    @Test
+    void acceptedDataLossAppliesToAFailedNodeThatIsNotFencedYet() {
+        var cluster = ModelCluster.of(2);
+        cluster.createManually("single", List.of(List.of(2)), MIB);
+        cluster.copies = false;
+        cluster.unresponsive.add(2);
+        cluster.request(new StartDrain(new Drain(2, 1, false, true)));
+        cluster.run(5_000);
+
+        cluster.fence(2);
+        cluster.run(2 * INTERVAL_MS);
+
+        assertThat(cluster.partitions("single").getFirst().isr()).containsExactly(1);
+    }
+
+    @Test
+    void acceptedDataLossEndsEvenIfTheReplacementIsNoLongerValid() {
+        var cluster = ModelCluster.of(3);
+        cluster.request(new StartDrain(new Drain(2, 1, false, true)));
+        cluster.request(new StartDrain(Drain.of(1)));
+
+        cluster.run(5_000);
+
+        assertThat(cluster.image.balancer().drains().get(2)).isEqualTo(Drain.of(2));
+    }
+
+    @Test
     void aForcedDrainDropsTheReplicasThatNoNodeCanTake() {
         var cluster = withOrders(3, 3);
         cluster.fence(3);

@@ -19,9 +19,11 @@ import io.moldau.metadata.decision.TopicPlacement;
 import io.moldau.quorum.balancer.plan.Thresholds;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.IntToLongFunction;
@@ -38,6 +40,7 @@ final class ModelCluster {
 
     final Map<PartitionId, Long> sizes = new HashMap<>();
     final Map<Integer, Long> capacities = new HashMap<>();
+    final Set<Integer> unresponsive = new HashSet<>();
     ClusterImage image =
             Images.after(new MetadataCommand.SetClusterId("model"), ClusterImage.empty());
     Optional<Boolean> enable = Optional.empty();
@@ -145,7 +148,8 @@ final class ModelCluster {
             switch (effect) {
                 case BalancerEffect.RequestLoad(int nodeId) -> {
                     loads = loads == null ? loads() : loads;
-                    core.step(new BalancerEvent.LoadReported(nodeId, loads.get(nodeId)), nowMs);
+                    var load = unresponsive.contains(nodeId) ? null : loads.get(nodeId);
+                    core.step(new BalancerEvent.LoadReported(nodeId, load), nowMs);
                 }
                 case BalancerEffect.Submit(var command) -> {
                     if (command
