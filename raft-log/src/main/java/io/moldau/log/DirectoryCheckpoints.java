@@ -1,7 +1,7 @@
 package io.moldau.log;
 
-import io.moldau.log.layout.OffsetCheckpoint;
 import io.moldau.env.Disk;
+import io.moldau.log.layout.OffsetCheckpoint;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
@@ -159,7 +159,15 @@ final class DirectoryCheckpoints {
         logStarts.loaded.put(partition, offsets.start());
         highWatermarks.loaded.put(partition, offsets.highWatermark());
         cleaned.loaded.put(partition, offsets.cleanedUpTo());
-        dataLosses.remove(partition);
+    }
+
+    /// Sets the [#dataLossEndOffset] of a log that is moved into this directory.
+    void putDataLoss(TopicPartition partition, long endOffset) {
+        if (endOffset > 0) {
+            dataLosses.loaded.put(partition, endOffset);
+        } else {
+            dataLosses.remove(partition);
+        }
     }
 
     private List<Checkpoint> all() {

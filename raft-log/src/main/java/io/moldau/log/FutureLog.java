@@ -1,12 +1,12 @@
 package io.moldau.log;
 
-import io.moldau.log.DirectoryCheckpoints.Offsets;
-import io.moldau.log.layout.StrayLog;
-import io.moldau.log.layout.PartitionMetadata;
-import io.moldau.log.layout.PartitionDirectoryName;
-import io.moldau.log.layout.CheckpointFile;
 import io.moldau.env.Disk;
 import io.moldau.env.Invariant;
+import io.moldau.log.DirectoryCheckpoints.Offsets;
+import io.moldau.log.layout.CheckpointFile;
+import io.moldau.log.layout.PartitionDirectoryName;
+import io.moldau.log.layout.PartitionMetadata;
+import io.moldau.log.layout.StrayLog;
 import io.moldau.log.segment.AsyncFileDeleter;
 import io.moldau.log.segment.SegmentNames;
 import java.nio.file.Path;
@@ -150,7 +150,11 @@ public final class FutureLog {
     }
 
     /// Step 3. The files must be durable.
-    void markComplete(Offsets logOffsets) {
+    ///
+    /// @param dataLossEndOffset see [RecoveryLoss#endOffset()]. Only the target's checkpoint stores
+    ///   it, which is durable before step 4
+    void markComplete(Offsets logOffsets, long dataLossEndOffset) {
+        target.checkpoints.putDataLoss(name.partition(), dataLossEndOffset);
         write(logOffsets);
         checkpoint();
     }

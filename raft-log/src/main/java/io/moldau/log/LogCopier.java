@@ -1,8 +1,8 @@
 package io.moldau.log;
 
-import io.moldau.log.layout.PartitionMetadata;
 import io.moldau.env.Disk;
 import io.moldau.log.clean.IoThrottler;
+import io.moldau.log.layout.PartitionMetadata;
 import io.moldau.log.segment.Segment;
 import io.moldau.log.segment.SegmentNames;
 import java.io.IOException;
@@ -185,7 +185,8 @@ public final class LogCopier {
                         log.logStartOffset(),
                         log.logEndOffset(),
                         log.highWatermark(),
-                        log.cleaning().cleanedUpTo()));
+                        log.cleaning().cleanedUpTo()),
+                log.recoveryLoss().endOffset());
     }
 
     /// Sets `failed` instead of throwing if the original is missing or short, because retention,

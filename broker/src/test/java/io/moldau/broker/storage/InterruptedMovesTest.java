@@ -2,7 +2,6 @@ package io.moldau.broker.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.log.LogCopier;
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.DiskSpaceThresholds;
 import io.moldau.env.Clock;
@@ -11,6 +10,7 @@ import io.moldau.env.sim.SimDisk;
 import io.moldau.log.AppendMode;
 import io.moldau.log.FutureLog;
 import io.moldau.log.LogConfig;
+import io.moldau.log.LogCopier;
 import io.moldau.log.LogDirectory;
 import io.moldau.log.LogName;
 import io.moldau.log.PartitionLog;
@@ -172,6 +172,42 @@ class InterruptedMovesTest {
                         "[0] -> [0], 1 resumed",
                         "[] -> [1], 0 resumed",
                         "[1] -> [1], 0 resumed");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLossThatIsNotReportedYetMovesWithTheLog(boolean isInterrupted) {
+        // given
+        var node = new Node(1);
+        node.restart(false);
+        var directory = ROOTS.get(SOURCE).resolve("orders-0");
+        node.disk.list(directory).stream()
+                .filter(file -> file.endsWith(".log"))
+                .max(String::compareTo)
+                .ifPresent(file -> node.disk.delete(directory.resolve(file)));
+        node.log = node.logs(SOURCE).openLog(ORDERS.partition(), ORDERS.topicId(), CONFIG);
+        assertThat(node.log.recoveryLoss().truncated()).isNotNull();
+
+        // when
+        var future = FutureLog.create(node.logs(TARGET), ORDERS);
+        var copier = new LogCopier(future, IoThrottler.UNLIMITED);
+        copier.plan(node.log);
+        copier.copy();
+        copier.complete();
+        if (isInterrupted) {
+            node.logs(SOURCE).deleteLog(node.log);
+        } else {
+            future.replace(node.logs(SOURCE), node.log);
+            future.open(node.log);
+            node.logs(TARGET).checkpoint();
+        }
+        node.restart(false);
+        InterruptedMoves.resolve(node.directories);
+
+        // then
+        assertThat(node.holders()).containsExactly(TARGET);
+        var moved = node.logs(TARGET).openLog(ORDERS.partition(), ORDERS.topicId(), CONFIG);
+        assertThat(moved.recoveryLoss().truncated()).isNotNull();
     }
 
     @Test
