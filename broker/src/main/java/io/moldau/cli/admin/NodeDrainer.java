@@ -6,6 +6,7 @@ import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CliSession;
 import io.moldau.metadata.BalancerCommand.StartDrain;
 import io.moldau.metadata.BalancerImage.Drain;
+import io.moldau.metadata.balancer.BalancerStatus;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
@@ -21,13 +22,16 @@ record NodeDrainer(Admin admin, BalancerClient balancer, CliSession session, Clu
 
     void drain(Drain drain, boolean waits) throws Exception {
         var waiter = new MoveWaiter(balancer, session);
-        if (balancer.findStatus().isEmpty()) {
+        var status = balancer.findStatus();
+        if (status.isEmpty()) {
             reassign(drain, waits, waiter);
             return;
         }
         balancer.submit(new StartDrain(drain));
         if (waits) {
             waiter.awaitDrained(drain.nodeId());
+        } else if (status.get().state() == BalancerStatus.State.PAUSED) {
+            session.err().println("The balancer is paused. " + status.get().detail());
         }
     }
 

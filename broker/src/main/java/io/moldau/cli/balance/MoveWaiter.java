@@ -33,7 +33,7 @@ public final class MoveWaiter {
     private final BalancerClient balancer;
     private final CliSession session;
 
-    private sealed interface Check {
+    sealed interface Check {
         record Done() implements Check {}
 
         record Pending(String progress) implements Check {}
@@ -60,7 +60,7 @@ public final class MoveWaiter {
                 : Optional.of(causes(balancer.status(false), move -> move.nodeId() == nodeId));
     }
 
-    private static Check checkDrain(BalancerStatus status, int nodeId) {
+    static Check checkDrain(BalancerStatus status, int nodeId) {
         var node = status.nodes().stream().filter(other -> other.nodeId() == nodeId).findFirst();
         int replicas = node.map(found -> found.current().replicas()).orElse(0);
         if (replicas == 0) {
@@ -69,6 +69,7 @@ public final class MoveWaiter {
         if (node.get().state() != NodeState.DRAINING) {
             throw CliException.failure("The drain of node %s was cancelled.".formatted(nodeId));
         }
+        failIfPaused(status, "the drain of node " + nodeId);
         if (node.get().blockedReplicas() < replicas) {
             return pending(ProgressText.count(replicas, "replica") + " to move", status);
         }
@@ -87,15 +88,27 @@ public final class MoveWaiter {
                                 nodeId));
     }
 
+    /// Throws instead of returning [Check.Impossible], after which a forced removal would continue
+    /// without moving the replicas.
+    private static void failIfPaused(BalancerStatus status, String request) {
+        if (status.state() == State.PAUSED
+                && status.running().stream().noneMatch(move -> move.reason().isRequested())) {
+            throw CliException.failure(
+                    "The balancer is paused, so %s cannot proceed. The request is stored: run 'moldau balance resume', then repeat this command."
+                            .formatted(request));
+        }
+    }
+
     /// Waits until a topic has its requested replication factor.
     public void awaitReplicationFactor(String topic) throws Exception {
         await(() -> checkReplicationFactor(balancer.status(false), topic));
     }
 
-    private static Check checkReplicationFactor(BalancerStatus status, String topic) {
+    static Check checkReplicationFactor(BalancerStatus status, String topic) {
         if (!status.resizingTopics().contains(topic)) {
             return new Check.Done();
         }
+        failIfPaused(status, "the change of the replication factor of " + topic);
         Predicate<Blocked> isOfTopic =
                 move ->
                         move.topic().equals(topic)
