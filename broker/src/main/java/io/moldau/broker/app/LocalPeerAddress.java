@@ -9,12 +9,25 @@ import java.net.NetworkInterface;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Resolves the bind address and the advertised address of this node's port between nodes.
-record LocalPeerAddress(ClusterConfig settings) {
+///
+/// @param locator resolves a host
+record LocalPeerAddress(ClusterConfig settings, Function<String, Location> locator) {
     private static final Logger LOGGER = LoggerFactory.getLogger(LocalPeerAddress.class);
+
+    enum Location {
+        THIS_MACHINE,
+        OTHER_MACHINE,
+        UNRESOLVED
+    }
+
+    LocalPeerAddress(ClusterConfig settings) {
+        this(settings, LocalPeerAddress::locate);
+    }
 
     InetSocketAddress bindAddress() {
         var listen = settings.listen();
@@ -58,7 +71,7 @@ record LocalPeerAddress(ClusterConfig settings) {
 
     /// Returns the listed host of this machine if `storedHost` belongs to another one.
     private String hostAfterMove(String storedHost, int port) {
-        if (joinAddresses().isEmpty() || isListed(storedHost) || isThisMachine(storedHost)) {
+        if (joinAddresses().isEmpty() || isListed(storedHost) || !hasMoved(storedHost)) {
             return storedHost;
         }
         var hosts =
@@ -67,24 +80,47 @@ record LocalPeerAddress(ClusterConfig settings) {
                         .map(HostPort::host)
                         .toList();
         return hosts.stream()
-                .filter(LocalPeerAddress::isThisMachine)
+                .filter(this::isThisMachine)
                 .findFirst()
                 .or(() -> settings.host().filter(host -> hosts.contains(host)))
                 .orElse(storedHost);
     }
 
-    private static boolean isThisMachine(String host) {
+    /// A host that does not resolve was either removed with its machine, or is only unavailable.
+    /// The latter is assumed unless a join address resolves to another machine: name resolution may
+    /// be failing, or the list may have only a name that is shared by all nodes.
+    private boolean hasMoved(String storedHost) {
+        var location = locator.apply(storedHost);
+        if (location != Location.UNRESOLVED) {
+            return location == Location.OTHER_MACHINE;
+        }
+        if (joinAddresses().stream()
+                .anyMatch(address -> locator.apply(address.host()) == Location.OTHER_MACHINE)) {
+            return true;
+        }
+        LOGGER.atWarn()
+                .addKeyValue("host", storedHost)
+                .log(
+                        "keeping this node's stored host, which does not resolve; if the node has moved, set its new host in cluster.listen");
+        return false;
+    }
+
+    private boolean isThisMachine(String host) {
+        return locator.apply(host) == Location.THIS_MACHINE;
+    }
+
+    private static Location locate(String host) {
         try {
             for (var address : InetAddress.getAllByName(host)) {
                 if (!address.isLoopbackAddress()
                         && NetworkInterface.getByInetAddress(address) == null) {
-                    return false;
+                    return Location.OTHER_MACHINE;
                 }
             }
-            return true;
+            return Location.THIS_MACHINE;
         } catch (IOException e) {
             LOGGER.atDebug().addKeyValue("host", host).setCause(e).log("cannot resolve the host");
-            return false;
+            return Location.UNRESOLVED;
         }
     }
 

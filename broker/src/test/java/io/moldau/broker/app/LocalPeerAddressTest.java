@@ -2,6 +2,7 @@ package io.moldau.broker.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.app.LocalPeerAddress.Location;
 import io.moldau.env.HostPort;
 import java.nio.file.Path;
 import java.util.Map;
@@ -29,6 +30,30 @@ class LocalPeerAddressTest {
         var advertised =
                 new LocalPeerAddress(config.cluster())
                         .advertised(Optional.of(new HostPort(stored, 9094)), 9094);
+
+        assertThat(advertised).isEqualTo(new HostPort(expected, 9094));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "local:9094 | stored",
+                "local:9094,unresolved:9094 | stored",
+                "local:9094,remote:9094 | local"
+            })
+    void aHostThatDoesNotResolveIsReplacedOnlyIfAnotherMachineResolves(
+            String join, String expected) {
+        var config =
+                DataFixture.config(
+                        Map.of("cluster.listen", ":9094", "cluster.join", join), Path.of("unused"));
+        var hosts = Map.of("local", Location.THIS_MACHINE, "remote", Location.OTHER_MACHINE);
+
+        var advertised =
+                new LocalPeerAddress(
+                                config.cluster(),
+                                host -> hosts.getOrDefault(host, Location.UNRESOLVED))
+                        .advertised(Optional.of(new HostPort("stored", 9094)), 9094);
 
         assertThat(advertised).isEqualTo(new HostPort(expected, 9094));
     }
