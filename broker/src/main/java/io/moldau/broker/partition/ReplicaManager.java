@@ -15,6 +15,7 @@ import io.moldau.broker.traffic.NodeTraffic;
 import io.moldau.env.Clock;
 import io.moldau.log.LogConfig;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.decision.PartitionRules;
@@ -187,7 +188,13 @@ public final class ReplicaManager {
         if (assigned.reassigning() && !PartitionRules.countsAddingReplicas(source)) {
             minIsr = Math.min(minIsr, assigned.originalReplicaCount());
         }
-        return new PartitionView(assigned, epochsIn(source), minIsr);
+        var topic = assigned.reassigning() ? source.topic(name.topic()) : null;
+        boolean isBalancerMove =
+                topic != null
+                        && source.balancer()
+                                .moves()
+                                .containsKey(new PartitionId(topic.id(), name.partition()));
+        return new PartitionView(assigned, epochsIn(source), minIsr, isBalancerMove);
     }
 
     /// Returns the node epochs for ISR changes. This node keeps its epoch during controlled

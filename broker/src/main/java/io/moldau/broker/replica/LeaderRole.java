@@ -439,10 +439,10 @@ final class LeaderRole implements ReplicaRole {
         return true;
     }
 
-    /// Returns true if a reassignment is adding the follower, and no commit waits for it.
+    /// Returns true if the balancer is adding the follower, and no commit waits for it.
     private boolean isMoving(FollowerCursor follower) {
         var view = owner.view();
-        return view.image().reassigning()
+        return view.isBalancerMove()
                 && view.image().addingReplicas().contains(follower.nodeId())
                 && !stateMachine.mayBeElected(follower.nodeId())
                 && !view.isUnderMinIsr();

@@ -2,7 +2,7 @@ package io.moldau.broker.replica;
 
 import io.moldau.broker.replication.stream.FollowerCursor;
 
-/// Limits the rate at which a leader copies its log to one replica that a reassignment is adding.
+/// Limits the rate at which a leader copies its log to one replica that the balancer is adding.
 ///
 /// The replica may always receive as many bytes as producers have appended since it connected, so
 /// that it catches up at any limit. Only the rest counts against the node's throttle.

@@ -6,7 +6,9 @@ import io.moldau.metadata.PartitionImage;
 /// The state of a partition and the epochs of its replicas' nodes, taken from one metadata image.
 ///
 /// @param minIsr `min.insync.replicas` of the topic
-public record PartitionView(PartitionImage image, NodeEpochs nodes, int minIsr) {
+/// @param isBalancerMove true during a reassignment that the balancer has started
+public record PartitionView(
+        PartitionImage image, NodeEpochs nodes, int minIsr, boolean isBalancerMove) {
     /// The ISR size that `acks=all` requires: `min.insync.replicas`, capped by the number of
     /// replicas.
     public int effectiveMinIsr() {

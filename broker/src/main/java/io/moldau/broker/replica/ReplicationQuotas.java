@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 /// @param overridesOf returns the config overrides for a topic name
 /// @param leaderRate `leader.replication.throttled.rate`, in bytes per second
 /// @param followerRate `follower.replication.throttled.rate`, in bytes per second
-/// @param moveRate `balancer.throttle.bytes.per.second`, for replicas that are being added
+/// @param moveRate `balancer.throttle.bytes.per.second`, for replicas that the balancer is adding
 public record ReplicationQuotas(
         Function<String, Map<String, String>> overridesOf,
         LongSupplier leaderRate,

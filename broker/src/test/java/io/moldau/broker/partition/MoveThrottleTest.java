@@ -7,10 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.broker.replica.ReplicationQuotas;
 import io.moldau.broker.replication.ReplicationSettings;
 import io.moldau.log.AppendResult;
+import io.moldau.metadata.BalancerCommand.Move;
+import io.moldau.metadata.BalancerCommand.MoveReplicas;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AlterReassignments;
 import io.moldau.metadata.MetadataCommand.Reassignment;
+import io.moldau.metadata.MoveReason;
+import io.moldau.metadata.PartitionId;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +59,19 @@ class MoveThrottleTest {
     }
 
     private void moveToSecondNode() {
-        cluster.apply(new AlterReassignments(List.of(new Reassignment(TOPIC, 0, List.of(2)))));
+        var id = new PartitionId(cluster.image().topic(TOPIC).id(), 0);
+        var move = new Move(id, cluster.metadata().partitionEpoch(), List.of(2), MoveReason.DRAIN);
+        cluster.apply(new MetadataCommand.ChangeBalancer(new MoveReplicas(List.of(move))));
+    }
+
+    @Test
+    void anOperatorsReassignmentIsNotThrottled() {
+        fill(1);
+
+        cluster.apply(
+                new AlterReassignments(List.of(new Reassignment(TOPIC, 0, List.of(2))), true));
+
+        eventually(() -> assertThat(cluster.metadata().replicas()).containsExactly(2));
     }
 
     @Test

@@ -76,7 +76,7 @@ public final class BalancerSettingDefinitions {
                     ofLong(
                                     THROTTLE,
                                     32L << 20,
-                                    "The limit on the bytes per second that this node sends to the replicas that reassignments are adding, in addition to the records that producers append meanwhile. It does not apply to replicas in leader.replication.throttled.replicas, or to a partition below min.insync.replicas.")
+                                    "The limit on the bytes per second that this node sends to the replicas that the balancer is adding, in addition to the records that producers append meanwhile. It does not apply to manual reassignments, to replicas in leader.replication.throttled.replicas, or to a partition below min.insync.replicas.")
                             .withValidator(Range.atLeast(1))
                             .clusterWide());
 
