@@ -90,7 +90,7 @@ final class InProcessCluster implements AutoCloseable {
         releasedProcesses.forEach(BrokerProcess::awaitServing);
     }
 
-    private String dataDirectory(int index) {
+    String dataDirectory(int index) {
         return directory.resolve("node" + index).toString();
     }
 
@@ -136,6 +136,11 @@ final class InProcessCluster implements AutoCloseable {
 
     @Override
     public void close() {
+        stop();
+    }
+
+    /// Stops all nodes. They can be started again.
+    void stop() {
         for (int i = 0; i < COUNT; i++) {
             stop(i);
         }
