@@ -1,5 +1,6 @@
 package io.moldau.cli.top;
 
+import io.moldau.broker.admin.resource.ProblemThresholds;
 import io.moldau.cli.text.Table;
 import io.moldau.log.explain.UnitFormat;
 import java.util.ArrayList;
@@ -14,8 +15,6 @@ import java.util.stream.Collectors;
 final class ClusterProblems {
     private static final double IDLE_MIN = 0.3;
     private static final double LIMIT_FRACTION = 0.8;
-    private static final int DISK_FREE_FACTOR = 3;
-    private static final long LAG_SECONDS_MAX = 600;
     private static final long MS_PER_SECOND = 1_000;
     private static final int NAMES_MAX = 3;
 
@@ -90,7 +89,7 @@ final class ClusterProblems {
                     boolean full =
                             metrics.series(TopMetricNames.DISK_FULL).getOrDefault(directory, 0.0)
                                     > 0;
-                    if (full || free < DISK_FREE_FACTOR * min) {
+                    if (full || free < ProblemThresholds.DISK_FREE_FACTOR * min) {
                         messages.add(
                                 "%s has %s left on %s%s"
                                         .formatted(
@@ -132,7 +131,7 @@ final class ClusterProblems {
                                 TreeMap::new,
                                 Collectors.summarizingDouble(TopPartitionLag::seconds)))
                 .forEach((group, seconds) -> {
-                    if (seconds.getMax() > LAG_SECONDS_MAX) {
+                    if (seconds.getMax() > ProblemThresholds.LAG_SECONDS_MAX) {
                         long ms = Math.round(seconds.getMax()) * MS_PER_SECOND;
                         messages.add(
                                 "Group %s is %s behind"

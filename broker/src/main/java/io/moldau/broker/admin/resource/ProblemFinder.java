@@ -24,8 +24,6 @@ import org.jspecify.annotations.Nullable;
 /// Finds the cluster's current problems. The thresholds are those of `moldau generate alerts`. A
 /// problem names only topics and groups that the user may describe.
 final class ProblemFinder {
-    private static final int DISK_FREE_FACTOR = 3;
-    private static final long LAG_SECONDS_MAX = 600;
     private static final long CERTIFICATE_DAYS_MIN = 30;
     private static final int GROUPS_MAX = 10;
     private static final int NAMES_MAX = 3;
@@ -116,7 +114,7 @@ final class ProblemFinder {
                             .formatted(disk.directory(), node, disk.problem()));
         } else if (disk.full()) {
             add(Severity.CRITICAL, "disk_full", node, left + ": produce requests are rejected.");
-        } else if (disk.freeBytes() < DISK_FREE_FACTOR * disk.minFreeBytes()) {
+        } else if (disk.freeBytes() < ProblemThresholds.DISK_FREE_FACTOR * disk.minFreeBytes()) {
             add(Severity.WARNING, "disk_filling", node, left + ".");
         }
     }
@@ -190,7 +188,7 @@ final class ProblemFinder {
                         group.members() != null
                                 && group.members() > 0
                                 && group.lagSeconds() != null
-                                && group.lagSeconds() > LAG_SECONDS_MAX)
+                                && group.lagSeconds() > ProblemThresholds.LAG_SECONDS_MAX)
                 .sorted(Comparator.comparing(GroupSummary::lagSeconds).reversed())
                 .limit(GROUPS_MAX)
                 .forEach(group ->
