@@ -1,7 +1,7 @@
 package io.moldau.log;
 
-import io.moldau.log.layout.CheckpointFile;
 import io.moldau.env.Disk;
+import io.moldau.log.layout.CheckpointFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

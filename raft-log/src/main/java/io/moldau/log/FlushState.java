@@ -1,9 +1,9 @@
 package io.moldau.log;
 
-import io.moldau.log.layout.PartitionMetadata;
 import io.moldau.env.AtomicFile;
 import io.moldau.env.DiskErrorType;
 import io.moldau.env.Invariant;
+import io.moldau.log.layout.PartitionMetadata;
 import io.moldau.log.segment.PooledFile;
 import io.moldau.log.segment.Segment;
 import java.io.UncheckedIOException;

@@ -1,10 +1,10 @@
 package io.moldau.log;
 
-import io.moldau.log.layout.StrayLog;
-import io.moldau.log.layout.ScrubPosition;
-import io.moldau.log.layout.PartitionDirectoryName;
 import io.moldau.env.Clock;
 import io.moldau.env.Disk;
+import io.moldau.log.layout.PartitionDirectoryName;
+import io.moldau.log.layout.ScrubPosition;
+import io.moldau.log.layout.StrayLog;
 import io.moldau.log.segment.AsyncFileDeleter;
 import io.moldau.log.segment.FilePool;
 import io.moldau.log.segment.PooledFile;

@@ -1,8 +1,8 @@
 package io.moldau.log;
 
-import io.moldau.log.layout.PartitionMetadata;
-import io.moldau.log.layout.OffsetCheckpoint;
 import io.moldau.env.Disk;
+import io.moldau.log.layout.OffsetCheckpoint;
+import io.moldau.log.layout.PartitionMetadata;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;

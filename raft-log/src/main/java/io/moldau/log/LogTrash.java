@@ -1,9 +1,9 @@
 package io.moldau.log;
 
-import io.moldau.log.layout.StrayLog;
-import io.moldau.log.layout.PartitionDirectoryName;
 import io.moldau.env.AtomicFile;
 import io.moldau.env.Disk;
+import io.moldau.log.layout.PartitionDirectoryName;
+import io.moldau.log.layout.StrayLog;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -1,9 +1,8 @@
 package io.moldau.log;
 
-import java.util.function.Consumer;
-import io.moldau.log.layout.PartitionMetadata;
-import io.moldau.log.layout.PartitionDirectoryName;
 import io.moldau.env.Disk;
+import io.moldau.log.layout.PartitionDirectoryName;
+import io.moldau.log.layout.PartitionMetadata;
 import io.moldau.log.segment.AsyncFileDeleter;
 import io.moldau.log.segment.SegmentNames;
 import java.nio.file.Path;
@@ -13,6 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -53,8 +53,7 @@ final class PartitionDirectories {
         this.checkpoint = checkpoint;
     }
 
-    /// Finds the strays, and queues the deletions that earlier processes did not
-    /// finish.
+    /// Finds the strays, and queues the deletions that earlier processes did not finish.
     void findLeftovers(AsyncFileDeleter fileDeleter, Consumer<String> onOtherFile, long nowMs) {
         for (var name : disk.list(root)) {
             if (PartitionDirectoryName.isDeleted(name)) {

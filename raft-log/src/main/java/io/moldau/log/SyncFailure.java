@@ -1,7 +1,7 @@
 package io.moldau.log;
 
-import io.moldau.log.layout.PartitionMetadata;
 import io.moldau.env.Disk;
+import io.moldau.log.layout.PartitionMetadata;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import org.apache.kafka.common.Uuid;

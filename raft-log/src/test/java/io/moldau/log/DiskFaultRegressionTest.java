@@ -4,12 +4,12 @@ import static io.moldau.log.batch.TestBatches.batchOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.moldau.log.layout.OffsetCheckpoint;
 import io.moldau.env.SystemError;
 import io.moldau.env.sim.DiskFault;
 import io.moldau.env.sim.SimDisk;
 import io.moldau.log.AppendResult.Appended;
 import io.moldau.log.batch.TestBatches;
+import io.moldau.log.layout.OffsetCheckpoint;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,5 @@
 package io.moldau.log;
 
-import io.moldau.log.layout.PartitionMetadata;
 import io.moldau.env.sim.DiskFault;
 import io.moldau.env.sim.SimDisk;
 import io.moldau.log.AppendResult.Appended;
@@ -8,6 +7,7 @@ import io.moldau.log.AppendResult.Duplicate;
 import io.moldau.log.LogFixture.ManualClock;
 import io.moldau.log.batch.BatchLayout;
 import io.moldau.log.batch.TestBatches;
+import io.moldau.log.layout.PartitionMetadata;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -2,9 +2,9 @@ package io.moldau.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.log.layout.OffsetCheckpoint;
 import io.moldau.env.Disk;
 import io.moldau.log.batch.TestBatches;
+import io.moldau.log.layout.OffsetCheckpoint;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -4,10 +4,10 @@ import static io.moldau.log.batch.TestBatches.batchOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.moldau.log.layout.OffsetCheckpoint;
 import io.moldau.env.Clock;
 import io.moldau.env.sim.SimDisk;
 import io.moldau.log.AppendResult.Appended;
+import io.moldau.log.layout.OffsetCheckpoint;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,10 +3,10 @@ package io.moldau.log;
 import static io.moldau.log.batch.TestBatches.batchOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.log.layout.PartitionMetadata;
 import io.moldau.env.Clock;
 import io.moldau.env.sim.DiskFault;
 import io.moldau.env.sim.SimDisk;
+import io.moldau.log.layout.PartitionMetadata;
 import java.io.IOException;
 import java.nio.file.Path;
 import net.jqwik.api.ForAll;

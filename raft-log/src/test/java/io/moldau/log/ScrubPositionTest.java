@@ -2,9 +2,9 @@ package io.moldau.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.log.layout.ScrubPosition;
 import io.moldau.env.Clock;
 import io.moldau.env.Disk;
+import io.moldau.log.layout.ScrubPosition;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.kafka.common.TopicPartition;

@@ -24,7 +24,8 @@ public final class OffsetCheckpoint {
 
     private OffsetCheckpoint() {}
 
-    public static void write(Disk disk, Path file, Map<TopicPartition, Long> offsets, boolean durable) {
+    public static void write(
+            Disk disk, Path file, Map<TopicPartition, Long> offsets, boolean durable) {
         var lines = new ArrayList<String>(offsets.size());
         offsets.forEach((partition, offset) ->
                 lines.add(partition.topic() + ' ' + partition.partition() + ' ' + offset));
