@@ -100,11 +100,7 @@ public final class Authenticator {
                 identify(peer)
                         .orElseThrow(() ->
                                 new ApiException(
-                                        401,
-                                        ApiError.AUTHENTICATION_REQUIRED,
-                                        methods(peer).isEmpty()
-                                                ? "This cluster requires authentication, but this node has no listener that can verify a password, a token or a certificate for the admin API."
-                                                : "Authentication is required, or the session has expired."));
+                                        401, ApiError.AUTHENTICATION_REQUIRED, loginAdvice(peer)));
         if (isChange
                 && identity.csrfToken() != null
                 && !MessageDigest.isEqual(
@@ -117,6 +113,20 @@ public final class Authenticator {
                             .formatted(SessionModel.TOKEN_HEADER));
         }
         return new Caller(identity.principal(), policy.listener().listener(), peer.address());
+    }
+
+    private String loginAdvice(HttpPeer peer) {
+        if (lacksRequiredCertificate(peer)) {
+            return "Listener %s requires a client certificate, and so does the admin API."
+                    .formatted(policy.listener().listener());
+        }
+        return methods(peer).isEmpty()
+                ? "This cluster requires authentication, but this node has no listener that can verify a password, a token or a certificate for the admin API."
+                : "Authentication is required, or the session has expired.";
+    }
+
+    private boolean lacksRequiredCertificate(HttpPeer peer) {
+        return policy.isCertificateRequired() && !peer.hasCertificate();
     }
 
     public Session session(HttpPeer peer) {
@@ -197,6 +207,9 @@ public final class Authenticator {
             return Optional.of(
                     new Identity(verify(peer, parse(authorization)).principal(), null, null));
         }
+        if (lacksRequiredCertificate(peer)) {
+            return Optional.empty(); // A session replaces the password, but not the certificate.
+        }
         return peer.cookies(cookieName).stream()
                 .flatMap(id -> sessions.find(id).stream())
                 .findFirst()
@@ -227,12 +240,8 @@ public final class Authenticator {
     }
 
     private SaslLogin.Authenticated verify(HttpPeer peer, LoginRequest credentials) {
-        if (policy.isCertificateRequired() && !peer.hasCertificate()) {
-            throw new ApiException(
-                    401,
-                    ApiError.AUTHENTICATION_FAILED,
-                    "Listener %s requires a client certificate, and so does the admin API."
-                            .formatted(policy.listener().listener()));
+        if (lacksRequiredCertificate(peer)) {
+            throw new ApiException(401, ApiError.AUTHENTICATION_FAILED, loginAdvice(peer));
         }
         var minimumDuration =
                 new CompletableFuture<Void>()

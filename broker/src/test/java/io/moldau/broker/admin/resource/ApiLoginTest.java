@@ -162,6 +162,16 @@ class ApiLoginTest {
                             protocol.equals("SSL")
                                     ? ApiError.TOKEN_REQUIRED
                                     : "UNKNOWN_TOPIC_OR_PARTITION");
+            if (protocol.equals("SASL_SSL")) {
+                var session =
+                        new ApiTestClient(port, Map.of(), with.sockets()).login("root", PASSWORD);
+                var cookieOnly = new ApiTestClient(port, session.headers(), without.sockets());
+
+                assertThat(principal(session)).isEqualTo("User:root");
+                assertThat(principal(cookieOnly)).isNull();
+                assertThat(cookieOnly.send(ApiRoutes.USERS, FIRST_PAGE).body())
+                        .contains("requires a client certificate");
+            }
         }
     }
 
