@@ -13,7 +13,6 @@ import io.moldau.broker.admin.route.Download;
 import io.moldau.metadata.TopicImage;
 import java.util.HashMap;
 import java.util.Objects;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -25,10 +24,13 @@ public final class RecordBrowser {
     private static final int LIMIT_MAX = 10_000;
     private static final int WAIT_MS_MAX = 10_000;
     private static final long POLL_INTERVAL_MS = 200;
-    private static final long QUEUE_TIMEOUT_MS = 8_000;
 
-    /// Bounds the memory of all reads on this node. A read that waits for records has no permit.
-    private final Semaphore permits = new Semaphore(2, true);
+    /// A read that waits for records has no permit.
+    private final ReadLimiter limiter;
+
+    public RecordBrowser(ReadLimiter limiter) {
+        this.limiter = limiter;
+    }
 
     public RecordPage read(ApiCall call, ReadRecordsRequest request) {
         int limit = ApiException.inRange(request.query().limit(), "limit", 50, 1, LIMIT_MAX);
@@ -37,12 +39,10 @@ public final class RecordBrowser {
                         request.truncateBytes(), "truncateBytes", 16 << 10, 0, Integer.MAX_VALUE);
         int waitMs = ApiException.inRange(request.waitMs(), "waitMs", 0, 0, WAIT_MS_MAX);
         try {
-            return run(
-                    awaitRecords(call, call.topic(request.topic()), request.query(), waitMs),
-                    limit,
-                    truncateBytes);
+            var read = awaitRecords(call, call.topic(request.topic()), request.query(), waitMs);
+            return limiter.run(() -> read.run(limit, truncateBytes));
         } catch (InterruptedException _) {
-            throw interrupted();
+            throw ReadLimiter.interrupted();
         }
     }
 
@@ -74,16 +74,8 @@ public final class RecordBrowser {
     public Download export(ApiCall call, ExportRequest request) {
         int limit = ApiException.inRange(request.query().limit(), "limit", LIMIT_MAX, 1, LIMIT_MAX);
         var format = Objects.requireNonNullElse(request.format(), ExportFormat.JSONL);
-        RecordPage page;
-        try {
-            page =
-                    run(
-                            new RecordRead(call, call.topic(request.topic()), request.query()),
-                            limit,
-                            Integer.MAX_VALUE);
-        } catch (InterruptedException _) {
-            throw interrupted();
-        }
+        var read = new RecordRead(call, call.topic(request.topic()), request.query());
+        var page = limiter.run(() -> read.run(limit, Integer.MAX_VALUE));
         if (!page.notices().isEmpty()) {
             // A file has no place for a notice, and must not look complete.
             throw ApiException.of(
@@ -114,23 +106,5 @@ public final class RecordBrowser {
                     new Download(
                             "text/csv; charset=utf-8", RecordExport.csv(page.records()), headers);
         };
-    }
-
-    private RecordPage run(RecordRead read, int limit, int truncateBytes)
-            throws InterruptedException {
-        if (!permits.tryAcquire(QUEUE_TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
-            throw ApiException.tooManyRequests(
-                    "This node is busy with other reads of records. Try again.", 1);
-        }
-        try {
-            return read.run(limit, truncateBytes);
-        } finally {
-            permits.release();
-        }
-    }
-
-    private static ApiException interrupted() {
-        Thread.currentThread().interrupt();
-        return ApiException.of(Errors.BROKER_NOT_AVAILABLE, "The node is shutting down.");
     }
 }

@@ -38,9 +38,11 @@ public final class RecordProducer {
     private static final int TIMEOUT_MS = 10_000;
 
     private final Clock clock;
+    private final ReadLimiter limiter;
 
-    public RecordProducer(Clock clock) {
+    public RecordProducer(Clock clock, ReadLimiter limiter) {
         this.clock = clock;
+        this.limiter = limiter;
     }
 
     public Produced produce(ApiCall call, ProduceRecordRequest request) {
@@ -61,6 +63,11 @@ public final class RecordProducer {
     public Produced resend(ApiCall call, ResendRequest request) {
         var target = Objects.requireNonNullElse(request.toTopic(), request.topic());
         call.authorize(AclOperation.WRITE, Resource.topic(target), ApiKeys.PRODUCE);
+        // The record refers to its whole batch, so the permit is held until it has been produced.
+        return limiter.run(() -> copy(call, request, target));
+    }
+
+    private Produced copy(ApiCall call, ResendRequest request, String target) {
         var record = find(call, request).record();
         var partition =
                 request.toPartition() == null && target.equals(request.topic())

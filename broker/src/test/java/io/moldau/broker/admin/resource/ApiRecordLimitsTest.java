@@ -2,25 +2,35 @@ package io.moldau.broker.admin.resource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.admin.cluster.Caller;
 import io.moldau.broker.admin.model.RecordModel.ReadFrom;
 import io.moldau.broker.admin.model.RecordModel.ReadRecordsRequest;
 import io.moldau.broker.admin.model.RecordModel.RecordPage;
 import io.moldau.broker.admin.model.RecordModel.RecordQuery;
+import io.moldau.broker.admin.model.RecordModel.ResendRequest;
 import io.moldau.broker.admin.model.RecordModel.StopReason;
 import io.moldau.broker.admin.model.RecordModel.TopicRecord;
 import io.moldau.broker.admin.route.ApiRoutes;
+import io.moldau.testing.Tier;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -123,5 +133,34 @@ class ApiRecordLimitsTest {
                 .containsExactly(
                         "Offset 0 of partition 0 is omitted: the record exceeds 8 MiB as JSON.");
         assertThat(read("escapes", query).records()).hasSize(3);
+    }
+
+    /// The quota delays each resend by 2 s, so the third one ends after 4 s if it has to wait.
+    @Test
+    @Tag(Tier.FULL)
+    void resendsCountTowardsTheLimitOnConcurrentReads() throws Exception {
+        api.createTopic("resent", 1, 1, Map.of());
+        try (var producer = new KafkaProducer<String, String>(nodes.kafka(Map.of()));
+                var admin = Admin.create(nodes.kafka(Map.of()))) {
+            producer.send(new ProducerRecord<>("resent", "x".repeat(10_000))).get();
+            var quota =
+                    new ClientQuotaAlteration(
+                            new ClientQuotaEntity(
+                                    Map.of(ClientQuotaEntity.CLIENT_ID, Caller.CLIENT_ID)),
+                            List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 1.0)));
+            admin.alterClientQuotas(List.of(quota)).all().get();
+        }
+        Callable<Object> resend =
+                () -> api.call(ApiRoutes.RESEND, new ResendRequest("resent", 0, 0, null, null));
+        long startNanos = System.nanoTime();
+
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (var response : threads.invokeAll(Collections.nCopies(3, resend))) {
+                response.get();
+            }
+        }
+
+        assertThat(Duration.ofNanos(System.nanoTime() - startNanos))
+                .isGreaterThanOrEqualTo(Duration.ofSeconds(4));
     }
 }
