@@ -3,8 +3,11 @@ package io.moldau.broker.api;
 import io.moldau.broker.access.PluginExecutor;
 import io.moldau.env.RateLimitedLogger;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
+import io.moldau.metadata.MetadataCommand.RestoreTopic;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.TrashedTopic;
 import io.moldau.metadata.decision.MetadataMachine;
 import java.util.Collections;
 import java.util.HashMap;
@@ -58,43 +61,72 @@ public final class AdminPolicies {
             Map<String, String> configs,
             ClusterImage image,
             Supplier<CompletableFuture<Outcome>> create) {
+        return ifAccepted(command, () -> describe(command, configs), image, create);
+    }
+
+    /// Calls `restore` if the policies accept the topic as a new one with its partition count,
+    /// replication factor and configuration.
+    public CompletableFuture<Outcome> restoreTopic(
+            TrashedTopic trashed,
+            ClusterImage image,
+            Supplier<CompletableFuture<Outcome>> restore) {
+        return ifAccepted(new RestoreTopic(trashed.id()), () -> describe(trashed), image, restore);
+    }
+
+    private CompletableFuture<Outcome> ifAccepted(
+            MetadataCommand command,
+            Supplier<CreateTopicPolicy.RequestMetadata> description,
+            ClusterImage image,
+            Supplier<CompletableFuture<Outcome>> submit) {
         if (topicPolicy == null && configPolicy == null) {
-            return create.get();
+            return submit.get();
         }
         if (MetadataMachine.decide(command, image).outcome() instanceof Outcome.Rejected invalid) {
             return CompletableFuture.completedFuture(invalid);
         }
-        var resource = new ConfigResource(ConfigResource.Type.TOPIC, command.name());
-        return (configs.isEmpty() ? accepted() : validateConfigs(resource, configs))
+        var topic = description.get();
+        var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic.topic());
+        return (topic.configs().isEmpty() ? accepted() : validateConfigs(resource, topic.configs()))
                 .thenCompose(result ->
                         result.isError()
                                 ? CompletableFuture.completedFuture(result)
-                                : validateTopic(command, configs))
+                                : validateTopic(topic))
                 .thenCompose(result ->
                         result.isError()
                                 ? CompletableFuture.completedFuture(
                                         new Outcome.Rejected(result.error(), result.message()))
-                                : create.get());
+                                : submit.get());
     }
 
-    private CompletableFuture<ItemResult> validateTopic(
+    private static CreateTopicPolicy.RequestMetadata describe(
             CreateTopic command, Map<String, String> configs) {
-        if (topicPolicy == null) {
-            return accepted();
-        }
         Map<Integer, List<Integer>> assignment = new HashMap<>();
         command.assignment().forEach(replicas -> assignment.put(assignment.size(), replicas));
-        var request =
-                assignment.isEmpty()
-                        ? new CreateTopicPolicy.RequestMetadata(
-                                command.name(),
-                                command.partitionCount(),
-                                command.replicationFactor(),
-                                null,
-                                configs)
-                        : new CreateTopicPolicy.RequestMetadata(
-                                command.name(), null, null, assignment, configs);
-        return validate(topicPolicy, command.name(), policy -> policy.validate(request));
+        return assignment.isEmpty()
+                ? new CreateTopicPolicy.RequestMetadata(
+                        command.name(),
+                        command.partitionCount(),
+                        command.replicationFactor(),
+                        null,
+                        configs)
+                : new CreateTopicPolicy.RequestMetadata(
+                        command.name(), null, null, assignment, configs);
+    }
+
+    private static CreateTopicPolicy.RequestMetadata describe(TrashedTopic trashed) {
+        var partitions = trashed.topic().partitions();
+        return new CreateTopicPolicy.RequestMetadata(
+                trashed.name(),
+                partitions.size(),
+                (short) partitions.getFirst().targetReplicas().size(),
+                null,
+                trashed.configs());
+    }
+
+    private CompletableFuture<ItemResult> validateTopic(CreateTopicPolicy.RequestMetadata topic) {
+        return topicPolicy == null
+                ? accepted()
+                : validate(topicPolicy, topic.topic(), policy -> policy.validate(topic));
     }
 
     /// @param changed the new values; null for a deleted entry

@@ -137,9 +137,13 @@ public final class CreateTopicsHandler
             case UndeleteRequest.Invalid(var error, var message) ->
                     CompletableFuture.completedFuture(topicError(requested.name(), error, message));
             case UndeleteRequest.Found(var trashed) ->
-                    executor.execute(
-                                    new RestoreTopic(trashed.id()),
-                                    trashed.topic().partitions().size())
+                    topicCreator
+                            .ifPermitted(
+                                    trashed,
+                                    () ->
+                                            executor.execute(
+                                                    new RestoreTopic(trashed.id()),
+                                                    trashed.topic().partitions().size()))
                             .thenApplyAsync(
                                     outcome -> result(trashed.name(), trashed.configs(), outcome),
                                     Futures.BACKGROUND_EXECUTOR);

@@ -9,6 +9,7 @@ import io.moldau.broker.config.ConfigChangeValidator;
 import io.moldau.broker.quota.MutationQuota;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.TrashedTopic;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -94,6 +95,12 @@ public final class TopicCreator {
             CreateTopic command,
             Supplier<CompletableFuture<Outcome>> create) {
         return policies.createTopic(command, configsOf(topic), metadata.image(), create);
+    }
+
+    /// Calls `restore` if the policies accept the topic.
+    CompletableFuture<Outcome> ifPermitted(
+            TrashedTopic trashed, Supplier<CompletableFuture<Outcome>> restore) {
+        return policies.restoreTopic(trashed, metadata.image(), restore);
     }
 
     private static Map<String, String> configsOf(CreatableTopic topic) {

@@ -12,8 +12,8 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// A topic of a CreateTopics request that has the config `undelete`, resolved against the trash.
 ///
-/// Kafka's protocol has no request to restore a topic. As a creation, it is authorized, limited and
-/// throttled like one, and any admin client can send it.
+/// Kafka's protocol has no request to restore a topic. As a creation, it is authorized, validated,
+/// limited and throttled like one, and any admin client can send it.
 sealed interface UndeleteRequest {
     record Found(TrashedTopic topic) implements UndeleteRequest {}
 

@@ -5,14 +5,19 @@ import static io.moldau.broker.api.HandlerFixture.error;
 import static io.moldau.broker.api.HandlerFixture.start;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.access.PluginExecutor;
 import io.moldau.broker.api.AdminPolicies;
 import io.moldau.broker.api.HandlerFixture;
+import io.moldau.metadata.FeatureLevel;
+import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
+import io.moldau.metadata.MetadataCommand.TrashTopic;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableReplicaAssignment;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
@@ -22,6 +27,8 @@ import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicCo
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
+import org.apache.kafka.server.policy.CreateTopicPolicy;
+import org.apache.kafka.server.policy.CreateTopicPolicy.RequestMetadata;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -284,8 +291,55 @@ class CreateTopicsHandlerTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"2, NONE", "3, POLICY_VIOLATION"})
+    void theTopicPolicyValidatesARestoredTopic(int partitions, Errors expected) throws Exception {
+        // given
+        var fixture = new HandlerFixture();
+        fixture.store.submit(new RaiseFeatureLevel("", FeatureLevel.NEWEST)).get();
+        var configs = Map.of("retention.ms", "10000");
+        var id = create(fixture, topic("t", partitions, 1, configs)).topicId();
+        fixture.store.submit(new TrashTopic(id, 0, Long.MAX_VALUE)).get();
+        var policy = new TwoPartitionsPolicy(new ArrayList<>());
+
+        // when
+        CreateTopicsResponseData response;
+        try (var executor = new PluginExecutor("policy", getClass().getClassLoader(), 1, 30_000)) {
+            var policies = new AdminPolicies(new AdminPolicies.Policy<>(policy, executor), null);
+            var undelete = request(topic("t", -1, -1, Map.of("undelete", "true")));
+            response = start(handler(fixture, policies), LATEST, undelete).get();
+        }
+
+        // then
+        assertThat(error(response.topics().find("t").errorCode())).isEqualTo(expected);
+        assertThat(fixture.image().trash().contains(id)).isEqualTo(expected != Errors.NONE);
+        assertThat(policy.requests())
+                .containsExactly(new RequestMetadata("t", partitions, (short) 1, null, configs));
+    }
+
+    private record TwoPartitionsPolicy(List<RequestMetadata> requests)
+            implements CreateTopicPolicy {
+        @Override
+        public void validate(RequestMetadata request) {
+            requests.add(request);
+            if (request.numPartitions() != 2) {
+                throw new PolicyViolationException("A topic must have two partitions.");
+            }
+        }
+
+        @Override
+        public void configure(Map<String, ?> configs) {}
+
+        @Override
+        public void close() {}
+    }
+
     private static CreateTopicsHandler handler(HandlerFixture fixture) {
-        var topicCreator = new TopicCreator(fixture.metadata, fixture::config, AdminPolicies.NONE);
+        return handler(fixture, AdminPolicies.NONE);
+    }
+
+    private static CreateTopicsHandler handler(HandlerFixture fixture, AdminPolicies policies) {
+        var topicCreator = new TopicCreator(fixture.metadata, fixture::config, policies);
         return new CreateTopicsHandler(fixture.metadata, topicCreator, fixture::config);
     }
 
