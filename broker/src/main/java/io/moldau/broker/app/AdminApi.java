@@ -152,7 +152,9 @@ final class AdminApi {
     }
 
     private void serveGroupQueries(LocalNode local) {
-        var lags = new GroupLagCalculator(coordinators.replicaManager(), node.quorum().offsets());
+        var lags =
+                GroupLagCalculator.interactive(
+                        coordinators.replicaManager(), node.quorum().offsets());
         var reporter =
                 new GroupReporter(
                         node.nodeId(),

@@ -29,6 +29,7 @@ public final class GroupLagCalculator {
     private static final int LOOKUPS_PER_TASK = 64;
 
     private static final long FIRST_LOOKUP_BUDGET_MS = 300;
+    private static final long INTERACTIVE_BUDGET_MS = 75;
 
     private static final int LOOKUPS_MAX = 50_000;
 
@@ -50,6 +51,12 @@ public final class GroupLagCalculator {
 
     public GroupLagCalculator(ReplicaManager replicaManager, CommittedOffsets offsets) {
         this(replicaManager, offsets, FIRST_LOOKUP_BUDGET_MS, LOOKUPS_MAX);
+    }
+
+    /// Returns a calculator with a shorter time budget, for responses that a user waits for.
+    public static GroupLagCalculator interactive(
+            ReplicaManager replicaManager, CommittedOffsets offsets) {
+        return new GroupLagCalculator(replicaManager, offsets, INTERACTIVE_BUDGET_MS, LOOKUPS_MAX);
     }
 
     /// @param firstLookupBudgetMs the time after which a shard skips first lookups; it always

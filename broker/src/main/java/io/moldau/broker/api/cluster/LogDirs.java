@@ -108,25 +108,38 @@ public interface LogDirs {
     }
 
     /// Segments may be deleted concurrently; they are then not counted.
+    ///
+    /// This runs for each partition. `File.list` takes half the time of a `DirectoryStream` with a
+    /// glob, which compiles a regular expression for each directory.
     private static long sizeOf(Path partitionDirectory) {
+        var names = partitionDirectory.toFile().list();
         long bytes = 0;
-        try (var segments = Files.newDirectoryStream(partitionDirectory, "*.log")) {
-            for (var segment : segments) {
-                bytes += sizeOfSegment(segment);
+        for (var name : names == null ? listOrFail(partitionDirectory) : names) {
+            if (name.endsWith(".log")) {
+                bytes += sizeOfSegment(partitionDirectory.resolve(name));
             }
-        } catch (NoSuchFileException deleted) {
-            return bytes;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
         return bytes;
     }
 
-    private static long sizeOfSegment(Path segment) throws IOException {
+    /// Unlike `File.list`, distinguishes a deleted directory from an I/O error.
+    private static String[] listOrFail(Path directory) {
+        try (var files = Files.list(directory)) {
+            return files.map(file -> file.getFileName().toString()).toArray(String[]::new);
+        } catch (NoSuchFileException deleted) {
+            return new String[0];
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static long sizeOfSegment(Path segment) {
         try {
             return Files.size(segment);
         } catch (NoSuchFileException deleted) {
             return 0;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }
