@@ -6,13 +6,16 @@ const ROUNDS = 5;
 /** Longer than the node reuses its reports. */
 const PAUSE_MS = 1100;
 
-/** The location of each page, and an element that it has only when its data has arrived. */
+/**
+ * The location of each page, and an element that it has only when its data has arrived. The first page that needs a
+ * report waits for it, so the two full lists precede the other pages.
+ */
 const PAGES = {
-  overview: ".nodes",
   topics: "table[aria-label=topics]",
+  groups: "table[aria-label=groups]",
+  overview: ".nodes",
   "topics/wide": "table[aria-label=partitions]",
   "topics/wide/consumers": "table[aria-label=groups]",
-  groups: "table[aria-label=groups]",
   "groups/group-0": "table[aria-label=partitions]",
 };
 
@@ -44,7 +47,7 @@ try {
       await page.waitForTimeout(PAUSE_MS);
       times.push(Math.round(await page.evaluate(timeNavigation, target)));
     }
-    console.log(`page ${target[0]} median ${times.toSorted((a, b) => a - b)[ROUNDS >> 1]} ms of ${times.join(" ")}`);
+    console.log(`page ${target[0]} slowest ${Math.max(...times)} ms of ${times.join(" ")}`);
   }
 } finally {
   await browser.close();
