@@ -34,17 +34,20 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.ResponseHeader;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
+import org.jspecify.annotations.Nullable;
 
 /// Sends one request at a time to the brokers of a cluster and waits for the response.
 ///
-/// The records and byte fields of a response are valid until the next request. Not thread-safe,
-/// except for [#abort()].
+/// The records and byte fields of a response are valid until the next response is read. Not
+/// thread-safe, except for [#abort()].
 public final class ClusterClient implements AutoCloseable {
     /// Lower than the size that the start of a TLS record would be mistaken for.
     private static final int RESPONSE_BYTES_MAX = 256 * 1024 * 1024;
 
     private static final short API_VERSIONS_VERSION = 3;
     private static final int METADATA_VERSION_MAX = 12;
+
+    private record SentRequest(HostPort broker, RequestHeader header, ApiMessage body) {}
 
     private final Metrics metrics;
     private final Selector selector;
@@ -56,6 +59,9 @@ public final class ClusterClient implements AutoCloseable {
 
     /// The brokers of the latest metadata; the one that responded last is first.
     private final List<HostPort> known = new ArrayList<>();
+
+    /// The request whose response has not been read yet.
+    private @Nullable SentRequest sentAhead;
 
     private int correlationId;
     private volatile boolean aborted;
@@ -113,6 +119,7 @@ public final class ClusterClient implements AutoCloseable {
 
     /// Returns a broker to which this client is connected.
     public HostPort anyBroker() throws IOException {
+        discardSentAhead();
         poll(0);
         var candidates = new ArrayList<>(known);
         bootstrap.stream().filter(address -> !known.contains(address)).forEach(candidates::add);
@@ -135,6 +142,7 @@ public final class ClusterClient implements AutoCloseable {
     public ApiVersionsResponseData versionsOf(HostPort broker) throws IOException {
         var versions = connected.get(broker);
         if (versions == null) {
+            discardSentAhead();
             connect(broker);
             var request =
                     new ApiVersionsRequestData()
@@ -164,6 +172,17 @@ public final class ClusterClient implements AutoCloseable {
             throws IOException {
         short version = version(broker, ApiKeys.forId(request.apiKey()), versionMax);
         return responseType.cast(exchange(broker, request, version));
+    }
+
+    /// Sends a request that the caller expects to pass to [#send] next, so that the broker handles
+    /// it while the caller still uses the last response. If another request follows instead, the
+    /// response is discarded, so the request must not change anything.
+    public void sendAhead(HostPort broker, ApiMessage request, int versionMax) throws IOException {
+        short version = version(broker, ApiKeys.forId(request.apiKey()), versionMax);
+        var sent = begin(broker, request, version);
+        // The poll that completes the send reads before it writes, so it cannot read the response.
+        await(broker, requestTimeoutMs, () -> !selector.completedSends().isEmpty());
+        sentAhead = sent;
     }
 
     /// Sends a request of an API that the broker does not advertise, in version 0.
@@ -199,11 +218,36 @@ public final class ClusterClient implements AutoCloseable {
 
     private ApiMessage exchange(HostPort broker, ApiMessage request, short version)
             throws IOException {
+        var ahead = sentAhead;
+        if (ahead != null && ahead.broker().equals(broker) && ahead.body().equals(request)) {
+            return receive(ahead);
+        }
+        return receive(begin(broker, request, version));
+    }
+
+    private SentRequest begin(HostPort broker, ApiMessage request, short version)
+            throws IOException {
+        discardSentAhead();
         var key = ApiKeys.forId(request.apiKey());
         var header = new RequestHeader(key, version, clientId, nextCorrelationId());
-        selector.clearCompletedReceives();
         selector.send(
                 new NetworkSend(broker.toString(), SendBuilder.buildRequestSend(header, request)));
+        return new SentRequest(broker, header, request);
+    }
+
+    private void discardSentAhead() throws IOException {
+        if (sentAhead != null) {
+            receive(sentAhead);
+        }
+    }
+
+    private ApiMessage receive(SentRequest sent) throws IOException {
+        var broker = sent.broker();
+        var header = sent.header();
+        var key = header.apiKey();
+        short version = header.apiVersion();
+        sentAhead = null;
+        selector.clearCompletedReceives();
         await(broker, requestTimeoutMs, () -> !selector.completedReceives().isEmpty());
         var payload = selector.completedReceives().iterator().next().payload();
         try {

@@ -40,6 +40,10 @@ final class CopyContext {
         return replicas.image().links().link(link.name());
     }
 
+    boolean isThrottled() {
+        return throttle != null;
+    }
+
     /// Returns the most bytes of records for one request.
     int requestBytes() {
         return throttle == null

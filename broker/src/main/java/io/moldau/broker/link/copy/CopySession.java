@@ -11,8 +11,10 @@ import io.moldau.proto.link.LinkChange;
 import io.moldau.proto.link.RaiseLeaderEpoch;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ToLongFunction;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
@@ -41,6 +43,9 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
     /// Spares a new local epoch for each of the source's next leader changes.
     private static final int EPOCH_HEADROOM = 10;
 
+    /// Bounds the share of responses that are discarded because they were requested ahead in vain.
+    private static final int FETCHES_AFTER_WRONG_GUESS = 20;
+
     private static final long TOPIC_ID_CHECK_INTERVAL_MS = 500;
 
     private static final String LOCAL_LOG_UNAVAILABLE = "the local log is unavailable";
@@ -53,6 +58,9 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
 
         /// The log end offset before the last append.
         long previousEnd;
+
+        /// The log end offset after the last append, if that succeeds.
+        long expectedEnd;
 
         /// The high watermark of the last response if that had no records of a compacted topic
         /// although some were due; otherwise -1. The partition is then fetched alone.
@@ -77,6 +85,8 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
     private record Pending(Copy copy, long sourceEnd, CompletableFuture<Applied> applied) {}
 
     private long nextTopicIdCheckMs;
+    private @Nullable SourceFetch sentAhead;
+    private int fetchesUntilSendAhead;
 
     CopySession(CopyContext context, HostPort broker, Runnable onReleased) {
         super(context, broker, onReleased);
@@ -248,6 +258,44 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
             ready.add(suspect.get());
         }
         boolean isUrgent = link.hasCutover() || ready.size() < partitions.size();
+        var request = newFetch(ready, isUrgent, Copy::fetchOffset);
+        if (sentAhead != null && !sentAhead.isSameAs(request)) {
+            fetchesUntilSendAhead = FETCHES_AFTER_WRONG_GUESS;
+        }
+        sentAhead = null;
+        var response = request.send(client, broker);
+        var pending = new ArrayList<Pending>();
+        try {
+            beginAppends(ready, response, pending);
+            if (fetchesUntilSendAhead > 0) {
+                fetchesUntilSendAhead--;
+            } else if (!isUrgent && !context.isThrottled() && response.throttleTimeMs() == 0) {
+                sendNextFetchAhead(client, ready, pending);
+            }
+        } finally {
+            // The shards read from the receive buffer, which the next response overwrites.
+            pending.forEach(each -> each.applied().exceptionally(_ -> null).join());
+        }
+        pending.forEach(each -> onApplied(link, each));
+        if (response.throttleTimeMs() > 0) {
+            signal.await(response.throttleTimeMs());
+        }
+    }
+
+    /// While the copy is behind, lets the source send the next records during the appends. The
+    /// response is used only if the next fetch is the same as this one.
+    private void sendNextFetchAhead(ClusterClient client, List<Copy> fetched, List<Pending> pending)
+            throws IOException {
+        if (pending.size() == fetched.size()
+                && pending.stream().anyMatch(each -> each.copy().expectedEnd < each.sourceEnd())) {
+            var next = new ArrayList<>(fetched);
+            Collections.rotate(next, -1);
+            sentAhead = newFetch(next, false, copy -> Math.max(copy.expectedEnd, copy.sourceStart));
+            sentAhead.sendAhead(client, broker);
+        }
+    }
+
+    private SourceFetch newFetch(List<Copy> ready, boolean isUrgent, ToLongFunction<Copy> offset) {
         int maxBytes = context.requestBytes();
         int partitionBytes =
                 Math.min(maxBytes, Math.max(PARTITION_BYTES_MIN, maxBytes / ready.size()));
@@ -257,33 +305,23 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
                         maxBytes,
                         isUrgent ? SHORT_WAIT_MS * 3 : FETCH_WAIT_MS);
         for (var copy : ready) {
-            request.add(copy.task.name(), copy.leader, copy.fetchOffset(), partitionBytes);
+            request.add(copy.task.name(), copy.leader, offset.applyAsLong(copy), partitionBytes);
         }
-        var response = request.send(client, broker);
-        onResponse(link, ready, response);
-        if (response.throttleTimeMs() > 0) {
-            signal.await(response.throttleTimeMs());
-        }
+        return request;
     }
 
-    private void onResponse(Link link, List<Copy> fetched, SourceFetch.Response response) {
+    private void beginAppends(
+            List<Copy> fetched, SourceFetch.Response response, List<Pending> pending) {
         boolean isEmpty =
                 response.partitions().values().stream()
                         .noneMatch(data -> SourceFetch.recordsOf(data).hasRemaining());
-        var pending = new ArrayList<Pending>();
-        try {
-            for (var copy : fetched) {
-                var data = response.partitions().get(copy.task.name());
-                var applied = data == null ? null : onData(copy, data, isEmpty);
-                if (applied != null) {
-                    pending.add(new Pending(copy, data.highWatermark(), applied));
-                }
+        for (var copy : fetched) {
+            var data = response.partitions().get(copy.task.name());
+            var applied = data == null ? null : onData(copy, data, isEmpty);
+            if (applied != null) {
+                pending.add(new Pending(copy, data.highWatermark(), applied));
             }
-        } finally {
-            // The shards read from the receive buffer, which the next request overwrites.
-            pending.forEach(each -> each.applied().exceptionally(_ -> null).join());
         }
-        pending.forEach(each -> onApplied(link, each));
     }
 
     /// Returns null if the task was released or the response says nothing.
@@ -373,6 +411,7 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
         var local = copy.local;
         long start = copy.sourceStart;
         var bytes = batches.bytes();
+        copy.expectedEnd = batches.endOffset();
         if (!bytes.hasRemaining()
                 && local.highWatermark() == local.endOffset()
                 && local.startOffset() >= Math.min(start, local.endOffset())) {

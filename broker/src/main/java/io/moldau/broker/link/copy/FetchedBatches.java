@@ -7,9 +7,10 @@ import java.nio.ByteBuffer;
 /// The whole batches of a fetch response that continue the local log.
 ///
 /// @param bytes empty if there are none
+/// @param endOffset the log end offset after their append
 /// @param maxTimestampMs the largest timestamp of the last batch
 /// @param hasGaps true if compaction has removed records before or within the batches
-record FetchedBatches(ByteBuffer bytes, long maxTimestampMs, boolean hasGaps) {
+record FetchedBatches(ByteBuffer bytes, long endOffset, long maxTimestampMs, boolean hasGaps) {
     /// A longer gap could exceed the relative offsets of a segment's indexes.
     private static final long GAP_MAX = 1L << 30;
 
@@ -52,7 +53,7 @@ record FetchedBatches(ByteBuffer bytes, long maxTimestampMs, boolean hasGaps) {
             at += (int) size;
         }
         return new FetchedBatches(
-                records.slice(from, at - from), timestampMs, count < next - endOffset);
+                records.slice(from, at - from), next, timestampMs, count < next - endOffset);
     }
 
     private static String problemOf(ByteBuffer records, int at, long next, int lastEpoch) {
@@ -79,6 +80,7 @@ record FetchedBatches(ByteBuffer bytes, long maxTimestampMs, boolean hasGaps) {
     static FetchedBatches filler(long endOffset, int epoch) {
         return new FetchedBatches(
                 BatchLayout.withoutRecords(endOffset - 1, endOffset - 1, epoch),
+                endOffset,
                 BatchLayout.NO_TIMESTAMP,
                 true);
     }

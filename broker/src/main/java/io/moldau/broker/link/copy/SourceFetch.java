@@ -58,9 +58,21 @@ final class SourceFetch {
         return this;
     }
 
+    private int version() {
+        return namesById.containsKey(Uuid.ZERO_UUID) ? VERSION_WITH_NAMES : VERSION_WITH_IDS;
+    }
+
+    boolean isSameAs(SourceFetch other) {
+        return request.equals(other.request);
+    }
+
+    /// See [ClusterClient#sendAhead].
+    void sendAhead(ClusterClient client, HostPort broker) throws IOException {
+        client.sendAhead(broker, request, version());
+    }
+
     Response send(ClusterClient client, HostPort broker) throws IOException {
-        int version = namesById.containsKey(Uuid.ZERO_UUID) ? VERSION_WITH_NAMES : VERSION_WITH_IDS;
-        var response = client.send(broker, request, version, FetchResponseData.class);
+        var response = client.send(broker, request, version(), FetchResponseData.class);
         if (response.errorCode() != Errors.NONE.code()) {
             throw new IOException(
                     broker + " responded with " + ClusterClient.describe(response.errorCode()));

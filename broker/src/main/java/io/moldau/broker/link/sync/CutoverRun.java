@@ -220,6 +220,12 @@ final class CutoverRun {
     }
 
     private void waitFor(String condition, Collection<String> topics) {
+        if (!condition.equals(waitingFor)) {
+            LOGGER.atInfo()
+                    .addKeyValue("link", link.name())
+                    .addKeyValue("condition", condition)
+                    .log("cutover is waiting");
+        }
         waitingFor = condition;
         waitingTopics = topics;
     }
