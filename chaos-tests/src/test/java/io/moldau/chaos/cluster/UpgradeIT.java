@@ -29,6 +29,13 @@ class UpgradeIT {
     private static final String TRANSFERS = "transfers";
     private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(2);
 
+    /// The clients send fewer, larger requests, so that a starting node gets enough CPU on two
+    /// cores.
+    private static final Map<String, Object> PACED_PRODUCER = Map.of("linger.ms", "100");
+
+    private static final Map<String, Object> PACED_CONSUMER =
+            Map.of("fetch.min.bytes", "1000000", "fetch.max.wait.ms", "200");
+
     static List<Release> releases() {
         var all = List.of(Release.values());
         return Tier.runsWholeMatrices() ? all : List.of(all.getLast());
@@ -47,7 +54,10 @@ class UpgradeIT {
                             .configs(Map.of("min.insync.replicas", "2")));
             var producers =
                     new IdempotentProducers(
-                            cluster.bootstrap(), ReplicatedTopicCluster.TOPIC, PARTITIONS);
+                            cluster.bootstrap(),
+                            ReplicatedTopicCluster.TOPIC,
+                            PARTITIONS,
+                            PACED_PRODUCER);
             var transactionalProducer =
                     new NumberedTransactionProducer(cluster.bootstrap(), TRANSFERS, 2);
             try (producers;
@@ -57,7 +67,8 @@ class UpgradeIT {
                                     cluster.bootstrap(),
                                     "readers",
                                     ReplicatedTopicCluster.TOPIC,
-                                    MEMBERS)) {
+                                    MEMBERS,
+                                    PACED_CONSUMER)) {
                 producers.start(2);
                 if (release != Release.LEVEL_1) {
                     transactionalProducer.start();

@@ -12,6 +12,7 @@ import io.moldau.chaos.load.ProducedRecordReader;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.TopicFixtures;
+import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Kills the broker with `kill -9` at random times while producers send and groups commit offsets.
@@ -54,6 +56,7 @@ class KillUnderLoadIT {
 
     /// The partitions are spread over two data directories, each with its own checkpoint files.
     @Test
+    @Tag(Tier.FULL)
     void keepsRecordsAndCommitsWithTwoDataDirectories() throws IOException {
         var launch = AcceptanceSupport.launch("kill-two-directories");
         var first = launch.home().resolve("data");

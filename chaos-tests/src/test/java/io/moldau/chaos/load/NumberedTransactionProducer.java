@@ -24,7 +24,7 @@ import org.apache.kafka.common.serialization.LongSerializer;
 public final class NumberedTransactionProducer implements AutoCloseable {
     private static final int ABORT_EVERY = 3;
     private static final Duration POLL = Duration.ofMillis(200);
-    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final String bootstrap;
     private final String topic;
