@@ -113,7 +113,11 @@ broker_options() {
     [ -n "$KAFKA_HEAP_OPTS" ] && options=$KAFKA_HEAP_OPTS
     options="$options -XX:+ExitOnOutOfMemoryError -XX:ReservedCodeCacheSize=64m -Dmoldau.memory=$memory_mb"
     [ "$heap" -lt 512 ] || collector='-XX:+UseG1GC -XX:MaxGCPauseMillis=20'
-    # On few processors, the JIT compiler takes up to half of the CPU time for minutes. Less inlining halves its work.
+    limit_inlining
+}
+
+# On few processors, the JIT compiler takes up to half of the CPU time for minutes. Less inlining halves its work.
+limit_inlining() {
     if [ "$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)" -le 4 ]; then
         options="$options -XX:FreqInlineSize=80 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=9"
     fi
@@ -127,6 +131,7 @@ tool_options() {
 # The simulation is CPU-bound for hours and retains nothing between seeds.
 simulation_options() {
     options='-Xms256m -Xmn192m -Xmx1g -XX:MaxJavaStackTraceDepth=12'
+    limit_inlining
     [ -d /sys/kernel/mm/transparent_hugepage ] && options="$options -XX:+UseTransparentHugePages"
 }
 
