@@ -9,6 +9,7 @@ import io.moldau.chaos.sim.world.SimLogLayout;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AlterPartition;
+import io.moldau.metadata.MetadataCommand.ChangeBalancer;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.PartitionImage;
 import java.util.ArrayList;
@@ -208,20 +209,29 @@ public final class ReplicationChecker implements ReplicaView.Listener {
         // If no complete replica is left, the last known leader is the best candidate (KIP-966).
         boolean isLastKnownLeader =
                 before.lastKnownElr().contains(leader) && !scenario.allowsUncleanElections();
+        // The offsets topic has no records to lose, so a drain recreates its offline partitions.
+        boolean isRecreatedEmpty =
+                command instanceof ChangeBalancer
+                        && layout.topicOf(logIndex).equals(Scenario.OFFSETS_TOPIC)
+                        && before.leader() == PartitionImage.NO_LEADER
+                        && models.get(logIndex).committedEnd() == 0;
         boolean unclean =
                 leader != PartitionImage.NO_LEADER
                         && after.leaderEpoch() > before.leaderEpoch()
                         && !addedToIsr
                         && !isLastKnownLeader
+                        && !isRecreatedEmpty
                         && !before.isr().contains(leader)
                         && !before.elr().contains(leader);
         if (unclean) {
             require(
                     scenario.allowsUncleanElections(),
                     "node %s was elected leader of partition %s, but was in neither the ISR nor the"
-                            + " ELR",
+                            + " ELR: %s became %s",
                     leader,
-                    logIndex);
+                    logIndex,
+                    before,
+                    after);
             models.get(logIndex).onUncleanElection(after.leaderEpoch());
         }
     }
