@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.app.BrokerNode;
+import io.moldau.broker.app.StartOptions;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.SettingSources;
 import io.moldau.cli.CliFixture;
@@ -41,6 +42,10 @@ final class LinkNode implements AutoCloseable {
 
     /// @param overrides settings as `key=value`; the first listener must be a plaintext one
     LinkNode(Path directory, String... overrides) {
+        this(directory, new StartOptions(() -> {}, true, (router, _) -> router), overrides);
+    }
+
+    LinkNode(Path directory, StartOptions options, String... overrides) {
         var settings = new HashMap<String, String>();
         settings.put("listeners", "PLAINTEXT://127.0.0.1:0");
         settings.put("cluster.listen", "127.0.0.1:0");
@@ -52,7 +57,7 @@ final class LinkNode implements AutoCloseable {
         }
         var sources =
                 new SettingSources(Map.of("log.dir", directory.toString()), Map.of(), settings);
-        node = BrokerNode.start(BrokerConfig.load(sources), Clock.system());
+        node = BrokerNode.start(BrokerConfig.load(sources), List.of(), Clock.system(), options);
         admin = Admin.create(client(Map.of()));
     }
 

@@ -15,6 +15,7 @@ import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.LinkedTopic.State;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,6 +40,10 @@ public final class LinkController implements Runnable {
     private final Signal signal = new Signal();
     private final TopicSync topicSync;
     private volatile @Nullable SourceCluster source;
+
+    /// The client of the periodic synchronization while that runs and can be aborted.
+    private final AtomicReference<@Nullable SourceCluster> abortable = new AtomicReference<>();
+
     private @Nullable CutoverRun cutover;
     private long nextSyncMs;
     private long nextWaitingReportMs;
@@ -85,6 +90,9 @@ public final class LinkController implements Runnable {
         } else if (isDue) {
             long startMs = link.nowMs();
             var report = synchronize(current);
+            if (report == null) {
+                return;
+            }
             long pauseMs =
                     report.getProblem().isEmpty()
                             ? SYNC_PAUSE_FACTOR * (link.nowMs() - startMs)
@@ -100,11 +108,43 @@ public final class LinkController implements Runnable {
                 && (!current.getPromoted() || link.topics().stream().anyMatch(Links::isActive));
     }
 
-    private LinkReport synchronize(Link current) {
+    /// Returns null if a cutover has aborted the synchronization.
+    private @Nullable LinkReport synchronize(Link current) {
+        SourceCluster cluster;
+        try {
+            cluster = connect(current);
+        } catch (LinkException e) {
+            return LinkReport.newBuilder().setProblem(e.getMessage()).build();
+        }
+        abortable.set(cluster);
+        abortForCutover();
+        LinkReport report;
+        boolean isAborted;
+        try {
+            report = synchronize(current, cluster);
+        } finally {
+            isAborted = abortable.getAndSet(null) == null;
+        }
+        if (isAborted || !report.getProblem().isEmpty()) {
+            disconnect(); // An idle admin client would log each failed reconnection.
+        }
+        return isAborted ? null : report;
+    }
+
+    /// A request to a broker that has just failed takes until its timeout, and writes are paused
+    /// while a cutover waits for it.
+    private void abortForCutover() {
+        var current = link.link();
+        var cluster = current != null && current.hasCutover() ? abortable.getAndSet(null) : null;
+        if (cluster != null) {
+            Thread.ofVirtual().start(cluster::close);
+        }
+    }
+
+    private LinkReport synchronize(Link current, SourceCluster cluster) {
         var notices = new ArrayList<String>();
         var report = LinkReport.newBuilder();
         try {
-            var cluster = connect(current);
             cluster.checkClusterId(current.getSourceClusterId());
             SourceFence.removeObsolete(link, cluster);
             if (!current.getPaused()) {
@@ -119,7 +159,6 @@ public final class LinkController implements Runnable {
             }
         } catch (LinkException e) {
             report.setProblem(e.getMessage());
-            disconnect(); // An idle admin client would log each failed reconnection.
         }
         return report.addAllNotices(notices.stream().limit(NOTICES_MAX).toList()).build();
     }
@@ -196,6 +235,7 @@ public final class LinkController implements Runnable {
 
     /// Makes the controller apply a metadata change at once. Thread-safe.
     public void wake() {
+        abortForCutover();
         signal.wake();
     }
 
