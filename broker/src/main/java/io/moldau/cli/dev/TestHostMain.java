@@ -8,10 +8,16 @@ import io.moldau.cli.dev.control.ClusterRoutes;
 import io.moldau.cli.dev.control.ControlServer;
 import io.moldau.cli.dev.control.Route;
 import java.io.IOException;
+import java.lang.invoke.MethodHandles;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.admin.KafkaAdminClient;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.types.Type;
 import org.apache.kafka.common.utils.Utils;
 
 /// The process that runs the clusters of one JVM that uses the test kit. It is shared so that only
@@ -39,6 +45,7 @@ public final class TestHostMain {
     public static void run(Path directory) {
         var output = System.out;
         SupervisorProcess.prepare();
+        preloadClasses();
         try {
             var host = new TestHostMain(directory, new ControlServer());
             output.println(host.server.add(host.routes()));
@@ -52,6 +59,30 @@ public final class TestHostMain {
         children.forEach(ProcessHandle::destroyForcibly);
         children.forEach(child -> child.onExit().join());
         Runtime.getRuntime().halt(ExitStatus.OK);
+    }
+
+    /// Without an AOT cache, the first cluster's start is mostly class loading on one thread. This
+    /// moves the classes that it needs last to another thread.
+    private static void preloadClasses() {
+        // Type and its subclasses initialize each other, which can deadlock on two threads.
+        initialize(Type.class);
+        Thread.ofPlatform()
+                .daemon()
+                .name("class-preloader")
+                .start(() -> {
+                    initialize(ApiKeys.class);
+                    initialize(Errors.class);
+                    initialize(AdminClientConfig.class);
+                    initialize(KafkaAdminClient.class);
+                });
+    }
+
+    private static void initialize(Class<?> type) {
+        try {
+            MethodHandles.publicLookup().ensureInitialized(type);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     private List<Route> routes() {
