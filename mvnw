@@ -30,5 +30,10 @@ done
 if [ -n "$JAVA_HOME" ] && is_supported_jdk "$JAVA_HOME"; then
     export MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED $MAVEN_OPTS"
 fi
+# The compiler and the formatter run in Maven's JVM, where throughput matters and pauses do not.
+case "$MAVEN_OPTS $JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS $_JAVA_OPTIONS" in
+    *-XX:+Use*GC*) ;;
+    *) export MAVEN_OPTS="-XX:+UseParallelGC $MAVEN_OPTS" ;;
+esac
 cd "$here" || exit 1
 exec "$maven" "$@"

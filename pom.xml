@@ -41,6 +41,8 @@
     <excludedGroups>full,night</excludedGroups>
     <!-- Test classes run side by side in this many JVMs. -->
     <forkCount>2</forkCount>
+    <!-- Many unit tests wait for a timer or an election, so they use more JVMs than the integration tests. -->
+    <test.unit.forks>3</test.unit.forks>
     <!-- Test processes live for seconds, and the optimizing compiler would use a third of their CPU time. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     <maven.build.timestamp.format>yyyyMMddHHmmss</maven.build.timestamp.format>
@@ -148,6 +150,7 @@
             <argLine>${test.jvm} ${test.jit} -XX:ReservedCodeCacheSize=160m -Xmx1g -Duser.language=ar -Duser.country=EG</argLine>
             <environmentVariables><LC_ALL>C.UTF-8</LC_ALL><LANGUAGE>ko</LANGUAGE></environmentVariables>
             <trimStackTrace>false</trimStackTrace>
+            <forkCount>${test.unit.forks}</forkCount>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <systemPropertyVariables>
               <jqwik.database>${project.build.directory}/jqwik-database-$${surefire.forkNumber}</jqwik.database>
@@ -311,6 +314,7 @@
         <test.tier>night</test.tier>
         <excludedGroups/>
         <forkCount>1</forkCount>
+        <test.unit.forks>1</test.unit.forks>
         <test.jit>-XX:TieredStopAtLevel=4</test.jit>
         <maven.build.timestamp.format>yyyyMMddHHmm</maven.build.timestamp.format>
         <night.seed>${maven.build.timestamp}</night.seed>

@@ -12,6 +12,7 @@ import static io.moldau.broker.app.DataFixture.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -32,6 +33,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -124,6 +126,7 @@ class ReturningNodeTest {
     }
 
     @Test
+    @Tag(Tier.FULL)
     void aFollowerKeepsItsRecordsWhenTheLastLeaderReturnsWithAnEmptyDisk() throws Exception {
         fill("orders", 3, 2);
         var checkpoint = logs(2).resolve("replication-offset-checkpoint");

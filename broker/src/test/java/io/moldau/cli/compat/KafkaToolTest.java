@@ -7,6 +7,7 @@ import io.moldau.cli.CliFixture;
 import io.moldau.cli.Main;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.ExitStatus;
+import io.moldau.testing.Tier;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,6 +48,7 @@ class KafkaToolTest {
     }
 
     @Test
+    @Tag(Tier.FULL)
     void matchesTheOutputOfKafkasTools() throws IOException {
         var softly = new SoftAssertions();
         for (var step : transcript().split("(?m)^(?=[$%] )", -1)) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.testing.Prerequisites;
+import io.moldau.testing.Tier;
 import java.nio.file.Files;
 import java.util.Arrays;
 import java.util.List;
@@ -17,14 +18,16 @@ import org.junit.jupiter.params.provider.MethodSource;
 ///
 /// System properties:
 ///
-/// - `moldau.differential.operations` (2500): the number of responses to compare
+/// - `moldau.differential.operations` (2500; 1000 in the default tier): the number of responses to
+///   compare
 /// - `moldau.differential.seed` (1): the seed of the first sequence
 /// - `moldau.differential.replay`: the seeds of the only sequences to run, separated by commas
 /// - `moldau.differential.nodes` (1): the cluster sizes, separated by commas
 /// - `moldau.differential.only`: `share` or `streams` to run only sequences with such a group
 class DifferentialIT {
     private static final int OPERATIONS =
-            Integer.getInteger("moldau.differential.operations", 2500);
+            Integer.getInteger(
+                    "moldau.differential.operations", Tier.runsWholeMatrices() ? 2500 : 1000);
     private static final long SEED = Long.getLong("moldau.differential.seed", 1);
 
     private static final String REPLAY = System.getProperty("moldau.differential.replay", "");

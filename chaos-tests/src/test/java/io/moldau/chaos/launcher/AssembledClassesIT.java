@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.CliInvocation;
+import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Checks that the executable contains the same bytecode that the unit tests ran.
@@ -59,6 +61,7 @@ class AssembledClassesIT {
     }
 
     @Test
+    @Tag(Tier.FULL)
     void simulationResultMatchesTheUnmodifiedClasses() throws Exception {
         // given
         var line = new ArrayList<>(AcceptanceSupport.java("512m"));

@@ -7,10 +7,12 @@ import io.grpc.ConnectivityState;
 import io.moldau.env.HostPort;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerServer;
+import io.moldau.testing.Tier;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests inter-node connections over a link that is partitioned while they connect.
@@ -22,6 +24,7 @@ class PartitionReconnectTest {
     private static final Duration PARTITION_DURATION = Duration.ofMillis(7_500);
 
     @Test
+    @Tag(Tier.FULL)
     void nodesReconnectSoonAfterAPartitionHeals() {
         // given
         int port = FreePorts.next();
