@@ -6,7 +6,6 @@ import io.moldau.log.DirectoryCheckpoints.Offsets;
 import io.moldau.log.layout.CheckpointFile;
 import io.moldau.log.layout.PartitionDirectoryName;
 import io.moldau.log.layout.PartitionMetadata;
-import io.moldau.log.layout.StrayLog;
 import io.moldau.log.segment.AsyncFileDeleter;
 import io.moldau.log.segment.SegmentNames;
 import java.nio.file.Path;

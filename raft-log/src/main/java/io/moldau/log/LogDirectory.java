@@ -4,7 +4,6 @@ import io.moldau.env.Clock;
 import io.moldau.env.Disk;
 import io.moldau.log.layout.PartitionDirectoryName;
 import io.moldau.log.layout.ScrubPosition;
-import io.moldau.log.layout.StrayLog;
 import io.moldau.log.segment.AsyncFileDeleter;
 import io.moldau.log.segment.FilePool;
 import io.moldau.log.segment.PooledFile;

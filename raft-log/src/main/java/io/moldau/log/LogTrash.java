@@ -3,7 +3,6 @@ package io.moldau.log;
 import io.moldau.env.AtomicFile;
 import io.moldau.env.Disk;
 import io.moldau.log.layout.PartitionDirectoryName;
-import io.moldau.log.layout.StrayLog;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -1,7 +1,6 @@
 package io.moldau.broker.group.consumer;
 
 import io.moldau.broker.group.classic.ClassicSubscriptions;
-import io.moldau.broker.group.common.Group;
 import io.moldau.broker.group.common.GroupView;
 import io.moldau.broker.group.common.HeartbeatGroup;
 import io.moldau.metadata.GroupImage;

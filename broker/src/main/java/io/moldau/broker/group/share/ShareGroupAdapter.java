@@ -1,6 +1,5 @@
 package io.moldau.broker.group.share;
 
-import io.moldau.broker.group.common.Group;
 import io.moldau.broker.group.common.GroupView;
 import io.moldau.broker.group.common.HeartbeatGroup;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
