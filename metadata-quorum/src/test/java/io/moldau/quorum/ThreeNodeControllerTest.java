@@ -18,7 +18,6 @@ import io.moldau.quorum.session.NodeRegistration;
 import io.moldau.quorum.session.NodeSession;
 import io.moldau.quorum.session.QuorumController;
 import io.moldau.quorum.session.SessionService;
-import io.moldau.testing.Tier;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -150,7 +149,7 @@ class ThreeNodeControllerTest {
     }
 
     @Test
-    @Tag(Tier.FULL)
+    @Tag("full")
     void theTargetOfAMoveLeadsOnlyIfTheOnlyReplicaReturnsWithoutItsLog() {
         // given
         var controller = cluster.leader();
