@@ -70,6 +70,11 @@ final class ShareGroup {
 
     private long memberBytes;
 
+    /// The epoch at which the group was restored. The members may then have received another
+    /// assignment in the same epoch, so their epoch does not confirm that they have the current
+    /// one.
+    private int restoredEpoch = UNKNOWN_EPOCH;
+
     private final Set<String> unsavedMembers = new TreeSet<>();
     private boolean hasUnsavedTopics;
     private boolean isUnsaved;
@@ -101,6 +106,7 @@ final class ShareGroup {
                 .removeIf(topic -> saved.partitions(topic.getKey()).size() != topic.getValue());
         group.partitionCounts = counts;
         group.epoch = saved.epoch();
+        group.restoredEpoch = saved.epoch();
         group.assign(image);
         return group;
     }
@@ -155,6 +161,7 @@ final class ShareGroup {
         boolean mustSend =
                 heartbeat.topics() != null
                         || heartbeat.memberEpoch() != member.epoch
+                        || member.epoch == restoredEpoch
                         || !assignment.equals(member.assignment);
         member.assignment = assignment;
         if (member.epoch != assignmentEpoch) {
