@@ -2,6 +2,7 @@ package io.moldau.broker.net;
 
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.api.security.SaslAuthenticateHandler;
 import io.moldau.broker.traffic.RequestTimes;
 import io.netty.buffer.ByteBuf;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -80,6 +81,13 @@ final class InFlightRequest {
     /// Returns false for a Produce request with `acks=0`, the only request that has no response.
     boolean expectsResponse() {
         return !(request instanceof ProduceRequestData produce && produce.acks() == 0);
+    }
+
+    /// Returns true if a null response leaves the connection open. The last raw SASL token of an
+    /// exchange may have no response.
+    boolean mayOmitResponse() {
+        return !expectsResponse()
+                || context.apiVersion() == SaslAuthenticateHandler.RAW_TOKEN_VERSION;
     }
 
     void setResponse(ApiMessage message) {

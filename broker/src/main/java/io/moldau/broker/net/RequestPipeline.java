@@ -238,7 +238,7 @@ final class RequestPipeline {
         inFlight.markCompleted(System.nanoTime());
         if (failure != null) {
             fail(inFlight, failure);
-        } else if (response == null && inFlight.expectsResponse()) {
+        } else if (response == null && !inFlight.mayOmitResponse()) {
             inFlight.setFailed();
         } else if (response == null) {
             inFlight.setNoResponse();
