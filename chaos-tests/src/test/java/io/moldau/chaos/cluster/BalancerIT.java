@@ -2,7 +2,6 @@ package io.moldau.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.moldau.broker.app.BrokerNode;
 import io.moldau.broker.config.BrokerConfig;
@@ -10,17 +9,21 @@ import io.moldau.broker.config.SettingSources;
 import io.moldau.chaos.load.IdempotentProducers;
 import io.moldau.chaos.load.ProducedRecordReader;
 import io.moldau.chaos.proxy.FreePorts;
+import io.moldau.chaos.run.AcceptanceSupport;
+import io.moldau.chaos.run.BrokerProcess;
+import io.moldau.chaos.run.SmallDisk;
 import io.moldau.cli.Main;
 import io.moldau.cli.common.CliSession;
 import io.moldau.env.Clock;
+import io.moldau.testing.Prerequisites;
 import io.moldau.testing.Tier;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +39,6 @@ import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,14 +49,14 @@ import org.junit.jupiter.api.io.TempDir;
 class BalancerIT {
     private static final String TOPIC = "orders";
     private static final int PARTITIONS = 12;
-    private static final Path SHARED_MEMORY = Path.of("/dev/shm");
+    private static final int SMALL_DISK_MB = 1024;
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @TempDir Path directory;
     private final Map<Integer, BrokerNode> nodes = new HashMap<>();
     private final int clientPort = FreePorts.next();
     private final int clusterPort = FreePorts.next();
-    private final String bootstrap = "127.0.0.1:" + clientPort;
+    private String bootstrap = "127.0.0.1:" + clientPort;
     private ClusterView view;
 
     private record Result(int status, String output) {}
@@ -98,7 +100,9 @@ class BalancerIT {
 
     @AfterEach
     void stop() {
-        view.close();
+        if (view != null) {
+            view.close();
+        }
         nodes.values().forEach(BrokerNode::closeAbruptly);
     }
 
@@ -229,41 +233,38 @@ class BalancerIT {
         assertThat(run("balance pause").output()).contains("needs the operation Alter");
     }
 
-    /// The shared memory is a second file system. New replicas are spread by count, not by
-    /// capacity.
+    /// New replicas are spread by count, not by capacity.
     @Test
     void aNodeMovesReplicasToItsLargerDisk() throws Exception {
         // given
-        assumeTrue(Files.isWritable(SHARED_MEMORY));
-        double ratio =
-                (double) Files.getFileStore(directory).getUsableSpace()
-                        / Files.getFileStore(SHARED_MEMORY).getUsableSpace();
-        assumeTrue(ratio > 3 || ratio < 0.2, "the file systems differ in size");
-        var memory = Files.createTempDirectory(SHARED_MEMORY, "balancer");
-        try {
-            start(
-                    1,
-                    Map.of(
-                            "log.dirs",
-                            directory.resolve("disk") + "," + memory,
-                            "balancer.tolerance.bytes",
-                            "0"));
+        var launch = AcceptanceSupport.launch("balancer-disks");
+        var small = launch.home().resolve("small");
+        var reasons = new ArrayList<String>();
+        var mounted = SmallDisk.mount(small, SMALL_DISK_MB, reasons);
+        Prerequisites.require(mounted.isPresent(), String.join("; ", reasons));
+        try (var disk = mounted.orElseThrow();
+                var node =
+                        BrokerProcess.start(
+                                launch.withPrefix(disk.prefix())
+                                        .withArguments(
+                                                "--data",
+                                                launch.home().resolve("data") + "," + small)
+                                        .withOverrides(
+                                                "balancer.interval.ms=1000",
+                                                "balancer.tolerance.bytes=0"))) {
+            bootstrap = node.bootstrap();
             view = new ClusterView(bootstrap);
             succeed("balance pause");
             view.create(new NewTopic(TOPIC, PARTITIONS, (short) 1));
             underLoad(() -> {
-                long before = replicasIn(memory);
+                long before = replicasIn(small);
 
                 // when
                 succeed("balance resume");
 
                 // then
-                await().atMost(TIMEOUT).until(() -> Math.abs(replicasIn(memory) - before) > 1);
+                await().atMost(TIMEOUT).until(() -> replicasIn(small) < before - 1);
             });
-        } finally {
-            nodes.values().forEach(BrokerNode::close);
-            nodes.clear();
-            Utils.delete(memory.toFile());
         }
     }
 
