@@ -152,4 +152,10 @@ final class LogSegments {
             context.disk().syncDirectory(directory);
         }
     }
+
+    boolean hasBaseOffset(long offset) {
+        return !isEmpty()
+                && offset >= first().baseOffset()
+                && get(floor(offset)).baseOffset() == offset;
+    }
 }

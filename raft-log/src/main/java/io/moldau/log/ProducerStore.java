@@ -168,10 +168,7 @@ final class ProducerStore {
             return;
         }
         write(offset, states.entries());
-        removeLater(other ->
-                other != offset
-                        && segments.all().stream()
-                                .noneMatch(segment -> segment.baseOffset() == other));
+        removeLater(other -> other != offset && !segments.hasBaseOffset(other));
     }
 
     private void write(long offset, Collection<ProducerEntry> entries) {
