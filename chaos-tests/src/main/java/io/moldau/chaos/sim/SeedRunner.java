@@ -91,6 +91,8 @@ public final class SeedRunner {
 
     private void work() {
         for (var scenario = next(); scenario != null; scenario = next()) {
+            // A thread dump then names a seed that does not end.
+            Thread.currentThread().setName("seed-" + scenario.seed());
             var result = Simulation.run(scenario, hooks, false);
             seeds.increment();
             events.add(result.events());
