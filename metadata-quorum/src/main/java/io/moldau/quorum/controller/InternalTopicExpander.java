@@ -2,7 +2,10 @@ package io.moldau.quorum.controller;
 
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand.AlterReassignments;
+import io.moldau.metadata.MetadataCommand.ElectLeaders;
+import io.moldau.metadata.MetadataCommand.ElectionType;
 import io.moldau.metadata.MetadataCommand.Reassignment;
+import io.moldau.metadata.MetadataCommand.TopicPartitions;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.TopicImage;
@@ -12,11 +15,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.internals.Topic;
 
 /// Increases the replication factor of the internal topics as nodes join. A cluster that starts
 /// with one node creates them with one replica, and operators are unlikely to reassign them
-/// manually.
+/// manually. Also elects a leader for their partitions that have no eligible replica left.
 final class InternalTopicExpander {
     private final ControllerSettings settings;
     private final ControllerRequestTracker requests;
@@ -58,9 +62,38 @@ final class InternalTopicExpander {
         replicationFactors.forEach((name, replicationFactor) -> {
             var topic = image.topic(name);
             if (topic != null) {
+                electWhereNoReplicaIsEligible(topic, image, effects);
                 grow(topic, Math.min(replicationFactor, liveBrokers.size()), liveBrokers, effects);
             }
         });
+    }
+
+    /// A partition whose last in-sync replica has lost its disk would stay offline, and with it its
+    /// coordinator. An unclean election loses nothing, because internal topics hold no records.
+    private void electWhereNoReplicaIsEligible(
+            TopicImage topic, ClusterImage image, List<ControllerEffect> effects) {
+        var stuck =
+                IntStream.range(0, topic.partitions().size())
+                        .filter(i -> needsUncleanElection(topic.partitions().get(i), image))
+                        .boxed()
+                        .toList();
+        if (!stuck.isEmpty()) {
+            requests.submit(
+                    "elect " + topic.name(),
+                    new ElectLeaders(
+                            ElectionType.UNCLEAN,
+                            List.of(new TopicPartitions(topic.name(), stuck))),
+                    effects);
+        }
+    }
+
+    private static boolean needsUncleanElection(PartitionImage partition, ClusterImage image) {
+        return partition.leader() == PartitionImage.NO_LEADER
+                && partition.elr().isEmpty()
+                && partition.lastKnownElr().isEmpty()
+                && partition.replicas().stream()
+                        .map(image::node)
+                        .anyMatch(node -> node != null && node.eligible());
     }
 
     private static List<Candidate> liveBrokers(ClusterImage image) {

@@ -10,6 +10,7 @@ import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AlterPartition;
 import io.moldau.metadata.MetadataCommand.ChangeBalancer;
+import io.moldau.metadata.MetadataCommand.ElectLeaders;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.PartitionImage;
 import java.util.ArrayList;
@@ -209,9 +210,9 @@ public final class ReplicationChecker implements ReplicaView.Listener {
         // If no complete replica is left, the last known leader is the best candidate (KIP-966).
         boolean isLastKnownLeader =
                 before.lastKnownElr().contains(leader) && !scenario.allowsUncleanElections();
-        // The offsets topic has no records to lose, so a drain recreates its offline partitions.
-        boolean isRecreatedEmpty =
-                command instanceof ChangeBalancer
+        // The offsets topic has no records to lose, so any replica may lead an offline partition.
+        boolean isEmpty =
+                (command instanceof ChangeBalancer || command instanceof ElectLeaders)
                         && layout.topicOf(logIndex).equals(Scenario.OFFSETS_TOPIC)
                         && before.leader() == PartitionImage.NO_LEADER
                         && models.get(logIndex).committedEnd() == 0;
@@ -220,7 +221,7 @@ public final class ReplicationChecker implements ReplicaView.Listener {
                         && after.leaderEpoch() > before.leaderEpoch()
                         && !addedToIsr
                         && !isLastKnownLeader
-                        && !isRecreatedEmpty
+                        && !isEmpty
                         && !before.isr().contains(leader)
                         && !before.elr().contains(leader);
         if (unclean) {
