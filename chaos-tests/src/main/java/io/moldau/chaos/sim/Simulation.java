@@ -35,6 +35,10 @@ public final class Simulation {
     /// errors, which is at most one minute.
     private static final long RECOVERY_TIMEOUT_MS = 150_000;
 
+    /// The load continues until the balancer is idle, and a consumer with small fetches needs up to
+    /// this many times as long to read it.
+    private static final long BACKLOG_FACTOR = 20;
+
     private static final long STEP_MS = 250;
     private static final int STACK_FRAMES = 6;
 
@@ -158,9 +162,11 @@ public final class Simulation {
         producers.forEach(SimProducer::stop);
         transactionalProducers.forEach(SimTransactionalProducer::stop);
         competingCommitter.stop();
+        long deadlineMs =
+                loadEndMs + RECOVERY_TIMEOUT_MS + BACKLOG_FACTOR * (loadEndMs - faultPhaseMs);
         String unmetCondition = "";
         for (long ms = loadEndMs - STEP_MS;
-                ms < loadEndMs + RECOVERY_TIMEOUT_MS && unmetCondition != null;
+                ms < deadlineMs && unmetCondition != null;
                 ms += STEP_MS) {
             nemesis.electUncleanLeadersIfAllowed();
             scheduler.runUntil(ms + 2 * STEP_MS);
