@@ -1,6 +1,7 @@
 package io.moldau.broker.kafkaimport;
 
 import io.moldau.env.TextFile;
+import io.moldau.env.UnreadableTextException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -69,7 +70,12 @@ record KafkaLogDirectory(
                     "%s is a directory of Moldau and needs no import: use it with moldau start --data"
                             .formatted(root));
         }
-        var identity = TextFile.properties(file);
+        Map<String, String> identity;
+        try {
+            identity = TextFile.properties(file);
+        } catch (UnreadableTextException e) {
+            throw new ImportException(e.getMessage(), e);
+        }
         if (identity.getOrDefault("version", "0").strip().equals("0")) {
             throw new ImportException(
                     "%s belongs to a broker in ZooKeeper mode, whose metadata is in ZooKeeper: migrate the cluster to KRaft first, or copy it with moldau link while it runs"

@@ -91,6 +91,7 @@ final class KafkaLogFiles {
     /// Passes each batch of the file to `visitor`, which must not keep it, after verifying its CRC.
     ///
     /// @return the first invalid batch; null if there is none
+    /// @throws ImportException if the visitor cannot decode a record
     static @Nullable InvalidBatch scan(Path file, Consumer<RecordBatch> visitor)
             throws IOException {
         try (var channel = FileChannel.open(file, StandardOpenOption.READ)) {
@@ -107,11 +108,26 @@ final class KafkaLogFiles {
                         scanner.sizeBytes() <= buffered.limit() - scanner.headerAt()
                                 ? buffered.slice(scanner.headerAt(), scanner.sizeBytes())
                                 : scanner.wholeBatch();
-                MemoryRecords.readableRecords(batch).batches().forEach(visitor);
+                visit(batch, visitor, file, scanner.position());
             }
             return scanner.error() == null
                     ? null
                     : new InvalidBatch(file, scanner.position(), scanner.error());
+        }
+    }
+
+    /// Kafka's decoders throw various unchecked exceptions for a malformed record.
+    private static void visit(
+            ByteBuffer batch, Consumer<RecordBatch> visitor, Path file, long position) {
+        try {
+            MemoryRecords.readableRecords(batch).batches().forEach(visitor);
+        } catch (ImportException e) {
+            throw e;
+        } catch (RuntimeException e) {
+            throw new ImportException(
+                    "%s has an invalid record in the batch at byte %s (%s): check that Kafka starts on this directory"
+                            .formatted(file, position, e),
+                    e);
         }
     }
 

@@ -81,6 +81,27 @@ class KafkaImportCommandTest {
         assertThat(data.resolve(ACTIVE)).hasSameBinaryContentAs(kafka.root().resolve(ACTIVE));
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                KafkaDirectoryFixture.METADATA,
+                KafkaDirectoryFixture.OFFSETS,
+                KafkaDirectoryFixture.TRANSACTIONS
+            })
+    void rejectsARecordThatCannotBeDecodedAlthoughItsChecksumIsValid(String log) {
+        var record = new SimpleRecord(new byte[1], new byte[] {1, 2, 0});
+        kafka.append(log, MemoryRecords.withRecords(Compression.NONE, record));
+
+        assertRejected(kafka.importTo(data), log, "has an invalid record in the batch at byte");
+    }
+
+    @Test
+    void rejectsAnIdentityFileInAnUnknownEncoding() throws IOException {
+        Files.write(kafka.root().resolve("meta.properties"), new byte[] {(byte) 0xf6, '=', '1'});
+
+        assertRejected(kafka.importTo(data), "meta.properties, line 1");
+    }
+
     @Test
     void copiesEverythingOnRequest() throws IOException {
         kafka.importTo(data, "--copy");
