@@ -135,6 +135,12 @@ simulation_options() {
     [ -d /sys/kernel/mm/transparent_hugepage ] && options="$options -XX:+UseTransparentHugePages"
 }
 
+# The fuzzer's brokers run in its process, so an input that exhausts the memory ends the run.
+fuzz_options() {
+    options='-Xmx256m -XX:MaxDirectMemorySize=256m -XX:+ExitOnOutOfMemoryError'
+    limit_inlining
+}
+
 # Sets aot to the AOT cache to use, and MOLDAU_AOT_FILE to the path at which the process may create one for later starts.
 find_aot() {
     aot=''
@@ -193,6 +199,7 @@ case "$1 $2" in
     'start '*) broker_options ;;
     '--train '*) broker_options; collector=-XX:+UseSerialGC ;;
     'chaos sim') simulation_options ;;
+    'chaos fuzz') fuzz_options ;;
     *) tool_options ;;
 esac
 # The JVM does not start if two garbage collectors are selected. It reads the last three variables itself.

@@ -29,11 +29,6 @@ final class BatchFuzzTarget implements FuzzTarget {
     private final BatchValidator validator = new BatchValidator();
 
     @Override
-    public String name() {
-        return "batches";
-    }
-
-    @Override
     public byte[] generate(Random random) {
         var records = new SimpleRecord[1 + random.nextInt(RECORDS_MAX)];
         for (int i = 0; i < records.length; i++) {
@@ -72,7 +67,8 @@ final class BatchFuzzTarget implements FuzzTarget {
             int codec = input.length >= BatchLayout.HEADER_BYTES ? BatchLayout.codec(batch, 0) : -1;
             if (fault != null) {
                 return "codec %s, %s: %s"
-                        .formatted(codec, fault.error(), template(fault.message()));
+                        .formatted(
+                                codec, fault.error(), Behaviours.withoutNumbers(fault.message()));
             }
             return "codec %s, accepted with %s records"
                     .formatted(codec, sizeClass(readWithKafka(batch)));
@@ -80,12 +76,6 @@ final class BatchFuzzTarget implements FuzzTarget {
             throw new FuzzFailureException(
                     "batch validation threw an exception or accepted an unreadable batch", e);
         }
-    }
-
-    /// Replaces the numbers in an error message, so that errors of the same kind have the same
-    /// text.
-    private static String template(String message) {
-        return message.replaceAll("\\b[0-9a-f]{8}\\b|-?\\d+", "#");
     }
 
     private static String sizeClass(int records) {

@@ -1,6 +1,7 @@
 package io.moldau.chaos.fuzz;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,13 +12,17 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /// The inputs that were the first to trigger each behaviour, stored in a directory that persists
 /// across runs.
 final class Corpus {
+    private static final String RUNNING = "crash-running";
+
     private final Path directory;
     private final List<byte[]> inputs = new ArrayList<>();
     private final Set<String> behaviours = new HashSet<>();
+    private @Nullable RandomAccessFile running;
 
     private Corpus(Path directory) {
         this.directory = directory;
@@ -64,6 +69,32 @@ final class Corpus {
         var file = directory.resolve("crash-" + nameOf(input));
         write(file, input);
         return file;
+    }
+
+    /// Stores the input that is about to run, because the process exits if it exhausts the heap.
+    void markRunning(byte[] input) {
+        try {
+            if (running == null) {
+                running = new RandomAccessFile(directory.resolve(RUNNING).toFile(), "rw");
+            }
+            running.seek(0);
+            running.write(input);
+            running.setLength(input.length);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    void clearRunning() {
+        try {
+            if (running != null) {
+                running.close();
+                running = null;
+                Files.delete(directory.resolve(RUNNING));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static void write(Path file, byte[] bytes) {

@@ -8,19 +8,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// `moldau chaos fuzz`: fuzzes the batch validator and the listeners of a broker for a given time.
+/// `moldau chaos fuzz`: fuzzes each parser of external input for an equal part of a given time.
 @Command(
         name = "fuzz",
         mixinStandardHelpOptions = true,
         description = {
-            "Starts a broker and fuzzes it with malformed requests, handshakes and record batches.",
+            "Fuzzes a broker with malformed requests, batches, replication frames and Kafka directories.",
             "Inputs that trigger new behaviour are saved and mutated further."
         })
 public final class FuzzCommand implements Callable<Integer> {
@@ -49,8 +52,20 @@ public final class FuzzCommand implements Callable<Integer> {
                     "Seed for generating inputs. They also depend on the duration and the corpus.")
     private Long seed;
 
+    @Option(
+            names = "--only",
+            split = ",",
+            paramLabel = "TARGET",
+            description =
+                    "Fuzz only these targets: batches, requests, handshakes, leader-frames, follower-frames, admin-api, import.")
+    private List<String> only = List.of();
+
     @Override
     public Integer call() throws IOException {
+        var selected =
+                only.isEmpty()
+                        ? List.of(FuzzTargetKind.values())
+                        : only.stream().map(this::kindOf).toList();
         if (System.getProperty("moldau.log.level") == null) {
             Logging.setLevels("error"); // Most inputs would log a warning.
         }
@@ -59,18 +74,27 @@ public final class FuzzCommand implements Callable<Integer> {
         var scratch = Files.createTempDirectory("moldau-fuzz");
         try {
             var corpusDirectory = corpus != null ? corpus : scratch.resolve("corpus");
-            long nanosPerTarget = (long) (minutes * 60e9 / 3);
+            out.printf(
+                    Locale.ROOT,
+                    "seed %s, heap limit %s MiB, corpus %s%n",
+                    effectiveSeed,
+                    Runtime.getRuntime().maxMemory() >> 20,
+                    corpusDirectory);
+            out.flush();
+            long nanosPerTarget = (long) (minutes * 60e9 / selected.size());
             int failed = 0;
-            try (var batches = new BatchFuzzTarget()) {
-                failed += fuzz(batches, corpusDirectory, effectiveSeed, nanosPerTarget, out);
+            for (var kind : selected) {
+                try (var target = kind.open(scratch.resolve(kind.label()))) {
+                    var inputs = Corpus.open(corpusDirectory.resolve(kind.label()));
+                    failed +=
+                            fuzz(
+                                    kind.label(),
+                                    new Fuzzer(target, inputs, effectiveSeed),
+                                    nanosPerTarget,
+                                    out);
+                }
             }
-            try (var node = RequestFuzzTarget.start(scratch.resolve("data"))) {
-                failed += fuzz(node, corpusDirectory, effectiveSeed, nanosPerTarget, out);
-            }
-            try (var handshakes = HandshakeFuzzTarget.start(scratch.resolve("doors"))) {
-                failed += fuzz(handshakes, corpusDirectory, effectiveSeed, nanosPerTarget, out);
-            }
-            out.println("seed " + effectiveSeed);
+            out.println(failed == 0 ? "chaos: passed" : "chaos: FAILED");
             out.flush();
             return failed == 0 ? 0 : FAILED;
         } finally {
@@ -78,17 +102,24 @@ public final class FuzzCommand implements Callable<Integer> {
         }
     }
 
+    private FuzzTargetKind kindOf(String label) {
+        return Stream.of(FuzzTargetKind.values())
+                .filter(kind -> kind.label().equals(label))
+                .findFirst()
+                .orElseThrow(() ->
+                        new ParameterException(
+                                spec.commandLine(), "There is no target '%s'.".formatted(label)));
+    }
+
     /// @return the number of failures found
-    private static int fuzz(
-            FuzzTarget target, Path corpusDirectory, long seed, long nanos, PrintWriter out) {
-        var fuzzer = new Fuzzer(target, Corpus.open(corpusDirectory.resolve(target.name())), seed);
+    private static int fuzz(String name, Fuzzer fuzzer, long nanos, PrintWriter out) {
         long startNanos = System.nanoTime();
         var failure = fuzzer.run(startNanos + nanos, Long.MAX_VALUE);
         double seconds = Duration.ofNanos(System.nanoTime() - startNanos).toMillis() / 1e3;
         out.printf(
                 Locale.ROOT,
                 "%s: %s inputs, %.0f/s, %s behaviours, %s of them new%n",
-                target.name(),
+                name,
                 fuzzer.inputs(),
                 fuzzer.inputs() / seconds,
                 fuzzer.corpusSize(),

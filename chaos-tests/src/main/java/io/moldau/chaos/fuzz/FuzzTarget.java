@@ -4,9 +4,6 @@ import java.util.Random;
 
 /// A component that the fuzzer tests. Not thread-safe.
 interface FuzzTarget extends AutoCloseable {
-    /// Returns the name of the target, which is also the name of its corpus directory.
-    String name();
-
     /// Generates a valid or almost valid input.
     byte[] generate(Random random);
 
@@ -18,7 +15,7 @@ interface FuzzTarget extends AutoCloseable {
     ///
     /// @return a short description of the behaviour, which is equal for inputs with equivalent
     ///   behaviour
-    /// @throws BrokenByInput if the target did something that no external input may cause
+    /// @throws FuzzFailureException if the target did something that no external input may cause
     String run(byte[] input);
 
     @Override

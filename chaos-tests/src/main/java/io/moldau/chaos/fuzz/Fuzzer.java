@@ -31,6 +31,12 @@ final class Fuzzer {
     /// @param inputsMax the maximum number of new inputs
     /// @return the first failure, or empty if there was none
     Optional<Failure> run(long deadlineNanos, long inputsMax) {
+        var failure = runInputs(deadlineNanos, inputsMax);
+        corpus.clearRunning();
+        return failure;
+    }
+
+    private Optional<Failure> runInputs(long deadlineNanos, long inputsMax) {
         for (var stored : corpus.stored()) {
             var failure = run(stored);
             if (failure.isPresent()) {
@@ -58,6 +64,7 @@ final class Fuzzer {
 
     private Optional<Failure> run(byte[] input) {
         inputs++;
+        corpus.markRunning(input);
         try {
             var behaviour = target.run(input);
             corpus.offer(input, behaviour);

@@ -89,11 +89,6 @@ final class HandshakeFuzzTarget implements FuzzTarget {
     }
 
     @Override
-    public String name() {
-        return "handshakes";
-    }
-
-    @Override
     public byte[] generate(Random random) {
         var handshakes = new HandshakeInputs(random);
         var listener = ListenerKind.values()[random.nextInt(ListenerKind.values().length)];

@@ -60,11 +60,6 @@ final class RequestFuzzTarget implements FuzzTarget {
     }
 
     @Override
-    public String name() {
-        return "requests";
-    }
-
-    @Override
     public byte[] generate(Random random) {
         return framed(new RandomRequests(random).next());
     }
@@ -105,12 +100,16 @@ final class RequestFuzzTarget implements FuzzTarget {
         }
     }
 
-    /// Checks that the broker still serves clients on its first listener.
-    static void probe(BrokerNode node) {
+    static void checkRunning(BrokerNode node) {
         if (node.failure().isDone()) {
             throw new FuzzFailureException(
                     "the broker stopped with a fatal error: " + node.failure().join(), null);
         }
+    }
+
+    /// Checks that the broker still serves clients on its first listener.
+    static void probe(BrokerNode node) {
+        checkRunning(node);
         var probe = new ApiVersionsProbe("127.0.0.1", node.listeners().getFirst().port());
         for (int i = 0; i < 5; i++) {
             if (probe.responds()) {

@@ -1,5 +1,5 @@
-/// Fuzzing, and `moldau chaos fuzz`. It sends malformed requests and handshakes to a broker's
-/// listeners, and malformed record batches to the batch validator. An input that triggers a new
+/// Fuzzing, and `moldau chaos fuzz`. It sends malformed input to a broker's listeners, the batch
+/// validator, the replication protocol, the admin API and the import. An input that triggers a new
 /// behaviour is added to a persistent corpus.
 ///
 /// The broker under test runs in this process and is reached over loopback sockets. Kafka's own

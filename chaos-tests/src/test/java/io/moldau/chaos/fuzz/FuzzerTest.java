@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class FuzzerTest {
     private static final long NO_DEADLINE = Long.MAX_VALUE;
@@ -20,11 +22,6 @@ class FuzzerTest {
     /// corpus-guided search needs a few thousand.
     private static final class MagicPrefixTarget implements FuzzTarget {
         private static final byte[] MAGIC = "OPEN".getBytes(StandardCharsets.US_ASCII);
-
-        @Override
-        public String name() {
-            return "lock";
-        }
 
         @Override
         public byte[] generate(Random random) {
@@ -106,10 +103,21 @@ class FuzzerTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"LEADER_FRAMES, 20000", "FOLLOWER_FRAMES, 1000", "ADMIN_API, 300", "IMPORT, 150"})
+    void targetSurvivesMalformedInput(FuzzTargetKind kind, int inputs) throws IOException {
+        try (var target = kind.open(directory.resolve("data"))) {
+            var fuzzer = new Fuzzer(target, Corpus.open(directory.resolve("corpus")), 7);
+
+            assertThat(fuzzer.run(NO_DEADLINE, inputs)).isEmpty();
+            assertThat(fuzzer.corpusSize()).isGreaterThan(5);
+        }
+    }
+
     @Test
     void brokerSurvivesMalformedHandshakes() throws IOException {
         // given
-        try (var handshakes = HandshakeFuzzTarget.start(directory.resolve("doors"))) {
+        try (var handshakes = HandshakeFuzzTarget.start(directory.resolve("data"))) {
             // when
             var fuzzer =
                     new Fuzzer(

@@ -64,11 +64,11 @@ public final class IncomingFrame implements AutoCloseable {
         }
     }
 
-    List<Update> updates() {
+    public List<Update> updates() {
         return header.getUpdatesList();
     }
 
-    int recordsBytes() {
+    public int recordsBytes() {
         return records.readableBytes();
     }
 
