@@ -9,10 +9,13 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
 
 /// Implements `moldau chaos sim`, which runs seeds until one fails or the limit is reached.
 ///
@@ -56,6 +59,7 @@ public final class SimCommand implements Callable<Integer> {
     @Option(
             names = "--without",
             split = ",",
+            converter = FaultConverter.class,
             description = "Faults to exclude: ${COMPLETION-CANDIDATES}.",
             paramLabel = "FAULT")
     private Set<SimFault> excludedFaults = EnumSet.noneOf(SimFault.class);
@@ -86,6 +90,20 @@ public final class SimCommand implements Callable<Integer> {
     private enum Format {
         TEXT,
         JSON
+    }
+
+    static final class FaultConverter implements ITypeConverter<SimFault> {
+        @Override
+        public SimFault convert(String name) {
+            return Stream.of(SimFault.values())
+                    .filter(fault ->
+                            name.equalsIgnoreCase(fault.name())
+                                    || name.equalsIgnoreCase(fault.legacyName()))
+                    .findFirst()
+                    .orElseThrow(() ->
+                            new TypeConversionException(
+                                    "there is no fault '%s'; --help lists them".formatted(name)));
+        }
     }
 
     @Override

@@ -34,7 +34,7 @@ final class SimNemesis {
                     SimFault.DELAY,
                     SimFault.LAG,
                     SimFault.COMMAND_LOSS,
-                    SimFault.COMMAND_AGAIN,
+                    SimFault.COMMAND_DUPLICATE,
                     SimFault.DROP,
                     SimFault.DUPLICATE);
 
@@ -99,15 +99,15 @@ final class SimNemesis {
         switch (fault) {
             case KILL -> kill(node, random);
             case POWER_LOSS -> loseData(node, random, fault);
-            case DAMAGE -> loseData(node, random, fault);
+            case TRUNCATION -> loseData(node, random, fault);
             case DISK_LOSS -> loseData(node, random, fault);
             case SHUTDOWN -> shutDown(node, random);
             case PAUSE -> node.pause(random.between(20, 1200));
-            case CUT -> cutLink(node.id(), random);
+            case PARTITION -> cutLink(node.id(), random);
             case ISOLATION -> isolate(node, random);
-            case BREAK -> breakStream(random);
-            case DELAY, LAG, COMMAND_LOSS, COMMAND_AGAIN, DROP, DUPLICATE -> {} // In transit.
-            case FALSE_ALARM -> fence(node);
+            case STREAM_FAILURE -> breakStream(random);
+            case DELAY, LAG, COMMAND_LOSS, COMMAND_DUPLICATE, DROP, DUPLICATE -> {} // In transit.
+            case FENCING -> fence(node);
             case CONTROLLER_CHANGE -> cluster.controller().failOver();
             case ELECTION ->
                     cluster.metadata().submit(new ElectLeaders(ElectionType.PREFERRED, null));
@@ -152,7 +152,7 @@ final class SimNemesis {
     private boolean canFailSyncs(SimNode node) {
         boolean losesDisks =
                 cluster.scenario().has(SimFault.DISK_LOSS)
-                        || cluster.scenario().has(SimFault.DAMAGE)
+                        || cluster.scenario().has(SimFault.TRUNCATION)
                         || cluster.scenario().has(SimFault.BIT_ROT);
         return (cluster.scenario().flushesBeforeAck() && !losesDisks) || canLoseData(node.id());
     }
@@ -288,7 +288,7 @@ final class SimNemesis {
         }
         Arrays.fill(mayLackData[node.id()], true);
         switch (fault) {
-            case DAMAGE -> node.truncateLogs();
+            case TRUNCATION -> node.truncateLogs();
             case DISK_LOSS -> node.loseDisk();
             default -> node.losePower();
         }

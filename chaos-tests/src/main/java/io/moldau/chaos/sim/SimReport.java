@@ -98,7 +98,7 @@ final class SimReport {
         fields.put("commits", runner.acknowledgedCommits());
         fields.put("takeovers", runner.takeovers());
         fields.put("violations", runner.failedSeeds().size());
-        fields.put("faults", runner.faultCounts());
+        fields.put("faults", byLegacyName(runner.faultCounts()));
         failure.ifPresent(shrunk -> putFailure(shrunk, fields));
         return Json.of(fields) + "\n";
     }
@@ -141,7 +141,7 @@ final class SimReport {
         fields.put("takeovers", result.takeovers());
         fields.put("traceHash", HexFormat.of().toHexDigits(result.traceHash()));
         fields.put("violations", result.failed() ? 1 : 0);
-        fields.put("faults", result.faultCounts());
+        fields.put("faults", byLegacyName(result.faultCounts()));
         if (result.failed()) {
             putFailure(result, fields);
         }
@@ -152,6 +152,12 @@ final class SimReport {
         return faultCounts.entrySet().stream()
                 .map(entry -> entry.getKey() + " " + entry.getValue())
                 .collect(Collectors.joining(", "));
+    }
+
+    private static Map<String, Long> byLegacyName(Map<SimFault, Long> faultCounts) {
+        var counts = new LinkedHashMap<String, Long>();
+        faultCounts.forEach((fault, count) -> counts.put(fault.legacyName(), count));
+        return counts;
     }
 
     private static long total(Map<SimFault, Long> faultCounts) {

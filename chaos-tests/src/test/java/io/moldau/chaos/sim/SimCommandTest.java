@@ -66,6 +66,15 @@ class SimCommandTest {
     }
 
     @Test
+    void acceptsTheFaultNamesOfEarlierReleases() {
+        var current = moldauChaosSim("--seed", "4711", "--without", "truncation,PARTITION");
+        var earlier = moldauChaosSim("--seed", "4711", "--without", "DAMAGE,cut");
+
+        assertThat(current.exitCode()).isZero();
+        assertThat(earlier.out()).isEqualTo(current.out());
+    }
+
+    @Test
     void rejectsUnknownFault() {
         var run = moldauChaosSim("--without", "SUNSPOTS");
 

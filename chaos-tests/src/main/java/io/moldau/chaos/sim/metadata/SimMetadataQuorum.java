@@ -133,7 +133,7 @@ public final class SimMetadataQuorum {
                     int index = latestIndex();
                     respond(sender, incarnation, index, outcome, reply);
                 });
-        if (shouldInject(SimFault.COMMAND_AGAIN, 0.25)) {
+        if (shouldInject(SimFault.COMMAND_DUPLICATE, 0.25)) {
             scheduler.schedule(random.between(1, 1500), () -> commit(command));
         }
     }

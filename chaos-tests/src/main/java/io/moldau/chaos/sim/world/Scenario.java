@@ -105,7 +105,7 @@ public record Scenario(
             boolean toleratesDataLoss =
                     minIsr > 1 || (flushesBeforeAck && fault == SimFault.POWER_LOSS);
             boolean losesData =
-                    fault == SimFault.DAMAGE
+                    fault == SimFault.TRUNCATION
                             || fault == SimFault.DISK_LOSS
                             || fault == SimFault.FAILED_SYNC
                             || fault == SimFault.BIT_ROT;
@@ -117,7 +117,7 @@ public record Scenario(
         }
         if (flushesBeforeAck && faultIntervalsMs.containsKey(SimFault.POWER_LOSS)) {
             // All machines may lose power at once, which leaves no tolerance for further data loss.
-            faultIntervalsMs.remove(SimFault.DAMAGE);
+            faultIntervalsMs.remove(SimFault.TRUNCATION);
             faultIntervalsMs.remove(SimFault.DISK_LOSS);
             faultIntervalsMs.remove(SimFault.FAILED_SYNC);
             faultIntervalsMs.remove(SimFault.BIT_ROT);
@@ -213,7 +213,7 @@ public record Scenario(
     /// Returns whether a node may lose data.
     public boolean mayLoseData() {
         return has(SimFault.DISK_LOSS)
-                || has(SimFault.DAMAGE)
+                || has(SimFault.TRUNCATION)
                 || has(SimFault.POWER_LOSS)
                 || has(SimFault.FAILED_SYNC)
                 || has(SimFault.BIT_ROT);

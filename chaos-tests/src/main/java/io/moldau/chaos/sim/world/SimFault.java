@@ -8,7 +8,7 @@ public enum SimFault {
     /// A machine loses power. Some or all unsynced data is lost.
     POWER_LOSS,
     /// A node restarts with its logs truncated at random positions.
-    DAMAGE,
+    TRUNCATION,
     /// A node restarts with an empty disk.
     DISK_LOSS,
     /// A node performs a controlled shutdown and restarts.
@@ -16,12 +16,12 @@ public enum SimFault {
     /// A process pauses and later resumes.
     PAUSE,
     /// The link between two nodes is cut in one or both directions.
-    CUT,
+    PARTITION,
     /// A node is isolated from the quorum. It can neither receive metadata nor reach the
     /// controller.
     ISOLATION,
     /// A replication stream breaks. The two sides detect this at different times.
-    BREAK,
+    STREAM_FAILURE,
     /// Network messages are delayed.
     DELAY,
     /// Metadata updates reach nodes late.
@@ -29,11 +29,11 @@ public enum SimFault {
     /// A metadata command or its response is lost.
     COMMAND_LOSS,
     /// A metadata command is committed a second time, much later.
-    COMMAND_AGAIN,
+    COMMAND_DUPLICATE,
     /// The controller fails over to another node, which starts from the metadata alone.
     CONTROLLER_CHANGE,
     /// A live node is fenced.
-    FALSE_ALARM,
+    FENCING,
     /// A preferred leader election is triggered.
     ELECTION,
     /// An operator or the topic configuration triggers an unclean leader election. Acknowledged
@@ -78,5 +78,18 @@ public enum SimFault {
     /// Retention limits change for the topic, the cluster or a single node.
     RETENTION,
     /// A second topic that transactions write to is deleted and created again.
-    TOPIC_DELETION
+    TOPIC_DELETION;
+
+    /// Returns the name in earlier releases. `--without` still accepts it, and the JSON field
+    /// `faults` still contains it.
+    public String legacyName() {
+        return switch (this) {
+            case TRUNCATION -> "DAMAGE";
+            case PARTITION -> "CUT";
+            case STREAM_FAILURE -> "BREAK";
+            case COMMAND_DUPLICATE -> "COMMAND_AGAIN";
+            case FENCING -> "FALSE_ALARM";
+            default -> name();
+        };
+    }
 }
