@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.moldau</groupId>
   <artifactId>moldau</artifactId>
-  <version>0.1.0</version>
+  <version>0.2.0</version>
   <packaging>pom</packaging>
   <name>Moldau</name>
   <description>A Kafka-compatible message broker that coordinates itself</description>
@@ -49,7 +49,8 @@
     <test.skipped>${maven.multiModuleProjectDirectory}/target/skipped-${maven.build.timestamp}.txt</test.skipped>
     <!-- The JDK that runs Maven, unless the profile `older-jdk` selects a toolchain. -->
     <java.command>${java.home}/bin/java</java.command>
-    <test.jvm>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -Xshare:auto</test.jvm>
+    <!-- The Serial collector and skipping bytecode verification save CPU time. The executable under test does neither. -->
+    <test.jvm>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm>
   </properties>
 
   <dependencyManagement>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.moldau</groupId>
     <artifactId>moldau</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>deploy</artifactId>
   <description>Packages the executable and runs the integration tests against it</description>
@@ -148,6 +148,7 @@
                 <argument>${project.build.directory}/moldau-${project.version}.jar</argument>
                 <argument>${moldau.executable}</argument>
                 <argument>${moldau.compression}</argument>
+                <argument>${project.basedir}/..</argument>
               </arguments>
             </configuration>
           </execution>

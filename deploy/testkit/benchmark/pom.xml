@@ -14,7 +14,7 @@
   </properties>
 
   <dependencies>
-    <dependency><groupId>io.moldau</groupId><artifactId>moldau-testkit</artifactId><version>0.1.0</version></dependency>
+    <dependency><groupId>io.moldau</groupId><artifactId>moldau-testkit</artifactId><version>0.2.0</version></dependency>
     <dependency><groupId>org.springframework.kafka</groupId><artifactId>spring-kafka-test</artifactId><version>4.1.1</version></dependency>
   </dependencies>
 

@@ -1,3 +1,5 @@
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -11,6 +13,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
@@ -21,19 +25,22 @@ import java.util.zip.ZipOutputStream;
 /// Classes compiled for old Java releases (picocli targets Java 5) are converted to a format with
 /// stack maps. The AOT cache accepts only such classes, and loading them from the jar would take a
 /// third of the startup time. All other entries, including Moldau's classes, are copied unchanged.
+/// One entry is added: the commit of the checkout.
 ///
-///     java Assemble.java SCRIPT JAR EXECUTABLE COMPRESSION
+///     java Assemble.java SCRIPT JAR EXECUTABLE COMPRESSION CHECKOUT
 class Assemble {
     private static final int OLDEST_WITH_STACK_MAPS = ClassFile.JAVA_6_VERSION;
     private static final int FORMAT = ClassFile.JAVA_8_VERSION;
+    private static final List<String> DESCRIBE_COMMIT =
+            List.of("git", "describe", "--always", "--dirty", "--abbrev=8", "--exclude=*");
 
-    static void main(String[] args) throws IOException {
+    static void main(String[] args) throws IOException, InterruptedException {
         var executable = Path.of(args[2]);
         var temporary = executable.resolveSibling(executable.getFileName() + ".new");
         try (var jar = new ZipFile(args[1]);
                 var out = Files.newOutputStream(temporary)) {
             Files.copy(Path.of(args[0]), out);
-            copy(jar, out, Integer.parseInt(args[3]));
+            copy(jar, out, Integer.parseInt(args[3]), commitOf(Path.of(args[4])));
         }
         Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rwxr-xr-x"));
         // Rename atomically, so that a partially written executable is never run.
@@ -44,7 +51,28 @@ class Assemble {
                 StandardCopyOption.REPLACE_EXISTING);
     }
 
-    private static void copy(ZipFile jar, OutputStream out, int compression) throws IOException {
+    /// Returns empty if the sources are not a Git checkout, or Git is not installed.
+    private static Optional<String> commitOf(Path checkout) throws InterruptedException {
+        // Without this check, Git would describe a repository that contains the sources.
+        if (!Files.exists(checkout.resolve(".git"))) {
+            return Optional.empty();
+        }
+        try {
+            var git =
+                    new ProcessBuilder(DESCRIBE_COMMIT)
+                            .directory(checkout.toFile())
+                            .redirectError(ProcessBuilder.Redirect.INHERIT)
+                            .start();
+            var commit = new String(git.getInputStream().readAllBytes(), US_ASCII).strip();
+            return git.waitFor() == 0 ? Optional.of(commit) : Optional.empty();
+        } catch (IOException _) {
+            return Optional.empty();
+        }
+    }
+
+    private static void copy(
+            ZipFile jar, OutputStream out, int compression, Optional<String> commit)
+            throws IOException {
         var classes =
                 ClassFile.of(
                         ClassFile.ClassHierarchyResolverOption.of(hierarchyIn(jar)),
@@ -59,6 +87,12 @@ class Assemble {
             zip.putNextEntry(copied);
             byte[] bytes = jar.getInputStream(entry).readAllBytes();
             zip.write(entry.getName().endsWith(".class") ? prepareForAot(classes, bytes) : bytes);
+        }
+        if (commit.isPresent()) {
+            var added = new ZipEntry("io/moldau/env/commit.txt");
+            added.setTimeLocal(jar.getEntry("META-INF/MANIFEST.MF").getTimeLocal());
+            zip.putNextEntry(added);
+            zip.write(commit.get().getBytes(US_ASCII));
         }
         zip.finish();
     }

@@ -113,7 +113,10 @@ public final class AclsCommand extends CommandGroup {
 
         private static boolean mayUsePlugin(Admin admin) throws Exception {
             var nodes = admin.describeCluster().nodes().get();
-            return NodeSecurityStatus.read(admin, nodes).authorizers().values().stream()
+            return NodeSecurityStatus.of(NodeConfigs.read(admin, nodes))
+                    .authorizers()
+                    .values()
+                    .stream()
                     .anyMatch(Authorizers::isPlugin);
         }
     }

@@ -45,8 +45,8 @@ public final class ClusterCommand extends CommandGroup {
     @Command(
             name = "info",
             description =
-                    "Show the cluster id, the controller and the number of nodes, topics and"
-                            + " partitions.")
+                    "Show the cluster id, the controller, the number of nodes, topics and"
+                            + " partitions, and the nodes' version and commit.")
     static final class Overview extends AdminCommand {
         @Override
         protected void run(Admin admin) throws Exception {
@@ -62,7 +62,11 @@ public final class ClusterCommand extends CommandGroup {
             fields.put(
                     "partitions",
                     topics.values().stream().mapToInt(topic -> topic.partitions().size()).sum());
-            var security = NodeSecurityStatus.read(admin, cluster.nodes().get());
+            var configs = NodeConfigs.read(admin, cluster.nodes().get());
+            var versions = new NodeVersions(configs);
+            fields.put("version", versions.versions());
+            fields.put("commit", versions.commits());
+            var security = NodeSecurityStatus.of(configs);
             if (asJson()) {
                 fields.put("certificateDaysLeft", security.daysLeft().orElse(null));
                 fields.put("nodesWithoutAuthorizer", security.unprotectedNodes());
@@ -71,6 +75,7 @@ public final class ClusterCommand extends CommandGroup {
             } else {
                 var table = new Table(fields.keySet().toArray(String[]::new));
                 print(table.row(fields.values().toArray()), "");
+                versions.notice().ifPresent(this::printStatus);
                 security.notices().forEach(this::printStatus);
             }
         }

@@ -2,20 +2,14 @@ package io.moldau.cli.admin;
 
 import io.moldau.broker.config.Authorizers;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.clients.admin.DescribeConfigsOptions;
-import org.apache.kafka.common.Node;
-import org.apache.kafka.common.config.ConfigResource;
 
 /// The authorizers and certificates of the nodes whose settings the principal may describe.
 ///
@@ -24,35 +18,19 @@ import org.apache.kafka.common.config.ConfigResource;
 record NodeSecurityStatus(Map<Integer, String> authorizers, List<Certificate> certificates) {
     private static final String DAYS_LEFT = ".certificate.days.left";
     private static final String LISTENER = "listener.name.";
-    private static final int TIMEOUT_MS = 5_000;
 
     record Certificate(int node, String port, long daysLeft) {}
 
-    static NodeSecurityStatus read(Admin admin, Collection<Node> nodes)
-            throws InterruptedException {
-        var responses =
-                admin.describeConfigs(
-                                nodes.stream().map(NodeSecurityStatus::resource).toList(),
-                                new DescribeConfigsOptions().timeoutMs(TIMEOUT_MS))
-                        .values();
+    /// @param configs the settings of each node, by node id
+    static NodeSecurityStatus of(Map<Integer, Config> configs) {
         var authorizers = new TreeMap<Integer, String>();
         var certificates = new ArrayList<Certificate>();
-        for (var node : nodes) {
-            try {
-                var config = responses.get(resource(node)).get();
-                authorizers.put(node.id(), authorizer(config));
-                certificates.addAll(certificates(node.id(), config));
-            } catch (ExecutionException _) {
-                // The node is unavailable or the principal is not authorized. Report the other
-                // nodes.
-            }
-        }
+        configs.forEach((id, config) -> {
+            authorizers.put(id, authorizer(config));
+            certificates.addAll(certificates(id, config));
+        });
         certificates.sort(Comparator.comparingLong(Certificate::daysLeft));
         return new NodeSecurityStatus(authorizers, certificates);
-    }
-
-    private static ConfigResource resource(Node node) {
-        return new ConfigResource(ConfigResource.Type.BROKER, node.idString());
     }
 
     private static String authorizer(Config config) {

@@ -1,16 +1,15 @@
 package io.moldau.cli.common;
 
+import io.moldau.env.BuildInfo;
 import picocli.CommandLine.IVersionProvider;
 
-/// Provides the version from the jar's manifest.
+/// Provides the output of `--version`.
 public final class MoldauVersion implements IVersionProvider {
-    public static String number() {
-        var version = MoldauVersion.class.getPackage().getImplementationVersion();
-        return version == null ? "development" : version;
-    }
 
     @Override
     public String[] getVersion() {
-        return new String[] {"moldau " + number()};
+        return new String[] {
+            "moldau %s (commit %s)".formatted(BuildInfo.version(), BuildInfo.commit())
+        };
     }
 }

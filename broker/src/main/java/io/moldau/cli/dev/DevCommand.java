@@ -4,10 +4,10 @@ import io.moldau.broker.text.Json;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.common.MoldauCommand;
-import io.moldau.cli.common.MoldauVersion;
 import io.moldau.cli.dev.cluster.ClusterSpec;
 import io.moldau.cli.dev.cluster.PortReservations;
 import io.moldau.cli.node.DefaultDataDirectory;
+import io.moldau.env.BuildInfo;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -246,7 +246,7 @@ public final class DevCommand extends MoldauCommand {
         var last = "localhost:" + clientPort(count);
         var lines = new ArrayList<String>();
         lines.add(
-                session().bold("Moldau " + MoldauVersion.number())
+                session().bold("Moldau " + BuildInfo.version())
                         + session()
                                 .dim(
                                         String.format(

@@ -5,12 +5,12 @@ import io.moldau.cli.common.CliErrors;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.ExitStatus;
-import io.moldau.cli.common.MoldauVersion;
 import io.moldau.cli.dev.cluster.ClusterSpec;
 import io.moldau.cli.dev.cluster.RevertOnExit;
 import io.moldau.cli.dev.cluster.TestCluster;
 import io.moldau.cli.dev.control.ClusterRoutes;
 import io.moldau.cli.dev.control.ControlServer;
+import io.moldau.env.BuildInfo;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -112,7 +112,7 @@ final class TestClusterRunner {
     }
 
     private String banner(TestCluster cluster, Path directory, @Nullable String controlUrl) {
-        var text = new StringBuilder(session.bold("Moldau " + MoldauVersion.number()));
+        var text = new StringBuilder(session.bold("Moldau " + BuildInfo.version()));
         text.append(line("data", directory + (spec.ephemeral() ? ", deleted at exit" : "")));
         text.append(line("clients", cluster.bootstrapServers()));
         if (controlUrl != null) {

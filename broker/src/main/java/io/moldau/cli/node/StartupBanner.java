@@ -7,7 +7,7 @@ import io.moldau.broker.config.NodeRole;
 import io.moldau.broker.net.BoundListener;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.DurabilitySummary;
-import io.moldau.cli.common.MoldauVersion;
+import io.moldau.env.BuildInfo;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ final class StartupBanner {
     String text(CliSession session) {
         var lines = new ArrayList<String>();
         lines.add(
-                session.bold("Moldau " + MoldauVersion.number())
+                session.bold("Moldau " + BuildInfo.version())
                         + session.dim(
                                 "  node %s, ready %s".formatted(node.nodeId(), sinceStart())));
         addLine(session, lines, "data", dataDirectories());
@@ -58,7 +58,8 @@ final class StartupBanner {
     /// Logs the same information as one event, for a node whose output is not a terminal.
     void log(Logger logger) {
         logger.atInfo()
-                .addKeyValue("version", MoldauVersion.number())
+                .addKeyValue("version", BuildInfo.version())
+                .addKeyValue("commit", BuildInfo.commit())
                 .addKeyValue("nodeId", node.nodeId())
                 .addKeyValue("clusterId", node.clusterId())
                 .addKeyValue("cluster", membership())

@@ -4,16 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.cli.MonitoredNodeFixture;
 import io.moldau.cli.admin.NodeSecurityStatus.Certificate;
+import io.moldau.env.BuildInfo;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ClusterInfoTest {
     @Test
-    void reportsCertificateExpiry(@TempDir Path directory) throws Exception {
+    void reportsTheBuildAndCertificateExpiry(@TempDir Path directory) throws Exception {
         try (var node = new MonitoredNodeFixture(directory)) {
             // when
             var text = node.run("cluster", "info");
@@ -25,9 +28,29 @@ class ClusterInfoTest {
                             "Days until the first certificate expires: 1 (node 1, listener"
                                     + " SSL).\n");
             assertThat(json)
+                    .contains("\"version\":\"%s\"".formatted(BuildInfo.version()))
+                    .contains("\"commit\":\"%s\"".formatted(BuildInfo.commit()))
                     .contains("\"certificateDaysLeft\":1")
                     .contains("\"nodesWithoutAccessRules\":[]");
         }
+    }
+
+    @Test
+    void listsTheNodesOfEachBuildDuringAnUpgrade() {
+        var upgraded =
+                new Config(
+                        List.of(
+                                new ConfigEntry("build.version", "0.2.0"),
+                                new ConfigEntry("build.commit", "1a2b3c4d")));
+
+        var versions =
+                new NodeVersions(
+                        new TreeMap<>(Map.of(1, upgraded, 2, upgraded, 3, new Config(List.of()))));
+
+        assertThat(versions.commits()).isEqualTo("1a2b3c4d");
+        assertThat(versions.notice())
+                .contains(
+                        "The nodes run different builds: 0.2.0 (1a2b3c4d) on node 1, 2; a version before 0.2.0 on node 3.");
     }
 
     @Test

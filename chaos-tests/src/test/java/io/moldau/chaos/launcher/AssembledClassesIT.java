@@ -7,6 +7,7 @@ import io.moldau.chaos.run.CliInvocation;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -44,6 +45,16 @@ class AssembledClassesIT {
             assertThat(entries).extracting(ZipEntry::getName).contains("io/moldau/cli/Main.class");
             assertThat(modified).isEmpty();
         }
+    }
+
+    @Test
+    void versionNamesTheCommitOfTheCheckout() {
+        boolean isCheckout = Files.exists(AcceptanceSupport.checkout().resolve(".git"));
+
+        assertThat(CliInvocation.run("--version").output().strip())
+                .matches(
+                        "moldau [0-9.]+ \\(commit %s\\)"
+                                .formatted(isCheckout ? "[0-9a-f]{8,}(-dirty)?" : "unknown"));
     }
 
     /// The class path has the output of each module. A name can occur twice, because main and test

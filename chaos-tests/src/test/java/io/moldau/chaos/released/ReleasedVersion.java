@@ -114,6 +114,7 @@ public final class ReleasedVersion {
                 #!/bin/sh
                 if [ -e "%1$s/released" ]; then
                     exec "$JAVA_HOME/bin/java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx300m \\
+                        -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote \\
                         --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED \\
                         -cp "%1$s/%2$s:%3$s" io.moldau.cli.Main "$@"
                 fi

@@ -135,10 +135,11 @@ public final class DescribeConfigsHandler
             case BROKER ->
                     resource.isDefault()
                             ? settings.get().describeClusterDefault()
-                            : Stream.concat(
-                                            settings.get().describeBroker().stream(),
-                                            CertificateConfigEntries.of(certificates.get())
-                                                    .stream())
+                            : Stream.of(
+                                            settings.get().describeBroker(),
+                                            BuildConfigEntries.ALL,
+                                            CertificateConfigEntries.of(certificates.get()))
+                                    .flatMap(List::stream)
                                     .toList();
             case BROKER_LOGGER ->
                     levels.levels().entrySet().stream()

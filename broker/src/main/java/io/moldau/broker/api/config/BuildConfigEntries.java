@@ -1,0 +1,33 @@
+package io.moldau.broker.api.config;
+
+import io.moldau.broker.config.ConfigEntry;
+import io.moldau.env.BuildInfo;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
+import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
+
+/// Reports the version and the commit of a node as read-only config entries.
+public final class BuildConfigEntries {
+    public static final String VERSION = "build.version";
+    public static final String COMMIT = "build.commit";
+
+    static final List<ConfigEntry> ALL =
+            List.of(
+                    entry(COMMIT, BuildInfo.commit(), "The commit that this node was built from."),
+                    entry(VERSION, BuildInfo.version(), "The version of Moldau on this node."));
+
+    private BuildConfigEntries() {}
+
+    private static ConfigEntry entry(String name, String value, String documentation) {
+        return new ConfigEntry(
+                name,
+                Optional.of(value),
+                ConfigSource.DEFAULT_CONFIG,
+                ConfigType.STRING,
+                List.of(),
+                documentation,
+                true,
+                false);
+    }
+}

@@ -1,0 +1,67 @@
+package io.moldau.cli.admin;
+
+import io.moldau.broker.api.config.BuildConfigEntries;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Config;
+import org.jspecify.annotations.Nullable;
+
+/// The versions and commits that the nodes report. Kafka and Moldau 0.1.0 report none.
+///
+/// @param configs the settings of each node, by node id
+record NodeVersions(Map<Integer, Config> configs) {
+    /// Returns the distinct versions, separated by commas; null if no node reports one.
+    @Nullable String versions() {
+        return distinct(BuildConfigEntries.VERSION);
+    }
+
+    /// Returns the distinct commits, separated by commas; null if no node reports one.
+    @Nullable String commits() {
+        return distinct(BuildConfigEntries.COMMIT);
+    }
+
+    private @Nullable String distinct(String name) {
+        var values =
+                configs.values().stream()
+                        .map(config -> valueOf(config, name))
+                        .filter(Objects::nonNull)
+                        .distinct()
+                        .collect(Collectors.joining(","));
+        return values.isEmpty() ? null : values;
+    }
+
+    private static @Nullable String valueOf(Config config, String name) {
+        var entry = config.get(name);
+        return entry == null ? null : entry.value();
+    }
+
+    /// Lists the nodes of each build, if there are several.
+    Optional<String> notice() {
+        var nodesByBuild = new LinkedHashMap<String, List<String>>();
+        configs.forEach((id, config) ->
+                nodesByBuild
+                        .computeIfAbsent(buildOf(config), _ -> new ArrayList<>())
+                        .add(id.toString()));
+        if (nodesByBuild.size() < 2) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                nodesByBuild.entrySet().stream()
+                        .map(build ->
+                                build.getKey() + " on node " + String.join(", ", build.getValue()))
+                        .collect(
+                                Collectors.joining("; ", "The nodes run different builds: ", ".")));
+    }
+
+    private static String buildOf(Config config) {
+        var version = valueOf(config, BuildConfigEntries.VERSION);
+        return version == null
+                ? "a version before 0.2.0"
+                : "%s (%s)".formatted(version, valueOf(config, BuildConfigEntries.COMMIT));
+    }
+}
