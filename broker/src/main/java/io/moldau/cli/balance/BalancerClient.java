@@ -34,9 +34,12 @@ public final class BalancerClient implements AutoCloseable {
     private final ClusterClient client;
 
     public BalancerClient(ClientOptions options) {
-        client =
-                new ClusterClient(
-                        options.properties(Map.of("request.timeout.ms", REQUEST_TIMEOUT_MS)));
+        this(options.properties(Map.of("request.timeout.ms", REQUEST_TIMEOUT_MS)));
+    }
+
+    /// @param settings the settings of a Kafka client
+    public BalancerClient(Map<?, ?> settings) {
+        client = new ClusterClient(settings);
     }
 
     /// Returns empty if the cluster has no balancer: it is Kafka, or its feature level is too low.

@@ -21,6 +21,7 @@ final class FaultInjectors {
             case VOTERS -> AdminFaultInjector::voters;
             case REASSIGN -> AdminFaultInjector::reassign;
             case ELECT -> AdminFaultInjector::elect;
+            case BALANCE -> BalancerFaultInjector::changeReplicationFactor;
             case CLIENT_CRASH -> FaultInjectors::crashClient;
             case TRUNCATE ->
                     fault ->

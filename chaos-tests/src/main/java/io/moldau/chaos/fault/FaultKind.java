@@ -45,6 +45,8 @@ public enum FaultKind {
     REASSIGN(Family.ADMIN, 1_000, 5_000),
     /// Moves partition leadership to other nodes.
     ELECT(Family.ADMIN, 0, 0),
+    /// Lets the balancer remove one replica of each partition of a topic and add it again.
+    BALANCE(Family.ADMIN, 1_500, 5_000),
 
     /// Crashes a client without a clean shutdown.
     CLIENT_CRASH(Family.CLIENT, 0, 0),
@@ -118,7 +120,13 @@ public enum FaultKind {
         return family == Family.PROCESS
                 || family == Family.DISK
                 || this == REASSIGN
+                || this == BALANCE
                 || this == VOTERS;
+    }
+
+    /// Returns true if the fault changes the replicas of partitions, or their order.
+    boolean changesAssignments() {
+        return this == REASSIGN || this == ELECT || this == BALANCE;
     }
 
     /// Returns true if the fault can be injected into an external cluster, using only its address
@@ -135,6 +143,7 @@ public enum FaultKind {
                     BLACKHOLE,
                     RESET,
                     VOTERS,
+                    BALANCE,
                     TRUNCATE,
                     FLIP_BITS,
                     STALE_LOG,

@@ -99,6 +99,12 @@ public final class FaultSchedule {
         if (one == other) {
             return false;
         }
+        // A manual assignment from an outdated sample would keep the lower replication factor.
+        if ((one == FaultKind.BALANCE || other == FaultKind.BALANCE)
+                && one.changesAssignments()
+                && other.changesAssignments()) {
+            return false;
+        }
         return !(one.requiresAllProcesses() && other.removesReplicas())
                 && !(other.requiresAllProcesses() && one.removesReplicas());
     }
@@ -141,7 +147,8 @@ public final class FaultSchedule {
                             DISK_LOSS ->
                             List.of(FaultTarget.ONE, FaultTarget.LEADER, FaultTarget.CONTROLLER);
                     case ROLLING -> List.of(FaultTarget.ALL);
-                    case REASSIGN, ELECT, CLIENT_CRASH, DISK_FULL -> List.of(FaultTarget.ONE);
+                    case REASSIGN, ELECT, BALANCE, CLIENT_CRASH, DISK_FULL ->
+                            List.of(FaultTarget.ONE);
                 };
         boolean allNodes =
                 kind.family() == Family.PROCESS

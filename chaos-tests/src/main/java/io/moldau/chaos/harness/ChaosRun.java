@@ -159,7 +159,16 @@ public final class ChaosRun {
         if (!monitor.awaitInSync(RECOVERY_TIMEOUT)) {
             problems.add("the cluster was not fully in sync before the first fault");
         }
-        long endNanos = clock.nanos() + config.duration().toNanos();
+        var upgrade =
+                config.upgradeFrom()
+                        .map(_ ->
+                                new RollingUpgrade(
+                                        (ManagedCluster) nodes,
+                                        config.executable(),
+                                        monitor,
+                                        progress::print));
+        long firstNanos = clock.nanos();
+        long endNanos = firstNanos + config.duration().toNanos();
         while (clock.nanos() < endNanos && !stopRequested) {
             var episode = schedule.next();
             plannedFaults += episode.faults().size();
@@ -173,7 +182,24 @@ public final class ChaosRun {
                                 .formatted(episode.number()));
                 return;
             }
+            if (upgrade.isPresent() && !stopRequested && !advance(upgrade.get(), firstNanos)) {
+                return;
+            }
             faultContext.sleep(episode.quietMs());
+        }
+        if (upgrade.isPresent() && !stopRequested && !upgrade.get().isFinalized()) {
+            problems.add("the upgrade was not finalized");
+        }
+    }
+
+    /// Returns false if the upgrade failed.
+    private boolean advance(RollingUpgrade upgrade, long firstNanos) throws InterruptedException {
+        try {
+            upgrade.advance((double) (clock.nanos() - firstNanos) / config.duration().toNanos());
+            return true;
+        } catch (IllegalStateException e) {
+            problems.add("run aborted: the upgrade failed: " + e.getMessage());
+            return false;
         }
     }
 

@@ -18,6 +18,7 @@ import java.util.Set;
 /// @param outputDirectory the directory for the history, the report and the nodes' data
 /// @param keepData whether to keep the nodes' directories if the run passes
 /// @param executable the executable that runs the nodes
+/// @param upgradeFrom the executable that runs the nodes until they are upgraded during the run
 /// @param overrides the node settings, as `key=value`
 /// @param replay the command line that reproduces the fault schedule
 /// @param secure whether the nodes require TLS, SCRAM and ACLs
@@ -33,6 +34,7 @@ public record ChaosRunConfig(
         Path outputDirectory,
         boolean keepData,
         Path executable,
+        Optional<Path> upgradeFrom,
         List<String> overrides,
         Optional<Target> target,
         String replay,

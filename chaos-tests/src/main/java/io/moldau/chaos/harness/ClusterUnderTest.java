@@ -8,6 +8,7 @@ import io.moldau.chaos.run.ExternalCluster;
 import io.moldau.chaos.run.ExternalCluster.Action;
 import io.moldau.chaos.run.ManagedCluster;
 import io.moldau.chaos.timeline.RunClock;
+import io.moldau.env.BuildInfo;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -68,24 +69,20 @@ final class ClusterUnderTest implements AutoCloseable {
         var nodes =
                 ManagedCluster.start(
                         new ManagedCluster.Setup(
-                                config.executable(),
+                                config.upgradeFrom().orElse(config.executable()),
                                 baseDirectory,
                                 config.nodes(),
                                 settings,
                                 needsSmallDisk ? diskMb(config) : 0,
                                 security.map(RunSecurity::nodeArguments).orElse(List.of())));
-        return new ClusterUnderTest(nodes, "Moldau " + moldauVersion(), baseDirectory, security);
+        return new ClusterUnderTest(
+                nodes, "Moldau " + BuildInfo.version(), baseDirectory, security);
     }
 
     /// Returns twice the expected size of all records of the run.
     private static int diskMb(ChaosRunConfig config) {
         long bytes = 2L * config.recordsPerSecond() * config.duration().toSeconds() * RECORD_BYTES;
         return (int) Math.max(SMALL_DISK_MB_MIN, bytes >> 20);
-    }
-
-    private static String moldauVersion() {
-        var version = ManagedCluster.class.getPackage().getImplementationVersion();
-        return version == null ? "(development)" : version;
     }
 
     private static ClusterUnderTest connectExternal(

@@ -88,8 +88,8 @@ public final class RunCommand implements Callable<Integer> {
                         + " disks):",
                 "kill, fast-restart, term, rolling, pause, clock, partition-one-way, partition,"
                         + " isolate, delay, throttle, blackhole, reset, voters, reassign, elect,"
-                        + " client-crash, truncate, flip-bits, stale-log, delete-index, power-loss,"
-                        + " disk-loss, disk-full."
+                        + " balance, client-crash, truncate, flip-bits, stale-log, delete-index,"
+                        + " power-loss, disk-loss, disk-full."
             })
     private List<String> faults = List.of();
 
@@ -137,6 +137,13 @@ public final class RunCommand implements Callable<Integer> {
             paramLabel = "FILE",
             description = "The moldau executable to test (default: this one).")
     private Path executable;
+
+    @Option(
+            names = "--upgrade-from",
+            paramLabel = "FILE",
+            description =
+                    "Start the nodes with this earlier executable, and upgrade them during the run.")
+    private Path upgradeFrom;
 
     @Option(
             names = "--override",
@@ -298,6 +305,13 @@ public final class RunCommand implements Callable<Integer> {
         if (secure && external != null) {
             throw usageError("--secure cannot be combined with --target.");
         }
+        if (upgradeFrom != null && external != null) {
+            throw usageError("--upgrade-from cannot be combined with --target.");
+        }
+        if (upgradeFrom != null && !Files.isExecutable(upgradeFrom)) {
+            throw usageError(
+                    "--upgrade-from: %s is not an executable file.".formatted(upgradeFrom));
+        }
         long effectiveSeed =
                 seed != null ? seed : ThreadLocalRandom.current().nextLong(1L << SEED_BITS);
         var directory = out != null ? out : Path.of("chaos-" + effectiveSeed);
@@ -313,6 +327,7 @@ public final class RunCommand implements Callable<Integer> {
                 directory.toAbsolutePath().normalize(),
                 keep,
                 executable(),
+                Optional.ofNullable(upgradeFrom).map(Path::toAbsolutePath),
                 overrides,
                 Optional.ofNullable(external).map(ExternalClusterOptions::target),
                 replay(spec.commandLine().getParseResult(), effectiveSeed),

@@ -21,7 +21,7 @@ public final class BrokerProcess implements AutoCloseable {
 
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
-    private final Launch launch;
+    private Launch launch;
     private int starts;
     private long startNanos;
     private Process process;
@@ -113,6 +113,19 @@ public final class BrokerProcess implements AutoCloseable {
         var broker = new BrokerProcess(launch);
         broker.start();
         return broker;
+    }
+
+    /// Sets the executable of all later starts.
+    public void replaceExecutable(Path executable) {
+        launch =
+                new Launch(
+                        executable,
+                        launch.home(),
+                        launch.port(),
+                        launch.arguments(),
+                        launch.environment(),
+                        launch.prefix(),
+                        launch.bare());
     }
 
     /// Starts the broker on its existing data and waits until it serves requests.

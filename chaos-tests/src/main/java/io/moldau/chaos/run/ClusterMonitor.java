@@ -25,6 +25,7 @@ import org.apache.kafka.common.TopicPartitionInfo;
 public final class ClusterMonitor implements AutoCloseable {
     private static final long API_TIMEOUT_MS = 4_000;
 
+    private final Map<String, Object> settings;
     private final Admin admin;
     private final List<String> topics;
     private final RunClock clock;
@@ -44,11 +45,11 @@ public final class ClusterMonitor implements AutoCloseable {
         this.topics = List.copyOf(topics);
         this.clock = clock;
         this.latest = new ClusterSample(0, -1, List.of());
-        var settings = new HashMap<String, Object>(security);
+        settings = new HashMap<>(security);
         settings.putAll(
                 Map.of(
                         "bootstrap.servers", bootstrap,
-                        "client.id", "chaos-eye",
+                        "client.id", "chaos-monitor",
                         "reconnect.backoff.max.ms", "200",
                         "request.timeout.ms", "1500",
                         "default.api.timeout.ms", Long.toString(API_TIMEOUT_MS)));
@@ -57,6 +58,20 @@ public final class ClusterMonitor implements AutoCloseable {
 
     public Admin admin() {
         return admin;
+    }
+
+    /// Returns the settings of the admin client, for other clients with the same permissions.
+    public Map<String, Object> clientSettings() {
+        return Map.copyOf(settings);
+    }
+
+    public List<String> topics() {
+        return topics;
+    }
+
+    /// Returns empty if the request fails or times out.
+    public Optional<TopicDescription> describe(String topic) {
+        return awaitResult(admin.describeTopics(List.of(topic)).topicNameValues().get(topic));
     }
 
     /// Returns the most recent sample. It has no partitions before the first successful query.

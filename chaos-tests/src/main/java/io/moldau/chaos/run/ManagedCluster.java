@@ -232,6 +232,14 @@ public final class ManagedCluster implements ClusterControl {
         }
     }
 
+    /// Sets the executable of all later starts of a node.
+    public void replaceExecutable(int id, Path executable) {
+        var node = nodes.get(id);
+        synchronized (node) {
+            node.replaceExecutable(executable);
+        }
+    }
+
     @Override
     public void pause(int id) {
         var node = nodes.get(id);

@@ -2,6 +2,9 @@ package io.moldau.chaos.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.chaos.released.ReleasedVersion;
+import io.moldau.chaos.released.ReleasedVersion.Release;
+import io.moldau.chaos.released.ReleasedVersion.Version;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.CliInvocation;
 import io.moldau.testing.Tier;
@@ -10,6 +13,7 @@ import java.time.Duration;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -58,5 +62,42 @@ class ChaosRunIT {
         assertThat(Pattern.compile("reverted after").matcher(run.output()).results().count())
                 .as("faults")
                 .isGreaterThanOrEqualTo((long) (2 * Double.parseDouble(MINUTES)));
+    }
+
+    @Test
+    @Tag(Tier.NIGHT)
+    void upgradesTheNodesDuringFaultsAndThenUsesTheBalancer() throws Exception {
+        // given
+        var released = ReleasedVersion.install("chaos-upgrade", Release.LEVEL_4);
+        released.select(Version.RELEASED);
+        var out = AcceptanceSupport.workDirectory().resolve("chaos-run-upgrade");
+
+        // when
+        var run =
+                CliInvocation.run(
+                        Duration.ofMinutes(10),
+                        "chaos",
+                        "run",
+                        "--minutes",
+                        "4",
+                        "--seed",
+                        SEED,
+                        "--faults",
+                        "balance,partition",
+                        "--workload",
+                        "assign",
+                        "--upgrade-from",
+                        released.executable().toString(),
+                        "--out",
+                        out.toString());
+
+        // then
+        assertThat(run.output())
+                .containsSubsequence(
+                        "feature level has no balancer",
+                        "upgraded node 3",
+                        "finalized feature level",
+                        "partitions lost a replica",
+                        "chaos: passed");
     }
 }
