@@ -19,6 +19,7 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -31,6 +32,8 @@ import java.util.regex.Pattern;
 final class AdminApiFuzzTarget implements FuzzTarget {
     private static final int RESPONSE_TIMEOUT_MS = 60_000;
     private static final int INPUTS_PER_PROBE = 200;
+    private static final String CREDENTIALS =
+            Base64.getEncoder().encodeToString("operator:secret".getBytes(UTF_8));
     private static final JsonType.Struct ERROR = JsonType.of(ApiError.class);
     private static final Pattern RESPONSE =
             Pattern.compile("HTTP/1\\.1 (\\d{3})(.*?)\r\n\r\n(.*)", Pattern.DOTALL);
@@ -45,13 +48,22 @@ final class AdminApiFuzzTarget implements FuzzTarget {
     AdminApiFuzzTarget(Path data) {
         var settings =
                 Map.of(
-                        "log.dirs", data.toString(),
-                        "listeners", "PLAINTEXT://127.0.0.1:0",
-                        "admin.listen", "127.0.0.1:0",
+                        "log.dirs",
+                        data.toString(),
+                        "listeners",
+                        "SASL_PLAINTEXT://127.0.0.1:0",
+                        "sasl.enabled.mechanisms",
+                        "PLAIN",
+                        "listener.name.sasl_plaintext.plain.sasl.jaas.config",
+                        "org.apache.kafka.common.security.plain.PlainLoginModule required user_operator=\"secret\";",
+                        "admin.listen",
+                        "127.0.0.1:0",
                         "authorizer.class.name",
-                                "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-                        "super.users", "User:ANONYMOUS",
-                        "max.partitions", "500");
+                        "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                        "super.users",
+                        "User:operator",
+                        "max.partitions",
+                        "500");
         node = BrokerNode.start(BrokerConfig.load(SettingSources.of(settings)), Clock.system());
         port = URI.create(node.adminUrl().orElseThrow()).getPort();
     }
@@ -74,7 +86,7 @@ final class AdminApiFuzzTarget implements FuzzTarget {
     @Override
     public String run(byte[] input) {
         if (inputs++ % INPUTS_PER_PROBE == 0) {
-            RequestFuzzTarget.probe(node);
+            probe();
         }
         var parts = new String(input, ISO_8859_1).split("\n", 2);
         var response = RESPONSE.matcher(send(parts[0], parts.length == 2 ? parts[1] : ""));
@@ -103,10 +115,20 @@ final class AdminApiFuzzTarget implements FuzzTarget {
         }
     }
 
+    /// Also ensures that the requests pass the authentication and reach the handlers.
+    private void probe() {
+        RequestFuzzTarget.probe(node);
+        var response = send("GET " + ApiRoutes.PREFIX + "/topics", "");
+        if (!response.startsWith("HTTP/1.1 200")) {
+            throw new FuzzFailureException(
+                    "the admin API no longer lists topics: " + response, null);
+        }
+    }
+
     private String send(String line, String body) {
         var request =
-                "%s HTTP/1.1\r\nHost: 127.0.0.1:%s\r\nConnection: close\r\nContent-Type: application/json\r\nContent-Length: %s\r\n\r\n%s"
-                        .formatted(line, port, body.length(), body);
+                "%s HTTP/1.1\r\nHost: 127.0.0.1:%s\r\nAuthorization: Basic %s\r\nConnection: close\r\nContent-Type: application/json\r\nContent-Length: %s\r\n\r\n%s"
+                        .formatted(line, port, CREDENTIALS, body.length(), body);
         try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoLinger(true, 0); // Otherwise a long run exhausts the ephemeral ports.
             socket.setSoTimeout(RESPONSE_TIMEOUT_MS);

@@ -25,16 +25,14 @@ import java.util.TreeSet;
 /// Fuzzes a leader through its inter-node port, in the name of one of its followers. The leader may
 /// close the stream, but it must continue to replicate to the real follower.
 ///
-/// An input is one frame. It is sent after a valid `Hello`, and on a connection of its own.
+/// An input is one frame. It is sent after a valid `Hello`, on a connection of its own, which
+/// replaces the streams of the real follower until that reconnects.
 final class FollowerFrameFuzzTarget implements FuzzTarget {
     private static final long PREAMBLE = 0xF74D4C46L << Integer.SIZE;
     private static final int RESPONSE_TIMEOUT_MS = 30_000;
     private static final int INPUTS_PER_PROBE = 1_000;
     private static final int HANDLES = 3;
     private static final int END_HANDLE = -77_777;
-
-    /// No real shard has this index, so the fuzzer's streams do not replace the follower's.
-    private static final int SHARD = 1_000;
 
     /// Stands for the id of the topic, which differs between runs.
     private static final Uuid TOPIC = Uuid.newBuilder().setLow(1).build();
@@ -125,8 +123,7 @@ final class FollowerFrameFuzzTarget implements FuzzTarget {
                         .setClusterId(topic.clusterId())
                         .setLeaderId(ReplicatedTopic.LEADER)
                         .setNodeId(ReplicatedTopic.FOLLOWER)
-                        .setNodeEpoch(topic.followerEpoch())
-                        .setShard(SHARD);
+                        .setNodeEpoch(topic.followerEpoch());
         return FollowerFrame.newBuilder().setHello(hello).build().toByteArray();
     }
 
