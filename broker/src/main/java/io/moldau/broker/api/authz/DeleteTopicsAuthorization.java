@@ -3,9 +3,12 @@ package io.moldau.broker.api.authz;
 import static io.moldau.broker.api.authz.AuthorizationChecks.requireForEach;
 import static io.moldau.broker.api.authz.AuthorizationChecks.topic;
 import static org.apache.kafka.common.acl.AclOperation.DELETE;
+import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
 
+import io.moldau.broker.access.Resource;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
+import org.apache.kafka.common.protocol.Errors;
 
 /// DeleteTopics requires DELETE on each topic, which is identified by name or, since v6, by id.
 final class DeleteTopicsAuthorization {
@@ -31,6 +34,28 @@ final class DeleteTopicsAuthorization {
     static AuthorizationCheck<DeleteTopicsRequestData, DeleteTopicsResponseData> check() {
         return (context, request, next) ->
                 (context.client().apiVersion() < TOPIC_ID_VERSION ? BY_NAME : BY_NAME_OR_ID)
-                        .apply(context, request, next);
+                        .apply(context, request, next)
+                        .thenApply(response -> reportUnknownTopics(context, response));
+    }
+
+    /// A client that may describe a topic is told that it does not exist, even without DELETE.
+    private static DeleteTopicsResponseData reportUnknownTopics(
+            AuthorizationContext<?, ?> context, DeleteTopicsResponseData response) {
+        var unknown =
+                response.responses().stream()
+                        .filter(result ->
+                                result.errorCode() == Errors.TOPIC_AUTHORIZATION_FAILED.code()
+                                        && result.name() != null
+                                        && context.image().topic(result.name()) == null)
+                        .toList();
+        context.permissions()
+                .prepare(DESCRIBE, unknown, result -> Resource.topic(result.name()), false);
+        for (var result : unknown) {
+            if (context.authorizeSilently(DESCRIBE, Resource.topic(result.name()))) {
+                result.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code())
+                        .setErrorMessage(Errors.UNKNOWN_TOPIC_OR_PARTITION.message());
+            }
+        }
+        return response;
     }
 }

@@ -94,6 +94,11 @@ public final class TxnOffsetCommitHandler
         if (commits.isEmpty()) {
             return CompletableFuture.completedFuture(toTxnResponse(commits.response()));
         }
+        if (request.groupId().isEmpty()) {
+            // Unlike OffsetCommit, which old clients send with an empty group id.
+            var rejected = new Outcome.Rejected(Errors.INVALID_GROUP_ID, "The group id is empty.");
+            return CompletableFuture.completedFuture(toTxnResponse(commits.complete(rejected)));
+        }
         var producer = new ProducerEpoch(request.producerId(), request.producerEpoch());
         long nowMs = clock.wallMs();
         var command =

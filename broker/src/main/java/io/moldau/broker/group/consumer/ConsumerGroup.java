@@ -192,10 +192,7 @@ public final class ConsumerGroup {
     public Errors removeMember(
             String memberId, Optional<String> instanceId, Kind kind, String action, long nowMs) {
         var member = memberId.isEmpty() ? members.byInstanceId(instanceId) : members.get(memberId);
-        if (member == null) {
-            return Errors.UNKNOWN_MEMBER_ID;
-        }
-        var error = members.validateMember(member.id, instanceId);
+        var error = members.validateMember(member == null ? memberId : member.id, instanceId);
         if (error == Errors.NONE) {
             state.remove(member, member.rebalanceReason(kind, action), nowMs);
         }

@@ -28,6 +28,8 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Authorizes DeleteTopics with a handler that records the topics that it receives.
 class BuiltInRequestAuthorizerTest {
@@ -66,14 +68,16 @@ class BuiltInRequestAuthorizerTest {
     }
 
     private DeleteTopicsResponseData delete(String allowed, DeleteTopicState... topics) {
+        return delete(AclOperation.DELETE, allowed, topics);
+    }
+
+    private DeleteTopicsResponseData delete(
+            AclOperation operation, String allowed, DeleteTopicState... topics) {
         var acl =
                 new AclBinding(
                         new ResourcePattern(ResourceType.TOPIC, allowed, PatternType.LITERAL),
                         new AccessControlEntry(
-                                "User:ANONYMOUS",
-                                "*",
-                                AclOperation.DELETE,
-                                AclPermissionType.ALLOW));
+                                "User:ANONYMOUS", "*", operation, AclPermissionType.ALLOW));
         var acls = Acls.EMPTY.plus(acl);
         var requestAuthorizer =
                 new BuiltInRequestAuthorizer(
@@ -105,6 +109,17 @@ class BuiltInRequestAuthorizerTest {
         assertThat(handler.received).singleElement().matches(topic -> topic.name().equals("mine"));
         assertThat(response.responses().stream().map(DeletableTopicResult::errorCode))
                 .containsExactly(Errors.NONE.code(), Errors.UNKNOWN_TOPIC_ID.code());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"READ, UNKNOWN_TOPIC_OR_PARTITION", "ALTER_CONFIGS, TOPIC_AUTHORIZATION_FAILED"})
+    void onlyAClientThatMayDescribeATopicLearnsThatItDoesNotExist(
+            AclOperation allowed, Errors expected) {
+        var response = delete(allowed, "missing", new DeleteTopicState().setName("missing"));
+
+        assertThat(handler.received).isEmpty();
+        assertThat(response.responses().stream().map(DeletableTopicResult::errorCode))
+                .containsExactly(expected.code());
     }
 
     @Test

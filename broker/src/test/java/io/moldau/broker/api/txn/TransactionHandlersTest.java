@@ -190,6 +190,11 @@ class TransactionHandlersTest {
     }
 
     private Errors commitOffset(int version, ProducerEpoch producer, long offset, int generation) {
+        return commitOffset("g", version, producer, offset, generation);
+    }
+
+    private Errors commitOffset(
+            String group, int version, ProducerEpoch producer, long offset, int generation) {
         var partition =
                 new TxnOffsetCommitRequestPartition()
                         .setPartitionIndex(0)
@@ -198,7 +203,7 @@ class TransactionHandlersTest {
         var request =
                 new TxnOffsetCommitRequestData()
                         .setTransactionalId(ID)
-                        .setGroupId("g")
+                        .setGroupId(group)
                         .setProducerId(producer.producerId())
                         .setProducerEpoch(producer.epoch())
                         .setGenerationIdOrMemberEpoch(generation)
@@ -368,6 +373,11 @@ class TransactionHandlersTest {
         // then
         assertThat(error).isEqualTo(Errors.ILLEGAL_GENERATION);
         assertThat(committed(true).committedOffset()).isEqualTo(-1);
+    }
+
+    @Test
+    void rejectsOffsetsOfAnEmptyGroupId() {
+        assertThat(commitOffset("", 5, begin(), 42, -1)).isEqualTo(Errors.INVALID_GROUP_ID);
     }
 
     @Test

@@ -259,6 +259,19 @@ class ConsumerGroupTest {
     }
 
     @Test
+    void leaveGroupOfAReplacedStaticMemberIsFenced() {
+        var fixture = ConsumerGroupFixture.stable(4);
+        var current = fixture.staticClient("anne", "static").heartbeats();
+
+        var error =
+                fixture.group.removeMember(
+                        "replaced", Optional.of("static"), RebalanceReason.Kind.LEFT, "left", 0);
+
+        assertThat(error).isEqualTo(Errors.FENCED_INSTANCE_ID);
+        assertThat(current.send(current.epoch).error()).isEqualTo(Errors.NONE);
+    }
+
+    @Test
     void newTopicsThatMatchARegexAreAssigned() {
         var fixture = ConsumerGroupFixture.stable(1);
         var anne = fixture.client("anne");
