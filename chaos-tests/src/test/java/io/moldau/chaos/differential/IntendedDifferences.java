@@ -30,7 +30,7 @@ final class IntendedDifferences {
     static final String NUMBER = "-?\\d+";
     private static final String NODE = "[1-9]";
     private static final String TIME = NUMBER + "|\\(a time\\)";
-    private static final String MEMBER = "\\(id of .*";
+    static final String MEMBER = "\\(id of .*";
     static final String NOTHING = "\\(nothing\\)";
     static final String SOMETHING = "\\(there\\).*";
     private static final String SENTENCE = "\\(a sentence\\)";
@@ -41,7 +41,7 @@ final class IntendedDifferences {
     private static final String EMPTY = "null|\\[\\]";
 
     /// Matches a listed group that has no members. Older versions of the response omit the state.
-    private static final String EMPTY_GROUP =
+    static final String EMPTY_GROUP =
             "\\(there\\)((?!group_state=).)*|\\(there\\).*group_state=Empty.*";
 
     /// One documented difference, and the rules that match it.
@@ -162,8 +162,13 @@ final class IntendedDifferences {
                             .rule(
                                     "Produce|TxnOffsetCommit",
                                     ERROR,
-                                    "UNKNOWN_TOPIC_.*|INVALID_GROUP_ID|UNSUPPORTED_COMPRESSION_TYPE",
+                                    "UNKNOWN_TOPIC_.*|UNSUPPORTED_COMPRESSION_TYPE",
                                     "INVALID_PRODUCER_(EPOCH|ID_MAPPING)")
+                            .rule(
+                                    "TxnOffsetCommit",
+                                    ERROR,
+                                    "INVALID_GROUP_ID",
+                                    "OFFSET_METADATA_TOO_LARGE")
                             .rule(
                                     "Produce",
                                     ERROR,
@@ -250,10 +255,6 @@ final class IntendedDifferences {
                                     NOTHING + "|" + SOMETHING,
                                     NOTHING + "|" + SOMETHING),
                     because(
-                                    "OffsetFetch sent to a node that is not the coordinator returns"
-                                            + " the error for each partition as well.")
-                            .rule("OffsetFetch", "topics\\[.*", NOTHING, SOMETHING),
-                    because(
                                     "A fetch from an offset that is out of range returns the log"
                                             + " start offset with the error. Kafka returns -1.")
                             .rule("Fetch", ".*log_start_offset", "-1", "\\d+"),
@@ -287,41 +288,6 @@ final class IntendedDifferences {
                                     ".*(timestamp|offset|leader_epoch)",
                                     ANY,
                                     ANY),
-                    because(
-                                    "A group that has neither members nor offsets is deleted"
-                                            + " immediately. Kafka keeps it for several minutes.")
-                            .rule("DescribeGroups", ERROR, "NONE", "GROUP_ID_NOT_FOUND")
-                            .rule("DescribeGroups", ".*group_state", "Empty", "Dead")
-                            .rule("DescribeGroups", ".*operations", NUMBER, "-2147483648")
-                            .rule(
-                                    "OffsetCommit",
-                                    ERROR,
-                                    "UNKNOWN_MEMBER_ID",
-                                    "(ILLEGAL_GENERATION|GROUP_ID_NOT_FOUND)")
-                            .rule("ListGroups", "groups\\[.*", EMPTY_GROUP, NOTHING)
-                            .rule("DeleteGroups|OffsetDelete", ERROR, "NONE", "GROUP_ID_NOT_FOUND")
-                            .rule("OffsetDelete", "topics\\[.*", SOMETHING, NOTHING),
-                    because(
-                                    "After the leader of a classic group has left, Moldau and Kafka"
-                                            + " may choose different members as the new leader.")
-                            .rule("JoinGroup", "leader", MEMBER, MEMBER)
-                            .thenDiverges()
-                            .rule(
-                                    "JoinGroup",
-                                    "members\\[.*",
-                                    NOTHING + "|" + SOMETHING,
-                                    NOTHING + "|" + SOMETHING)
-                            .thenDiverges(),
-                    because(
-                                    "A member of a classic group is described with the client id of"
-                                            + " its latest JoinGroup request. Kafka keeps the client id"
-                                            + " of the first.")
-                            .rule("DescribeGroups", ".*members.*client_id", ".+", ".+"),
-                    because(
-                                    "While a classic group rebalances, its members are described"
-                                            + " with empty assignments. Kafka may return their previous"
-                                            + " assignments.")
-                            .rule("DescribeGroups", ".*member_assignment", "[0-9a-f]+", ""),
                     because(
                                     "Offsets and transactions are stored in the metadata quorum, so"
                                             + " the internal topics are empty.")
@@ -382,7 +348,20 @@ final class IntendedDifferences {
                                     "\\(authentication failed: SASL_AUTHENTICATION_FAILED\\)"),
                     because(
                                     "A SASL handshake on an authenticated connection starts a"
-                                            + " re-authentication even if sessions do not expire.")
+                                            + " re-authentication even if sessions do not expire. An unknown mechanism gets an error; Kafka may close the connection instead.")
+                            .rule(
+                                    "SaslHandshake",
+                                    "mechanism=(?!SCRAM-SHA-(256|512)).* => .*"
+                                            + Pattern.quote(RecordedExchange.CLOSED),
+                                    "|mechanisms",
+                                    ANY,
+                                    ANY)
+                            .rule(
+                                    "SaslHandshake",
+                                    Pattern.quote(RecordedExchange.CLOSED),
+                                    ERROR,
+                                    NOTHING,
+                                    "UNSUPPORTED_SASL_MECHANISM")
                             .rule(
                                     "SaslHandshake",
                                     ERROR,
@@ -420,46 +399,6 @@ final class IntendedDifferences {
                                     "UNKNOWN_TOPIC_ID",
                                     "TOPIC_AUTHORIZATION_FAILED"),
                     because(
-                                    "Only an open transaction has a start time and matches a"
-                                            + " duration filter. Kafka keeps the start time of the last"
-                                            + " transaction, or -1, which matches every filter.")
-                            .rule(
-                                    "DescribeTransactions",
-                                    "transaction_state=Complete",
-                                    ".*start_time_ms",
-                                    "\\(a time\\)",
-                                    "-1")
-                            .rule(
-                                    "ListTransactions",
-                                    "duration_filter=\\d",
-                                    "transaction_states\\[.*",
-                                    "\\(there\\).*transaction_state=(Empty|Complete.*)",
-                                    NOTHING),
-                    because(
-                                    "InitProducerId with an old epoch is rejected without effect."
-                                            + " Kafka also aborts the current producer's transaction.")
-                            .endsSequence("InitProducerId"),
-                    because(
-                                    "Aborting a transaction that has already timed out succeeds in"
-                                            + " every version. Kafka fences a producer of transaction"
-                                            + " version 1.")
-                            .rule(
-                                    "EndTxn",
-                                    "committed=false.* => (?!.*producer_epoch)",
-                                    ERROR,
-                                    "INVALID_PRODUCER_EPOCH|PRODUCER_FENCED",
-                                    "NONE"),
-                    because(
-                                    "Before transaction version 2, each group must be added to the"
-                                            + " transaction. Kafka only checks that the group's"
-                                            + " partition of `__consumer_offsets` was added.")
-                            .rule(
-                                    "TxnOffsetCommit",
-                                    ERROR,
-                                    "NONE",
-                                    "INVALID_TXN_STATE|TRANSACTION_ABORTABLE")
-                            .thenDiverges(),
-                    because(
                                     "A `read_uncommitted` fetch returns the high watermark as the"
                                             + " last stable offset, which avoids loading the producer"
                                             + " state.")
@@ -478,90 +417,6 @@ final class IntendedDifferences {
                                     "responses\\[[^]]*\\]",
                                     NOTHING,
                                     SOMETHING),
-                    because("TxnOffsetCommit treats every negative generation like -1.")
-                            .rule(
-                                    "TxnOffsetCommit",
-                                    "generation_id_or_member_epoch=-([2-9]|\\d\\d)",
-                                    ERROR,
-                                    "UNKNOWN_MEMBER_ID",
-                                    "NONE")
-                            .thenDiverges(),
-                    because(
-                                    "A classic member of a consumer group must rejoin only if its"
-                                            + " partitions change, and its heartbeat computes a pending"
-                                            + " target assignment. In Kafka it rejoins for every group"
-                                            + " epoch.")
-                            .rule(
-                                    "ConsumerGroupDescribe",
-                                    "member_id=\\(id of [mno]\\)",
-                                    ".*group_state",
-                                    "Reconciling",
-                                    "Stable")
-                            .rule("ListGroups", ".*group_state", "Reconciling", "Stable")
-                            .rule("Heartbeat|SyncGroup", ERROR, "REBALANCE_IN_PROGRESS", "NONE")
-                            .thenDiverges()
-                            .rule("Heartbeat", "\\(target assignment\\)", ANY, ANY)
-                            .thenDiverges(),
-                    because(
-                                    "Converting a classic group always starts a new epoch. In Kafka"
-                                            + " it does not if the joining member subscribes to"
-                                            + " nothing.")
-                            .rule(
-                                    "ConsumerGroupHeartbeat",
-                                    "member_epoch=0, [^>]*subscribed_topic_names=\\[\\]",
-                                    "member_epoch|\\(target assignment\\)",
-                                    ANY,
-                                    ANY)
-                            .thenDiverges(),
-                    because(
-                                    "A member that subscribes to nothing has no target assignment."
-                                            + " Kafka's uniform assignor may give it partitions.")
-                            .endsSequence("ConsumerGroupHeartbeat"),
-                    because(
-                                    "A heartbeat with the member's previous epoch means that the"
-                                            + " member missed a response. It is accepted regardless of"
-                                            + " the partitions that it reports, and the assignment is"
-                                            + " sent again. The previous epoch is the one that the"
-                                            + " member reported when it received its current one.")
-                            .rule(
-                                    "ConsumerGroupHeartbeat",
-                                    "\\(epoch\\)=previous",
-                                    ERROR,
-                                    "FENCED_MEMBER_EPOCH",
-                                    "NONE")
-                            .thenDiverges()
-                            .rule(
-                                    "ConsumerGroupHeartbeat",
-                                    "\\(epoch\\)=superseded",
-                                    ERROR,
-                                    "NONE",
-                                    "FENCED_MEMBER_EPOCH")
-                            .thenDiverges()
-                            .rule(
-                                    "ConsumerGroupHeartbeat",
-                                    "\\(epoch\\)=previous",
-                                    "assignment.*",
-                                    "null|" + NOTHING,
-                                    ANY),
-                    because(
-                                    "A heartbeat to a group that has become a classic group gets"
-                                            + " UNKNOWN_MEMBER_ID, so that the consumer rejoins. Kafka"
-                                            + " returns GROUP_ID_NOT_FOUND, which is fatal for the"
-                                            + " consumer.")
-                            .rule(
-                                    "ConsumerGroupHeartbeat",
-                                    "member_epoch=(?!0)[^>]* => ",
-                                    ERROR,
-                                    "GROUP_ID_NOT_FOUND",
-                                    "UNKNOWN_MEMBER_ID"),
-                    because(
-                                    "If LeaveGroup names a member twice, the second entry gets"
-                                            + " UNKNOWN_MEMBER_ID. Kafka reports success for both.")
-                            .rule(
-                                    "LeaveGroup",
-                                    ".*#2\\]\\.error_code",
-                                    "NONE",
-                                    "UNKNOWN_MEMBER_ID"),
                     because(
                                     "ApiVersions with a node id but no cluster id is served without"
                                             + " the check of KIP-1242.")
@@ -573,49 +428,10 @@ final class IntendedDifferences {
                                     "NONE")
                             .thenDiverges(),
                     because(
-                                    "Request versions that do not define TRANSACTION_ABORTABLE get"
-                                            + " INVALID_TXN_STATE. Kafka sometimes returns"
-                                            + " TRANSACTION_ABORTABLE in these versions too.")
-                            .rule(
-                                    "Produce",
-                                    "^v([3-9]|10) ",
-                                    ERROR,
-                                    "TRANSACTION_ABORTABLE",
-                                    "INVALID_TXN_STATE")
-                            .rule(
-                                    "TxnOffsetCommit",
-                                    "^v[0-3] ",
-                                    ERROR,
-                                    "TRANSACTION_ABORTABLE",
-                                    "INVALID_TXN_STATE"),
-                    because(
                                     "A duplicate batch has no log append time in a topic with"
                                             + " `CreateTime`. Kafka returns the timestamp of the first"
                                             + " copy.")
                             .rule("Produce", ".*log_append_time_ms", "T\\+\\d+", "-1"),
-                    because(
-                                    "A request must always name the producer's own transactional"
-                                            + " id. Kafka does not check it once the partition or group"
-                                            + " is in the transaction.")
-                            .rule(
-                                    "Produce|TxnOffsetCommit",
-                                    "transactional_id=(odd)?,",
-                                    ERROR,
-                                    "NONE",
-                                    "INVALID_PRODUCER_ID_MAPPING")
-                            .thenDiverges()
-                            .rule(
-                                    "Produce|TxnOffsetCommit",
-                                    "transactional_id=(odd)?,",
-                                    ERROR,
-                                    "(?!NONE).*",
-                                    "INVALID_PRODUCER_ID_MAPPING")
-                            .rule(
-                                    "Produce",
-                                    "transactional_id=(odd)?,",
-                                    ".*log_start_offset",
-                                    "\\d+",
-                                    "-1"),
                     because(
                                     "A quota entity that names a type twice is rejected. Kafka uses"
                                             + " the last name.")
@@ -625,66 +441,6 @@ final class IntendedDifferences {
                                     "entries\\[.*",
                                     NOTHING + "|" + SOMETHING,
                                     NOTHING + "|" + SOMETHING),
-                    because(
-                                    "The generation or epoch is higher than in Kafka after a"
-                                            + " consumer group has become a classic group. Kafka resets"
-                                            + " it in an empty group, and does not increment it when"
-                                            + " the last consumer leaves.")
-                            .rule(
-                                    "JoinGroup",
-                                    "\\(consumer group\\)=(Former|Empty)",
-                                    "generation_id",
-                                    "\\d+",
-                                    "\\d+")
-                            .thenDiverges()
-                            .rule(
-                                    "ConsumerGroupHeartbeat",
-                                    "\\(consumer group\\)=Former",
-                                    "member_epoch",
-                                    "\\d+",
-                                    "\\d+")
-                            .thenDiverges(),
-                    because(
-                                    "A rejected JoinGroup leaves an empty consumer group unchanged."
-                                            + " Kafka deletes the group.")
-                            .endsSequence("JoinGroup"),
-                    because("A deleted topic is removed from open transactions.")
-                            .rule("DescribeTransactions", ".*topics\\[c\\]", SOMETHING, NOTHING),
-                    because(
-                                    "No marker is written to a partition in which the transaction"
-                                            + " has no records, so later offsets are lower than in"
-                                            + " Kafka.")
-                            .endsSequence("EndTxn|InitProducerId"),
-                    because(
-                                    "The server-side assignor may choose a different assignment,"
-                                            + " which is at least as balanced as Kafka's.")
-                            .endsSequence("ConsumerGroupHeartbeat"),
-                    because(
-                                    "A static member may join again with its current member id, as"
-                                            + " it does after it was fenced. Kafka returns"
-                                            + " UNRELEASED_INSTANCE_ID.")
-                            .rule(
-                                    "ConsumerGroupHeartbeat",
-                                    "member_epoch=0, instance_id=(?!null)",
-                                    ERROR,
-                                    "UNRELEASED_INSTANCE_ID",
-                                    "NONE")
-                            .thenDiverges(),
-                    because(
-                                    "A member that waits for a new target assignment, or for"
-                                            + " another member to revoke partitions, gets a heartbeat"
-                                            + " interval of 500 ms. Kafka returns the configured"
-                                            + " interval.")
-                            .rule("ConsumerGroupHeartbeat", "heartbeat_interval_ms", "5000", "500"),
-                    because(
-                                    "A regex subscription is resolved during the heartbeat. Kafka"
-                                            + " resolves it asynchronously, in a later group epoch.")
-                            .rule(
-                                    "ConsumerGroupHeartbeat|ConsumerGroupDescribe",
-                                    "group_ids?=\\[?r\\b",
-                                    ".*(member|group|assignment)_epoch",
-                                    "[1-9]\\d*",
-                                    "[1-9]\\d*"),
                     because(
                                     "Any node may be reported as the controller or quorum leader,"
                                             + " so the id may differ from Kafka's.")
@@ -765,7 +521,12 @@ final class IntendedDifferences {
                                     SOMETHING));
 
     private static final List<Entry> ALL =
-            Stream.of(GENERAL, ShareGroupDifferences.all(), StreamsGroupDifferences.all())
+            Stream.of(
+                            GENERAL,
+                            ConsumerGroupDifferences.all(),
+                            TransactionDifferences.all(),
+                            ShareGroupDifferences.all(),
+                            StreamsGroupDifferences.all())
                     .flatMap(List::stream)
                     .toList();
 

@@ -129,6 +129,12 @@ final class SequenceSession implements AutoCloseable {
         groupState.ifPresent(value -> requestFields.put("(consumer group)", value));
         var thread = state.streams().get(step.client());
         state.streams().addContext(step, request, cluster, requestFields);
+        if (transactions.followsVersion1End(request)) {
+            requestFields.put("(ended in version 1)", "true");
+        }
+        if (StaticMembers.replacesOtherProtocol(request, cluster)) {
+            requestFields.put("(replaces a member of the other protocol)", "true");
+        }
         transactions.beforeSending(request);
         var response = sendWithRetries(step, key, request, body);
         boolean succeeded = response.containsValue(Errors.NONE.name());
@@ -366,7 +372,7 @@ final class SequenceSession implements AutoCloseable {
     /// timing.
     private void awaitEffects(RequestStep step, ApiMessage request, boolean succeeded) {
         if (succeeded) {
-            transactions.onSuccess(request);
+            transactions.onSuccess(request, step.version());
             hasAcls |= step.key() == ApiKeys.CREATE_ACLS;
         }
         if (succeeded && ShareClients.closesSession(request)) {

@@ -43,6 +43,11 @@ final class StreamsClients {
     private boolean isCreatingTopics;
     private boolean hasMutatedJoin;
     private boolean hasBeenEmpty;
+    private boolean hasShutdownInJoin;
+
+    /// The epochs that members had before they joined again, by member id.
+    private final Map<String, Integer> epochsBeforeRejoin = new HashMap<>();
+
     private boolean hasFailedCreation;
 
     record Tasks(List<TaskIds> active, List<TaskIds> standby) {
@@ -84,6 +89,14 @@ final class StreamsClients {
         if (hasMutatedJoin) {
             fields.put("(mutated join)", "true");
         }
+        if (hasShutdownInJoin) {
+            fields.put("(shutdown in a join)", "true");
+        }
+        if (request instanceof StreamsGroupHeartbeatRequestData heartbeat
+                && Objects.equals(
+                        epochsBeforeRejoin.get(heartbeat.memberId()), heartbeat.memberEpoch())) {
+            fields.put("(epoch before a rejoin)", "true");
+        }
         if (hasFailedCreation) {
             fields.put("(failed creation)", "true");
         }
@@ -124,6 +137,12 @@ final class StreamsClients {
         if (response.errorCode() == Errors.NONE.code()) {
             var instanceId =
                     request.memberEpoch() == 0 ? request.instanceId() : before.instanceId();
+            hasShutdownInJoin |= request.memberEpoch() == 0 && request.shutdownApplication();
+            if (request.memberEpoch() == 0
+                    && before.hasJoined()
+                    && before.epoch() != response.memberEpoch()) {
+                epochsBeforeRejoin.put(before.id(), before.epoch());
+            }
             joined.put(response.memberId(), instanceId);
             members.put(
                     client,

@@ -58,6 +58,30 @@ final class StreamsGroupDifferences {
                                         + " repetition of their elements. Kafka rejects a member whose"
                                         + " lists differ.")
                         .rule(HEARTBEAT, "\\(mutated join\\)", ERROR, "INVALID_REQUEST", "NONE")
+                        .thenDiverges()
+                        .rule(
+                                "StreamsGroupDescribe",
+                                "\\(mutated join\\)",
+                                ".*topology.*_topics",
+                                "\\[(.*, )?([^,]+), (.*, )?\\2(, .*)?\\]",
+                                "\\[.+\\]"),
+                because(
+                                "A request to shut the application down is kept if it is part of the join that creates the group. Kafka loses it.")
+                        .rule(
+                                HEARTBEAT,
+                                "\\(shutdown in a join\\)",
+                                "status\\[4\\]",
+                                NOTHING,
+                                SOMETHING)
+                        .thenDiverges(),
+                because(
+                                "After a stream thread has joined again, its earlier epoch is fenced. Kafka accepts it as the previous epoch.")
+                        .rule(
+                                HEARTBEAT,
+                                "\\(epoch before a rejoin\\)",
+                                ERROR,
+                                "NONE",
+                                "FENCED_MEMBER_EPOCH")
                         .thenDiverges(),
                 because(
                                 "A topology is validated completely when a member joins."

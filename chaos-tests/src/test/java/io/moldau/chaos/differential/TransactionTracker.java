@@ -11,15 +11,18 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToIntBiFunction;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeProducersResponseData;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
 /// Waits for the asynchronous parts of one sequence's transactions on one cluster: the markers of a
@@ -30,6 +33,7 @@ final class TransactionTracker {
 
     static final int LONG_TIMEOUT_MS = 600_000;
 
+    private static final short EPOCH_BUMP_VERSION = 5;
     private static final long SETTLE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(20);
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
@@ -41,6 +45,8 @@ final class TransactionTracker {
 
     /// The timeouts of the transactional ids that were initialized, by their names on the wire.
     private final Map<String, Integer> timeoutsMs = new HashMap<>();
+
+    private final Set<String> endedInVersion1 = new HashSet<>();
 
     private boolean mayBeEnding;
 
@@ -65,7 +71,21 @@ final class TransactionTracker {
                         && isOngoing(init.transactionalId());
     }
 
-    void onSuccess(ApiMessage request) {
+    /// Returns true if this is an EndTxn, and the id's last transaction ended without an epoch
+    /// bump.
+    boolean followsVersion1End(ApiMessage request) {
+        return request instanceof EndTxnRequestData end
+                && endedInVersion1.contains(end.transactionalId());
+    }
+
+    void onSuccess(ApiMessage request, short version) {
+        if (request instanceof EndTxnRequestData end) {
+            if (version < EPOCH_BUMP_VERSION) {
+                endedInVersion1.add(end.transactionalId());
+            } else {
+                endedInVersion1.remove(end.transactionalId());
+            }
+        }
         if (request instanceof InitProducerIdRequestData init && init.transactionalId() != null) {
             timeoutsMs.put(init.transactionalId(), init.transactionTimeoutMs());
             mayBeEnding = true;
@@ -108,6 +128,12 @@ final class TransactionTracker {
                     case AddPartitionsToTxnRequestData add -> add.v3AndBelowTransactionalId();
                     default -> null;
                 };
+        if (request instanceof CreateTopicsRequestData || request instanceof MetadataRequestData) {
+            // Kafka keeps a deleted topic in the transaction, and writes a marker to its successor.
+            timeoutsMs.keySet().stream()
+                    .filter(open -> isOngoing(open) && hasEmptyPartition(describe(open)))
+                    .forEach(withEmptyPartition::add);
+        }
         withEmptyPartition.remove(id);
         if (timeoutsMs.containsKey(id) && hasEmptyPartition(describe(id))) {
             withEmptyPartition.add(id);
@@ -140,10 +166,12 @@ final class TransactionTracker {
                                 ApiKeys.DESCRIBE_PRODUCERS,
                                 request,
                                 (short) 0);
-        return response.topics().getFirst().partitions().getFirst().activeProducers().stream()
-                .noneMatch(producer ->
-                        producer.producerId() == producerId
-                                && producer.currentTxnStartOffset() >= 0);
+        var partition = response.topics().getFirst().partitions().getFirst();
+        return partition.errorCode() != Errors.UNKNOWN_TOPIC_OR_PARTITION.code()
+                && partition.activeProducers().stream()
+                        .noneMatch(producer ->
+                                producer.producerId() == producerId
+                                        && producer.currentTxnStartOffset() >= 0);
     }
 
     /// Whether a transaction that began after [#awaitSettled] may have timed out by now.

@@ -1,0 +1,199 @@
+package io.moldau.chaos.differential;
+
+import static io.moldau.chaos.differential.IntendedDifferences.ANY;
+import static io.moldau.chaos.differential.IntendedDifferences.EMPTY_GROUP;
+import static io.moldau.chaos.differential.IntendedDifferences.ERROR;
+import static io.moldau.chaos.differential.IntendedDifferences.MEMBER;
+import static io.moldau.chaos.differential.IntendedDifferences.NOTHING;
+import static io.moldau.chaos.differential.IntendedDifferences.NUMBER;
+import static io.moldau.chaos.differential.IntendedDifferences.SOMETHING;
+import static io.moldau.chaos.differential.IntendedDifferences.because;
+
+import java.util.List;
+
+/// The entries of [IntendedDifferences] that concern classic and consumer groups.
+final class ConsumerGroupDifferences {
+    private ConsumerGroupDifferences() {}
+
+    static List<IntendedDifferences.Entry> all() {
+        return List.of(
+                because(
+                                "OffsetFetch sent to a node that is not the coordinator returns"
+                                        + " the error for each partition as well.")
+                        .rule("OffsetFetch", "topics\\[.*", NOTHING, SOMETHING),
+                because(
+                                "A group that has neither members nor offsets is deleted"
+                                        + " immediately. Kafka keeps it for several minutes.")
+                        .rule("DescribeGroups", ERROR, "NONE", "GROUP_ID_NOT_FOUND")
+                        .rule("DescribeGroups", ".*group_state", "Empty", "Dead")
+                        .rule("DescribeGroups", ".*operations", NUMBER, "-2147483648")
+                        .rule(
+                                "OffsetCommit",
+                                ERROR,
+                                "UNKNOWN_MEMBER_ID",
+                                "(ILLEGAL_GENERATION|GROUP_ID_NOT_FOUND)")
+                        .rule("ListGroups", "groups\\[.*", EMPTY_GROUP, NOTHING)
+                        .rule("DeleteGroups|OffsetDelete", ERROR, "NONE", "GROUP_ID_NOT_FOUND")
+                        .rule("OffsetDelete", "topics\\[.*", SOMETHING, NOTHING),
+                because(
+                                "After the leader of a classic group has left, Moldau and Kafka"
+                                        + " may choose different members as the new leader.")
+                        .rule("JoinGroup", "leader", MEMBER, MEMBER)
+                        .thenDiverges()
+                        .rule(
+                                "JoinGroup",
+                                "members\\[.*",
+                                NOTHING + "|" + SOMETHING,
+                                NOTHING + "|" + SOMETHING)
+                        .thenDiverges(),
+                because(
+                                "A member of a classic group is described with the client id of"
+                                        + " its latest JoinGroup request. Kafka keeps the client id"
+                                        + " of the first.")
+                        .rule("DescribeGroups", ".*members.*client_id", ".+", ".+"),
+                because(
+                                "While a classic group rebalances, its members are described"
+                                        + " with empty assignments. Kafka may return their previous"
+                                        + " assignments.")
+                        .rule("DescribeGroups", ".*member_assignment", "[0-9a-f]+", ""),
+                because(
+                                "A classic member of a consumer group must rejoin only if its"
+                                        + " partitions change, and its heartbeat computes a pending"
+                                        + " target assignment. In Kafka it rejoins for every group"
+                                        + " epoch.")
+                        .rule(
+                                "ConsumerGroupDescribe",
+                                "member_id=\\(id of [mno]\\)",
+                                ".*group_state",
+                                "Reconciling",
+                                "Stable")
+                        .rule("ListGroups", ".*group_state", "Reconciling", "Stable")
+                        .rule("Heartbeat|SyncGroup", ERROR, "REBALANCE_IN_PROGRESS", "NONE")
+                        .thenDiverges()
+                        .rule("Heartbeat", "\\(target assignment\\)", ANY, ANY)
+                        .thenDiverges(),
+                because(
+                                "Converting a classic group always starts a new epoch. In Kafka"
+                                        + " it does not if the joining member subscribes to"
+                                        + " nothing, or replaces a static member with the same subscription.")
+                        .rule(
+                                "ConsumerGroupHeartbeat",
+                                "\\(replaces a member of the other protocol\\)",
+                                "member_epoch|assignment.*|\\(target assignment\\)",
+                                ANY,
+                                ANY)
+                        .thenDiverges()
+                        .rule(
+                                "ConsumerGroupHeartbeat",
+                                "member_epoch=0, [^>]*subscribed_topic_names=\\[\\]",
+                                "member_epoch|\\(target assignment\\)",
+                                ANY,
+                                ANY)
+                        .thenDiverges(),
+                because(
+                                "A member that subscribes to nothing has no target assignment."
+                                        + " Kafka's uniform assignor may give it partitions.")
+                        .endsSequence("ConsumerGroupHeartbeat"),
+                because(
+                                "A heartbeat with the member's previous epoch means that the"
+                                        + " member missed a response. It is accepted regardless of"
+                                        + " the partitions that it reports, and the assignment is"
+                                        + " sent again. The previous epoch is the one that the"
+                                        + " member reported when it received its current one.")
+                        .rule(
+                                "ConsumerGroupHeartbeat",
+                                "\\(epoch\\)=previous",
+                                ERROR,
+                                "FENCED_MEMBER_EPOCH",
+                                "NONE")
+                        .thenDiverges()
+                        .rule(
+                                "ConsumerGroupHeartbeat",
+                                "\\(epoch\\)=superseded",
+                                ERROR,
+                                "NONE",
+                                "FENCED_MEMBER_EPOCH")
+                        .thenDiverges()
+                        .rule(
+                                "ConsumerGroupHeartbeat",
+                                "\\(epoch\\)=previous",
+                                "assignment.*",
+                                "null|" + NOTHING,
+                                ANY),
+                because(
+                                "A heartbeat to a group that has become a classic group gets"
+                                        + " UNKNOWN_MEMBER_ID, so that the consumer rejoins. Kafka"
+                                        + " returns GROUP_ID_NOT_FOUND, which is fatal for the"
+                                        + " consumer.")
+                        .rule(
+                                "ConsumerGroupHeartbeat",
+                                "member_epoch=(?!0)[^>]* => ",
+                                ERROR,
+                                "GROUP_ID_NOT_FOUND",
+                                "UNKNOWN_MEMBER_ID"),
+                because(
+                                "If LeaveGroup names a member twice, the second entry gets"
+                                        + " UNKNOWN_MEMBER_ID. Kafka reports success for both.")
+                        .rule("LeaveGroup", ".*#2\\]\\.error_code", "NONE", "UNKNOWN_MEMBER_ID"),
+                because(
+                                "The generation or epoch is higher than in Kafka after a"
+                                        + " consumer group has become a classic group. Kafka resets"
+                                        + " it in an empty group, and does not increment it when"
+                                        + " the last consumer leaves or is replaced by a classic member.")
+                        .rule(
+                                "JoinGroup",
+                                "\\(replaces a member of the other protocol\\)",
+                                "generation_id",
+                                "\\d+",
+                                "\\d+")
+                        .thenDiverges()
+                        .rule(
+                                "JoinGroup",
+                                "\\(consumer group\\)=(Former|Empty)",
+                                "generation_id",
+                                "\\d+",
+                                "\\d+")
+                        .thenDiverges()
+                        .rule(
+                                "ConsumerGroupHeartbeat",
+                                "\\(consumer group\\)=Former",
+                                "member_epoch",
+                                "\\d+",
+                                "\\d+")
+                        .thenDiverges(),
+                because(
+                                "A rejected JoinGroup leaves an empty consumer group unchanged."
+                                        + " Kafka deletes the group.")
+                        .endsSequence("JoinGroup"),
+                because(
+                                "The server-side assignor may choose a different assignment,"
+                                        + " which is at least as balanced as Kafka's.")
+                        .endsSequence("ConsumerGroupHeartbeat"),
+                because(
+                                "A static member may join again with its current member id, as"
+                                        + " it does after it was fenced. Kafka returns"
+                                        + " UNRELEASED_INSTANCE_ID.")
+                        .rule(
+                                "ConsumerGroupHeartbeat",
+                                "member_epoch=0, instance_id=(?!null)",
+                                ERROR,
+                                "UNRELEASED_INSTANCE_ID",
+                                "NONE")
+                        .thenDiverges(),
+                because(
+                                "A member that waits for a new target assignment, or for"
+                                        + " another member to revoke partitions, gets a heartbeat"
+                                        + " interval of 500 ms. Kafka returns the configured"
+                                        + " interval.")
+                        .rule("ConsumerGroupHeartbeat", "heartbeat_interval_ms", "5000", "500"),
+                because(
+                                "A regex subscription is resolved during the heartbeat. Kafka"
+                                        + " resolves it asynchronously, in a later group epoch.")
+                        .rule(
+                                "ConsumerGroupHeartbeat|ConsumerGroupDescribe",
+                                "group_ids?=\\[?r\\b",
+                                ".*(member|group|assignment)_epoch",
+                                "[1-9]\\d*",
+                                "[1-9]\\d*"));
+    }
+}

@@ -1,0 +1,120 @@
+package io.moldau.chaos.differential;
+
+import static io.moldau.chaos.differential.IntendedDifferences.ERROR;
+import static io.moldau.chaos.differential.IntendedDifferences.NOTHING;
+import static io.moldau.chaos.differential.IntendedDifferences.SOMETHING;
+import static io.moldau.chaos.differential.IntendedDifferences.because;
+
+import java.util.List;
+
+/// The entries of [IntendedDifferences] that concern transactions.
+final class TransactionDifferences {
+    private TransactionDifferences() {}
+
+    static List<IntendedDifferences.Entry> all() {
+        return List.of(
+                because(
+                                "Only an open transaction has a start time and matches a"
+                                        + " duration filter. Kafka keeps the start time of the last"
+                                        + " transaction, or -1, which matches every filter.")
+                        .rule(
+                                "DescribeTransactions",
+                                "transaction_state=Complete",
+                                ".*start_time_ms",
+                                "\\(a time\\)",
+                                "-1")
+                        .rule(
+                                "ListTransactions",
+                                "duration_filter=\\d",
+                                "transaction_states\\[.*",
+                                "\\(there\\).*transaction_state=(Empty|Complete.*)",
+                                NOTHING),
+                because(
+                                "InitProducerId with an old epoch is rejected without effect."
+                                        + " Kafka also aborts the current producer's transaction.")
+                        .endsSequence("InitProducerId"),
+                because(
+                                "Aborting a transaction that has already timed out succeeds in"
+                                        + " every version. Kafka fences a producer of transaction"
+                                        + " version 1.")
+                        .rule(
+                                "EndTxn",
+                                "committed=false.* => (?!.*producer_epoch)",
+                                ERROR,
+                                "INVALID_PRODUCER_EPOCH|PRODUCER_FENCED",
+                                "NONE"),
+                because(
+                                "Before transaction version 2, each group must be added to the"
+                                        + " transaction. Kafka only checks that the group's"
+                                        + " partition of `__consumer_offsets` was added.")
+                        .rule(
+                                "TxnOffsetCommit",
+                                ERROR,
+                                "NONE",
+                                "INVALID_TXN_STATE|TRANSACTION_ABORTABLE")
+                        .thenDiverges(),
+                because("TxnOffsetCommit treats every negative generation like -1.")
+                        .rule(
+                                "TxnOffsetCommit",
+                                "generation_id_or_member_epoch=-([2-9]|\\d\\d)",
+                                ERROR,
+                                "UNKNOWN_MEMBER_ID",
+                                "NONE")
+                        .thenDiverges(),
+                because(
+                                "Request versions that do not define TRANSACTION_ABORTABLE get"
+                                        + " INVALID_TXN_STATE. Kafka sometimes returns"
+                                        + " TRANSACTION_ABORTABLE in these versions too.")
+                        .rule(
+                                "Produce",
+                                "^v([3-9]|10) ",
+                                ERROR,
+                                "TRANSACTION_ABORTABLE",
+                                "INVALID_TXN_STATE")
+                        .rule(
+                                "TxnOffsetCommit",
+                                "^v[0-3] ",
+                                ERROR,
+                                "TRANSACTION_ABORTABLE",
+                                "INVALID_TXN_STATE"),
+                because(
+                                "A request must always name the producer's own transactional"
+                                        + " id. Kafka does not check it once the partition or group"
+                                        + " is in the transaction.")
+                        .rule(
+                                "Produce|TxnOffsetCommit",
+                                "transactional_id=(odd)?,",
+                                ERROR,
+                                "NONE",
+                                "INVALID_PRODUCER_ID_MAPPING")
+                        .thenDiverges()
+                        .rule(
+                                "Produce|TxnOffsetCommit",
+                                "transactional_id=(odd)?,",
+                                ERROR,
+                                "(?!NONE).*",
+                                "INVALID_PRODUCER_ID_MAPPING")
+                        .rule(
+                                "Produce",
+                                "transactional_id=(odd)?,",
+                                ".*log_start_offset",
+                                "\\d+",
+                                "-1"),
+                because(
+                                "After a transaction has ended in transaction version 1, EndTxn with the preceding epoch is fenced. Kafka takes it for a retry in version 2, and returns the current epoch.")
+                        .rule(
+                                "EndTxn",
+                                "^v([5-9]) .*\\(ended in version 1\\)",
+                                ERROR,
+                                "NONE",
+                                "PRODUCER_FENCED")
+                        .thenDiverges(),
+                because("A deleted topic is removed from open transactions.")
+                        .rule("DescribeTransactions", ".*topics\\[c\\]", SOMETHING, NOTHING),
+                because(
+                                "No marker is written to a partition in which the transaction"
+                                        + " has no records, so later offsets are lower than in"
+                                        + " Kafka.")
+                        .endsSequence("EndTxn|InitProducerId"));
+    }
+}
