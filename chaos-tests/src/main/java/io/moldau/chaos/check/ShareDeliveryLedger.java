@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class ShareDeliveryLedger {
     private final int deliveryLimit;
     private final Map<Position, History> histories = new HashMap<>();
+    private long bufferedDeliveries;
 
     public record Position(String topic, int partition, long offset) {
         @Override
@@ -41,6 +42,17 @@ public final class ShareDeliveryLedger {
 
         int deadLetters;
         boolean isRejected;
+
+        String describe() {
+            return "%s deliveries up to count %s, %s, %s dead letters"
+                    .formatted(
+                            deliveries,
+                            highestCount,
+                            confirmedCount == Integer.MAX_VALUE
+                                    ? "not confirmed"
+                                    : "confirmed at count " + confirmedCount,
+                            deadLetters);
+        }
     }
 
     public ShareDeliveryLedger(int deliveryLimit) {
@@ -70,6 +82,18 @@ public final class ShareDeliveryLedger {
     public synchronized void onConfirmed(Position position) {
         var history = history(position);
         history.confirmedCount = Math.min(history.confirmedCount, history.finishingCount);
+    }
+
+    /// Called for a delivery that was already in a member's buffer when the broker confirmed that
+    /// member's acknowledgement of an earlier delivery.
+    ///
+    /// An acknowledgement names no delivery, and the client sends it only after its fetch in
+    /// flight. If that fetch acquires the record again, the acknowledgement finishes the later
+    /// delivery.
+    public synchronized void onBufferedBeforeConfirmation(Position position, int deliveryCount) {
+        var history = history(position);
+        history.confirmedCount = Math.max(history.confirmedCount, deliveryCount);
+        bufferedDeliveries++;
     }
 
     /// Called when the broker has responded that an accept had no effect.
@@ -122,14 +146,18 @@ public final class ShareDeliveryLedger {
                 records.stream().filter(position -> isViolated.test(history(position))).toList();
         if (!found.isEmpty()) {
             problems.add(
-                    "share group: %s records %s, such as %s"
-                            .formatted(found.size(), violation, found.getFirst()));
+                    "share group: %s records %s, such as %s (%s)"
+                            .formatted(
+                                    found.size(),
+                                    violation,
+                                    found.getFirst(),
+                                    history(found.getFirst()).describe()));
         }
     }
 
     public synchronized String summary() {
         var all = histories.values();
-        return "share group: %s records, %s deliveries, %s accepted, %s in the dead-letter topic, %s of them more than once"
+        return "share group: %s records, %s deliveries, %s accepted, %s in the dead-letter topic, %s of them more than once, %s deliveries buffered before a confirmation"
                 .formatted(
                         all.size(),
                         all.stream().mapToLong(history -> history.deliveries).sum(),
@@ -137,6 +165,7 @@ public final class ShareDeliveryLedger {
                                 .filter(history -> history.deadLetters == 0 && history.accepts > 0)
                                 .count(),
                         all.stream().filter(history -> history.deadLetters > 0).count(),
-                        all.stream().filter(history -> history.deadLetters > 1).count());
+                        all.stream().filter(history -> history.deadLetters > 1).count(),
+                        bufferedDeliveries);
     }
 }

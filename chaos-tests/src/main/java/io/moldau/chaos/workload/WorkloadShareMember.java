@@ -4,8 +4,10 @@ import io.moldau.chaos.check.ShareDeliveryLedger;
 import io.moldau.chaos.check.ShareDeliveryLedger.Position;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
@@ -24,6 +26,7 @@ final class WorkloadShareMember extends ClientThread {
     private final WorkloadContext context;
     private final ShareDeliveryLedger ledger;
     private final Random random;
+    private final Set<Position> confirmedSinceEmptyBuffer = new HashSet<>();
 
     WorkloadShareMember(
             WorkloadContext context, String name, ShareDeliveryLedger ledger, long seed) {
@@ -52,15 +55,26 @@ final class WorkloadShareMember extends ClientThread {
                                 .distinct()
                                 .toList());
                 while (shouldContinue()) {
-                    process(consumer, consumer.poll(POLL_TIMEOUT));
+                    process(consumer, poll(consumer));
                 }
             } catch (KafkaException e) {
                 context.history().comment("%s restarts after %s".formatted(name(), e));
             } finally {
                 var _ = consumeCrashRequest();
+                confirmedSinceEmptyBuffer.clear();
                 closeAtOnce(consumer);
             }
         }
+    }
+
+    /// The client fetches only when its buffer is empty, which a poll without a wait reveals.
+    private ConsumerRecords<byte[], byte[]> poll(KafkaShareConsumer<byte[], byte[]> consumer) {
+        var buffered = consumer.poll(Duration.ZERO);
+        if (!buffered.isEmpty()) {
+            return buffered;
+        }
+        confirmedSinceEmptyBuffer.clear();
+        return consumer.poll(POLL_TIMEOUT);
     }
 
     private void closeAtOnce(KafkaShareConsumer<?, ?> consumer) {
@@ -84,7 +98,11 @@ final class WorkloadShareMember extends ClientThread {
         for (var record : records) {
             var position = new Position(record.topic(), record.partition(), record.offset());
             var type = isCrashing ? null : chooseType();
-            ledger.onDelivered(position, record.deliveryCount().orElseThrow(), type);
+            int deliveryCount = record.deliveryCount().orElseThrow();
+            ledger.onDelivered(position, deliveryCount, type);
+            if (confirmedSinceEmptyBuffer.contains(position)) {
+                ledger.onBufferedBeforeConfirmation(position, deliveryCount);
+            }
             if (type != null) {
                 consumer.acknowledge(record, type);
                 acknowledged.put(position, type);
@@ -113,6 +131,7 @@ final class WorkloadShareMember extends ClientThread {
             Position position, AcknowledgeType type, Optional<KafkaException> error) {
         if (error.isEmpty() && type != AcknowledgeType.RELEASE) {
             ledger.onConfirmed(position);
+            confirmedSinceEmptyBuffer.add(position);
         } else if (type == AcknowledgeType.ACCEPT
                 && error.orElseThrow() instanceof InvalidRecordStateException) {
             ledger.onAcceptFailed(position);

@@ -44,6 +44,24 @@ class ShareDeliveryLedgerTest {
     }
 
     @Test
+    void allowsOnlyTheDeliveryThatWasBufferedBeforeTheConfirmation() {
+        var ledger = new ShareDeliveryLedger(3);
+        ledger.onDelivered(RECORD, 1, AcknowledgeType.ACCEPT);
+        ledger.onConfirmed(RECORD);
+        ledger.onDelivered(RECORD, 2, AcknowledgeType.RELEASE);
+        ledger.onBufferedBeforeConfirmation(RECORD, 2);
+
+        assertThat(ledger.check(Set.of(RECORD))).isEmpty();
+
+        ledger.onDelivered(RECORD, 3, AcknowledgeType.ACCEPT);
+
+        assertThat(ledger.check(Set.of(RECORD)))
+                .singleElement()
+                .asString()
+                .contains("3 deliveries up to count 3, confirmed at count 2");
+    }
+
+    @Test
     void findsDeliveriesThatTheBrokerDidNotCount() {
         for (int i = 0; i < 3; i++) {
             ledger.onDelivered(RECORD, 1, AcknowledgeType.RELEASE);
