@@ -12,7 +12,7 @@
   <properties>
     <moldau.executable>${project.basedir}/target/moldau</moldau.executable>
     <!-- The compression level of the executable, from 1 (fastest) to 9 (smallest). -->
-    <moldau.compression>9</moldau.compression>
+    <moldau.compression>6</moldau.compression>
     <moldau.aot.skip>false</moldau.aot.skip>
   </properties>
 

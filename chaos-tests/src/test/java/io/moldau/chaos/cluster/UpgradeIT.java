@@ -41,6 +41,18 @@ class UpgradeIT {
         return Tier.runsWholeMatrices() ? all : List.of(all.getLast());
     }
 
+    /// A restart of the first `nodes` nodes with a version.
+    private record Roll(Version version, int nodes) {}
+
+    /// The default tier rolls back only one node.
+    private static List<Roll> rolls(int size) {
+        int rolledBack = Tier.runsWholeMatrices() ? size : 1;
+        return List.of(
+                new Roll(Version.CURRENT, size),
+                new Roll(Version.RELEASED, rolledBack),
+                new Roll(Version.CURRENT, rolledBack));
+    }
+
     @ParameterizedTest(name = "from the {0} release")
     @MethodSource("releases")
     void causesNoFailedSendAndNoRebalance(Release release) throws Exception {
@@ -85,9 +97,9 @@ class UpgradeIT {
                 emptyGroups.commitNextRound();
 
                 // when
-                for (var version : List.of(Version.CURRENT, Version.RELEASED, Version.CURRENT)) {
-                    versions.select(version);
-                    for (int id = 1; id <= cluster.size(); id++) {
+                for (var roll : rolls(cluster.size())) {
+                    versions.select(roll.version());
+                    for (int id = 1; id <= roll.nodes(); id++) {
                         restart(id, cluster);
                         awaitProgress(producers, transactionalProducer, group);
                         verifyOffsets(emptyGroups, group, cluster);

@@ -3,10 +3,12 @@ package io.moldau.chaos.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.fuzz.FuzzTarget.FuzzFailureException;
+import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -105,6 +107,7 @@ class FuzzerTest {
 
     @ParameterizedTest
     @CsvSource({"LEADER_FRAMES, 20000", "FOLLOWER_FRAMES, 1000", "ADMIN_API, 300", "IMPORT, 150"})
+    @Tag(Tier.FULL)
     void targetSurvivesMalformedInput(FuzzTargetKind kind, int inputs) throws IOException {
         try (var target = kind.open(directory.resolve("data"))) {
             var fuzzer = new Fuzzer(target, Corpus.open(directory.resolve("corpus")), 7);

@@ -7,10 +7,12 @@ import io.moldau.chaos.sim.world.MutationHooks;
 import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.chaos.sim.world.SimFault;
 import io.moldau.env.Invariant;
+import io.moldau.testing.Tier;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -108,6 +110,7 @@ class SimulationTest {
 
     /// The seed must still fail with the remaining faults.
     @Test
+    @Tag(Tier.FULL)
     void shrinksAFailureToTheFaultsThatItNeeds() {
         var mutant = ReplicationMutant.COMMITS_BELOW_MIN_ISR;
         var failure =
