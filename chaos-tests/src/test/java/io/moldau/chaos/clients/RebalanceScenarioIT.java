@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.GroupState;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -89,6 +90,9 @@ class RebalanceScenarioIT {
 
             var third = startMember(python, "python 3", group, topic);
             awaitMembers(group, 4);
+            awaitStable(group);
+            produce(topic);
+            awaitAllReceived(topic, spring, first, second, third);
             awaitAssignment(spring, "edu-topic01-0");
             await().atMost(TIMEOUT)
                     .until(() -> membersWithPartitions(first, second, third).size() == 2);
@@ -98,8 +102,6 @@ class RebalanceScenarioIT {
                             .filter(member -> member.history().assignment().isEmpty())
                             .findFirst()
                             .orElseThrow();
-            produce(topic);
-            awaitAllReceived(topic, spring, first, second, third);
             assertThat(idle.history().receivedCount()).isZero();
             pythons.remove(idle);
             assertThat(List.of(spring, pythons.getFirst(), pythons.getLast()))
@@ -271,6 +273,18 @@ class RebalanceScenarioIT {
                     assertThat(first.history().assignment()).hasSize(firstSize);
                     assertThat(second.history().assignment()).hasSize(secondSize);
                 });
+    }
+
+    /// A group lists a new member before the rebalance has decided which member is idle.
+    private void awaitStable(String group) {
+        await().atMost(TIMEOUT)
+                .until(() ->
+                        admin.describeConsumerGroups(List.of(group))
+                                        .all()
+                                        .get()
+                                        .get(group)
+                                        .groupState()
+                                == GroupState.STABLE);
     }
 
     private void awaitMembers(String group, int count) {
