@@ -38,7 +38,8 @@ class PrefixedAclsIT {
             "org.apache.kafka.common.security.scram.ScramLoginModule required";
     private static final String TOPIC = "edu-topic01";
 
-    /// One command line for each of Kafka's tools, as given in Kafka's documentation.
+    /// One command line for each of Kafka's tools, as given in Kafka's documentation. They run
+    /// concurrently, and `kafka-e2e-latency` fails if it receives the record of another tool.
     private static final String TOOLS =
             """
             kafka-acls --bootstrap-server ADDRESS --command-config FILE --list
@@ -52,7 +53,7 @@ class PrefixedAclsIT {
             kafka-consumer-perf-test --bootstrap-server ADDRESS --command-config FILE --topic edu-topic01 --num-records 1
             kafka-delegation-tokens --bootstrap-server ADDRESS --command-config FILE --describe
             kafka-delete-records --bootstrap-server ADDRESS --command-config FILE --offset-json-file RECORDS
-            kafka-e2e-latency ADDRESS edu-topic01 1 all 8 FILE
+            kafka-e2e-latency ADDRESS latency 1 all 8 FILE
             kafka-features --bootstrap-server ADDRESS --command-config FILE describe
             kafka-get-offsets --bootstrap-server ADDRESS --command-config FILE --topic edu-topic01
             kafka-groups --bootstrap-server ADDRESS --command-config FILE --list
