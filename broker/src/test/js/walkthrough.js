@@ -187,6 +187,8 @@ step("a deleted topic is restored, then purged", async () => {
   await submit("Delete", "moldau topics delete drafts");
   await press("Undo");
   await submit("Restore", "moldau topics undelete drafts --id");
+  // Until the topic is shown, only the navigation has a link of this name.
+  await shows("Replicas and ISR");
   await follow("Records");
   await listsRecords(3);
   await remove();

@@ -126,11 +126,11 @@ class UnauthenticatedConnectionsIT {
                             clientSecurity,
                             () -> {
                                 var attempts = new ConnectionAttempts();
-                                attempts.start(clientPort, sending(PLAINTEXT_REQUEST, 0));
-                                attempts.start(
+                                attempts.startAfterOne(clientPort, sending(PLAINTEXT_REQUEST, 0));
+                                attempts.startAfterOne(
                                         clientPort, sending(OVERSIZED_CLIENT_HELLO, 100_000));
-                                attempts.start(clusterPort, sending(PLAINTEXT_REQUEST, 0));
-                                attempts.start(
+                                attempts.startAfterOne(clusterPort, sending(PLAINTEXT_REQUEST, 0));
+                                attempts.startAfterOne(
                                         clusterPort, sending(OVERSIZED_CLIENT_HELLO, 100_000));
                                 attempts.start(clusterPort, handshaking(trustedCa.sslContext()), 4);
                                 attempts.start(
@@ -176,8 +176,9 @@ class UnauthenticatedConnectionsIT {
                             Map.of(),
                             () -> {
                                 var attempts = new ConnectionAttempts();
-                                attempts.start(clusterPort, sending(PLAINTEXT_REQUEST, 0));
-                                attempts.start(clusterPort, sending(WRONG_SECRET_HANDSHAKE, 0));
+                                attempts.startAfterOne(clusterPort, sending(PLAINTEXT_REQUEST, 0));
+                                attempts.startAfterOne(
+                                        clusterPort, sending(WRONG_SECRET_HANDSHAKE, 0));
                                 attempts.start(clusterPort, sending(PARTIAL_SECRET_HANDSHAKE, 0));
                                 return attempts;
                             });
@@ -271,6 +272,13 @@ class UnauthenticatedConnectionsIT {
         private final Semaphore permits = new Semaphore(MAX_CONCURRENT_ATTEMPTS);
         private final AtomicInteger timedOut = new AtomicInteger();
 
+        /// A busy node may close all attempts of a kind unread, to make room for later ones. It
+        /// then logs no reason, so one attempt is completed first.
+        private void startAfterOne(int port, ConnectionAttempt attempt) {
+            run(port, attempt);
+            start(port, attempt);
+        }
+
         private void start(int port, ConnectionAttempt attempt) {
             start(port, attempt, MAX_CONCURRENT_ATTEMPTS);
         }
@@ -283,15 +291,21 @@ class UnauthenticatedConnectionsIT {
                 permits.acquireUninterruptibly(permitsPerAttempt);
                 threads.execute(() -> {
                     try {
-                        attempt.connect(port);
-                    } catch (SocketTimeoutException e) {
-                        timedOut.incrementAndGet();
-                    } catch (IOException _) {
-                        // A connection reset also counts as a rejection.
+                        run(port, attempt);
                     } finally {
                         permits.release(permitsPerAttempt);
                     }
                 });
+            }
+        }
+
+        private void run(int port, ConnectionAttempt attempt) {
+            try {
+                attempt.connect(port);
+            } catch (SocketTimeoutException e) {
+                timedOut.incrementAndGet();
+            } catch (IOException _) {
+                // A connection reset also counts as a rejection.
             }
         }
 
