@@ -21,4 +21,18 @@ public record ConfigEntry(
 
     /// A setting name and source from which the value can come.
     public record Synonym(String name, Optional<String> value, ConfigSource source) {}
+
+    /// Returns a read-only entry that reports a fact about a node instead of a setting.
+    public static ConfigEntry informational(
+            String name, String value, ConfigType type, String documentation) {
+        return new ConfigEntry(
+                name,
+                Optional.of(value),
+                ConfigSource.DEFAULT_CONFIG,
+                type,
+                List.of(),
+                documentation,
+                true,
+                false);
+    }
 }

@@ -3,8 +3,6 @@ package io.moldau.broker.api.config;
 import io.moldau.broker.config.ConfigEntry;
 import io.moldau.env.BuildInfo;
 import java.util.List;
-import java.util.Optional;
-import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
 
 /// Reports the version and the commit of a node as read-only config entries.
@@ -20,14 +18,6 @@ public final class BuildConfigEntries {
     private BuildConfigEntries() {}
 
     private static ConfigEntry entry(String name, String value, String documentation) {
-        return new ConfigEntry(
-                name,
-                Optional.of(value),
-                ConfigSource.DEFAULT_CONFIG,
-                ConfigType.STRING,
-                List.of(),
-                documentation,
-                true,
-                false);
+        return ConfigEntry.informational(name, value, ConfigType.STRING, documentation);
     }
 }

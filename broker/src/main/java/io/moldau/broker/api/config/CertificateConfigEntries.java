@@ -4,8 +4,6 @@ import io.moldau.broker.config.ConfigEntry;
 import io.moldau.broker.security.CertificateValidity;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
-import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
 
 /// Reports the remaining validity of a node's certificates as read-only config entries.
@@ -25,14 +23,10 @@ final class CertificateConfigEntries {
                         ? "cluster.tls." + NAME
                         : "listener.name.%s.ssl.%s"
                                 .formatted(validity.port().toLowerCase(Locale.ROOT), NAME);
-        return new ConfigEntry(
+        return ConfigEntry.informational(
                 name,
-                Optional.of(Long.toString(validity.daysLeft())),
-                ConfigSource.DEFAULT_CONFIG,
+                Long.toString(validity.daysLeft()),
                 ConfigType.LONG,
-                List.of(),
-                "The number of days until the certificate presented on this port expires.",
-                true,
-                false);
+                "The number of days until the certificate presented on this port expires.");
     }
 }
