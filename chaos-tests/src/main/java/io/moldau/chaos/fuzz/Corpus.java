@@ -28,11 +28,18 @@ final class Corpus {
         this.directory = directory;
     }
 
-    /// Opens the corpus in `directory`, and creates the directory if necessary.
+    /// Opens the corpus in `directory`, and creates the directory if necessary. The input during
+    /// which an earlier run exited is kept as a crash.
     static Corpus open(Path directory) {
         try {
             Files.createDirectories(directory);
-            return new Corpus(directory);
+            var corpus = new Corpus(directory);
+            var interrupted = directory.resolve(RUNNING);
+            if (Files.exists(interrupted)) {
+                corpus.saveCrash(Files.readAllBytes(interrupted));
+                Files.delete(interrupted);
+            }
+            return corpus;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

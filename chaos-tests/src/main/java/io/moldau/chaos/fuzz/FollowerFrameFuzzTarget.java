@@ -91,6 +91,7 @@ final class FollowerFrameFuzzTarget implements FuzzTarget {
         if (++inputs % INPUTS_PER_PROBE == 0) {
             topic.checkReplication();
         }
+        var frame = withTopicId(input);
         var responses = new TreeSet<String>();
         try (var socket = new Socket(InetAddress.getLoopbackAddress(), topic.leaderPort())) {
             socket.setTcpNoDelay(true);
@@ -103,7 +104,7 @@ final class FollowerFrameFuzzTarget implements FuzzTarget {
             write(out, hello());
             // The second copy refers to the handles that the first one has opened.
             for (int i = 0; i < 2; i++) {
-                write(out, withTopicId(input));
+                write(out, frame);
                 readResponses(in, out, responses);
             }
         } catch (SocketTimeoutException e) {

@@ -6,6 +6,7 @@ import io.moldau.chaos.fuzz.FuzzTarget.FuzzFailureException;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
@@ -78,6 +79,22 @@ class FuzzerTest {
         // then
         assertThat(second.corpusSize()).isEqualTo(first.corpusSize()).isGreaterThan(10);
         assertThat(second.newBehaviours()).isZero();
+    }
+
+    @Test
+    void keepsTheInputDuringWhichAnEarlierRunExited() throws IOException {
+        // given
+        Files.writeString(directory.resolve("crash-running"), "too large");
+
+        // when
+        new Fuzzer(new MagicPrefixTarget(), Corpus.open(directory), 7).run(NO_DEADLINE, 1);
+
+        // then
+        try (var files = Files.list(directory)) {
+            assertThat(files.filter(file -> file.getFileName().toString().startsWith("crash-")))
+                    .singleElement()
+                    .satisfies(file -> assertThat(file).hasContent("too large"));
+        }
     }
 
     @Test
