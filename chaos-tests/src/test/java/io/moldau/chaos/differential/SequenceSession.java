@@ -129,8 +129,8 @@ final class SequenceSession implements AutoCloseable {
         groupState.ifPresent(value -> requestFields.put("(consumer group)", value));
         var thread = state.streams().get(step.client());
         state.streams().addContext(step, request, cluster, requestFields);
-        if (transactions.followsVersion1End(request)) {
-            requestFields.put("(ended in version 1)", "true");
+        if (transactions.precedesVersion1End(request)) {
+            requestFields.put("(epoch before an end in version 1)", "true");
         }
         if (StaticMembers.replacesOtherProtocol(request, cluster)) {
             requestFields.put("(replaces a member of the other protocol)", "true");

@@ -43,7 +43,10 @@ final class StreamsClients {
     private boolean isCreatingTopics;
     private boolean hasMutatedJoin;
     private boolean hasBeenEmpty;
-    private boolean hasShutdownInJoin;
+    private boolean hasShutdownInFirstJoin;
+
+    /// Whether the group existed before the current request.
+    private boolean groupExists;
 
     /// The epochs that members had before they joined again, by member id.
     private final Map<String, Integer> epochsBeforeRejoin = new HashMap<>();
@@ -89,8 +92,8 @@ final class StreamsClients {
         if (hasMutatedJoin) {
             fields.put("(mutated join)", "true");
         }
-        if (hasShutdownInJoin) {
-            fields.put("(shutdown in a join)", "true");
+        if (hasShutdownInFirstJoin) {
+            fields.put("(shutdown in the first join)", "true");
         }
         if (request instanceof StreamsGroupHeartbeatRequestData heartbeat
                 && Objects.equals(
@@ -105,6 +108,7 @@ final class StreamsClients {
         }
         var group = describe(cluster);
         fields.put("(streams group)", group.groupState());
+        groupExists = group.errorCode() == Errors.NONE.code();
         assignmentEpoch = group.assignmentEpoch();
         if (request instanceof StreamsGroupHeartbeatRequestData heartbeat
                 && Objects.equals(
@@ -137,7 +141,7 @@ final class StreamsClients {
         if (response.errorCode() == Errors.NONE.code()) {
             var instanceId =
                     request.memberEpoch() == 0 ? request.instanceId() : before.instanceId();
-            hasShutdownInJoin |= request.memberEpoch() == 0 && request.shutdownApplication();
+            hasShutdownInFirstJoin |= !groupExists && request.shutdownApplication();
             if (request.memberEpoch() == 0
                     && before.hasJoined()
                     && before.epoch() != response.memberEpoch()) {

@@ -12,6 +12,7 @@ import java.util.List;
 /// The entries of [IntendedDifferences] that concern streams groups.
 final class StreamsGroupDifferences {
     private static final String HEARTBEAT = "StreamsGroupHeartbeat";
+    private static final String LIST_WITH_DUPLICATE = "\\[(.*, )?([^,]+), (.*, )?\\2(, .*)?\\]";
     private static final String TASKS = "(active|standby|warmup)_tasks.*";
 
     private StreamsGroupDifferences() {}
@@ -63,13 +64,13 @@ final class StreamsGroupDifferences {
                                 "StreamsGroupDescribe",
                                 "\\(mutated join\\)",
                                 ".*topology.*_topics",
-                                "\\[(.*, )?([^,]+), (.*, )?\\2(, .*)?\\]",
-                                "\\[.+\\]"),
+                                LIST_WITH_DUPLICATE,
+                                "(?!%s)\\[.+\\]".formatted(LIST_WITH_DUPLICATE)),
                 because(
                                 "A request to shut the application down is kept if it is part of the join that creates the group. Kafka loses it.")
                         .rule(
                                 HEARTBEAT,
-                                "\\(shutdown in a join\\)",
+                                "\\(shutdown in the first join\\)",
                                 "status\\[4\\]",
                                 NOTHING,
                                 SOMETHING)

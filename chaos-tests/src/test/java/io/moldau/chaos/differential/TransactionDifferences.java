@@ -104,7 +104,7 @@ final class TransactionDifferences {
                                 "After a transaction has ended in transaction version 1, EndTxn with the preceding epoch is fenced. Kafka takes it for a retry in version 2, and returns the current epoch.")
                         .rule(
                                 "EndTxn",
-                                "^v([5-9]) .*\\(ended in version 1\\)",
+                                "^v([5-9]) .*\\(epoch before an end in version 1\\)",
                                 ERROR,
                                 "NONE",
                                 "PRODUCER_FENCED")

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -46,7 +47,8 @@ final class TransactionTracker {
     /// The timeouts of the transactional ids that were initialized, by their names on the wire.
     private final Map<String, Integer> timeoutsMs = new HashMap<>();
 
-    private final Set<String> endedInVersion1 = new HashSet<>();
+    /// The epoch of each id whose last transaction ended without an epoch bump.
+    private final Map<String, Integer> version1EndEpochs = new HashMap<>();
 
     private boolean mayBeEnding;
 
@@ -71,19 +73,20 @@ final class TransactionTracker {
                         && isOngoing(init.transactionalId());
     }
 
-    /// Returns true if this is an EndTxn, and the id's last transaction ended without an epoch
-    /// bump.
-    boolean followsVersion1End(ApiMessage request) {
+    /// Returns true if this is an EndTxn whose epoch precedes that of a transaction that ended
+    /// without an epoch bump.
+    boolean precedesVersion1End(ApiMessage request) {
         return request instanceof EndTxnRequestData end
-                && endedInVersion1.contains(end.transactionalId());
+                && Objects.equals(
+                        version1EndEpochs.get(end.transactionalId()), end.producerEpoch() + 1);
     }
 
     void onSuccess(ApiMessage request, short version) {
         if (request instanceof EndTxnRequestData end) {
             if (version < EPOCH_BUMP_VERSION) {
-                endedInVersion1.add(end.transactionalId());
+                version1EndEpochs.put(end.transactionalId(), (int) end.producerEpoch());
             } else {
-                endedInVersion1.remove(end.transactionalId());
+                version1EndEpochs.remove(end.transactionalId());
             }
         }
         if (request instanceof InitProducerIdRequestData init && init.transactionalId() != null) {
