@@ -233,15 +233,31 @@ class QuotaEnforcementTest {
 
     @Test
     void connectionCreationIsThrottledPerListener() throws Exception {
+        limitSlowListener(50);
+        assertThat(connectionsPerSecond(1, "127.0.0.8") / 50).isLessThan(RATE_RATIO_MAX);
+
+        // At this rate, the connections to the other listener would take a minute.
+        limitSlowListener(1);
+        long startNanos = System.nanoTime();
+        for (int i = 0; i < 60; i++) {
+            try (var socket = connect(0, "127.0.0.8")) {
+                assertThat(isServed(socket)).isTrue();
+            }
+        }
+        assertThat(Duration.ofNanos(System.nanoTime() - startNanos))
+                .isLessThan(Duration.ofSeconds(30));
+    }
+
+    private static void limitSlowListener(int connectionsPerSecond) throws Exception {
         var nodes = new ConfigResource(ConfigResource.Type.BROKER, "");
-        var rate = new ConfigEntry("listener.name.slow.max.connection.creation.rate", "50");
+        var rate =
+                new ConfigEntry(
+                        "listener.name.slow.max.connection.creation.rate",
+                        Integer.toString(connectionsPerSecond));
         admin.incrementalAlterConfigs(
                         Map.of(nodes, List.of(new AlterConfigOp(rate, AlterConfigOp.OpType.SET))))
                 .all()
                 .get();
-
-        assertThat(connectionsPerSecond(1, "127.0.0.8") / 50).isLessThan(RATE_RATIO_MAX);
-        assertThat(connectionsPerSecond(0, "127.0.0.8") / 50).isGreaterThan(2);
     }
 
     private static double connectionsPerSecond(int listener, String from) throws IOException {
