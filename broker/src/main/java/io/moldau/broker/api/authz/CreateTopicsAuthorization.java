@@ -8,6 +8,7 @@ import static org.apache.kafka.common.acl.AclOperation.CREATE;
 import static org.apache.kafka.common.acl.AclOperation.DESCRIBE_CONFIGS;
 
 import io.moldau.broker.access.Resource;
+import java.util.List;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
@@ -44,6 +45,6 @@ final class CreateTopicsAuthorization {
         topic.setTopicConfigErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code())
                 .setNumPartitions(-1)
                 .setReplicationFactor((short) -1)
-                .setConfigs(null);
+                .setConfigs(List.of());
     }
 }

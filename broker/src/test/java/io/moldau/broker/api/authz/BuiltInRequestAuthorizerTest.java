@@ -18,11 +18,17 @@ import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicConfigs;
+import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResult;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
@@ -31,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Authorizes DeleteTopics with a handler that records the topics that it receives.
+/// Authorizes DeleteTopics and CreateTopics with handlers that accept every topic.
 class BuiltInRequestAuthorizerTest {
     private final RecordingHandler handler = new RecordingHandler();
 
@@ -67,12 +73,47 @@ class BuiltInRequestAuthorizerTest {
         }
     }
 
+    private static final class CreatingHandler
+            implements RequestHandler<CreateTopicsRequestData, CreateTopicsResponseData> {
+        @Override
+        public ApiKeys key() {
+            return ApiKeys.CREATE_TOPICS;
+        }
+
+        @Override
+        public CompletableFuture<CreateTopicsResponseData> handle(
+                RequestContext context, CreateTopicsRequestData request) {
+            var response = new CreateTopicsResponseData();
+            var configs = List.of(new CreatableTopicConfigs().setName("retention.ms"));
+            for (var topic : request.topics()) {
+                response.topics()
+                        .add(new CreatableTopicResult().setName(topic.name()).setConfigs(configs));
+            }
+            return CompletableFuture.completedFuture(response);
+        }
+
+        @Override
+        public CreateTopicsResponseData errorResponse(
+                CreateTopicsRequestData request, Errors error, String message) {
+            throw new AssertionError("The request was rejected with " + error);
+        }
+    }
+
     private DeleteTopicsResponseData delete(String allowed, DeleteTopicState... topics) {
         return delete(AclOperation.DELETE, allowed, topics);
     }
 
     private DeleteTopicsResponseData delete(
             AclOperation operation, String allowed, DeleteTopicState... topics) {
+        return authorize(
+                operation,
+                allowed,
+                handler,
+                new DeleteTopicsRequestData().setTopics(List.of(topics)));
+    }
+
+    private static <Q extends ApiMessage, S extends ApiMessage> S authorize(
+            AclOperation operation, String allowed, RequestHandler<Q, S> handler, Q request) {
         var acl =
                 new AclBinding(
                         new ResourcePattern(ResourceType.TOPIC, allowed, PatternType.LITERAL),
@@ -87,12 +128,9 @@ class BuiltInRequestAuthorizerTest {
                         () -> true);
         @SuppressWarnings("unchecked")
         var authorizingHandler =
-                (RequestHandler<DeleteTopicsRequestData, DeleteTopicsResponseData>)
-                        requestAuthorizer.wrap(List.of(handler)).getFirst();
+                (RequestHandler<Q, S>) requestAuthorizer.wrap(List.of(handler)).getFirst();
         return authorizingHandler
-                .handle(
-                        new TestConnection().context(ApiKeys.DELETE_TOPICS, 6),
-                        new DeleteTopicsRequestData().setTopics(List.of(topics)))
+                .handle(new TestConnection().context(handler.key(), 6), request)
                 .join();
     }
 
@@ -120,6 +158,21 @@ class BuiltInRequestAuthorizerTest {
         assertThat(handler.received).isEmpty();
         assertThat(response.responses().stream().map(DeletableTopicResult::errorCode))
                 .containsExactly(expected.code());
+    }
+
+    @Test
+    void aCreatorWithoutDescribeConfigsGetsAnEmptyListOfConfigs() {
+        var request = new CreateTopicsRequestData();
+        request.topics().add(new CreatableTopic().setName("orders"));
+
+        var created =
+                authorize(AclOperation.CREATE, "orders", new CreatingHandler(), request)
+                        .topics()
+                        .find("orders");
+
+        assertThat(created.topicConfigErrorCode())
+                .isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED.code());
+        assertThat(created.configs()).isEmpty();
     }
 
     @Test
