@@ -137,7 +137,7 @@ final class ConsumerGroupDifferences {
                         .rule("LeaveGroup", ".*#2\\]\\.error_code", "NONE", "UNKNOWN_MEMBER_ID"),
                 because(
                                 "The generation or epoch is higher than in Kafka after a"
-                                        + " consumer group has become a classic group. Kafka resets"
+                                        + " group has changed its protocol. Kafka resets"
                                         + " it in an empty group, and does not increment it when"
                                         + " the last consumer leaves or is replaced by a classic member.")
                         .rule(
@@ -156,7 +156,7 @@ final class ConsumerGroupDifferences {
                         .thenDiverges()
                         .rule(
                                 "ConsumerGroupHeartbeat",
-                                "\\(consumer group\\)=Former",
+                                "\\(consumer group\\)=Former|\\(empty classic group\\)",
                                 "member_epoch",
                                 "\\d+",
                                 "\\d+")

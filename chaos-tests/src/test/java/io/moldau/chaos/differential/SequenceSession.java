@@ -132,8 +132,11 @@ final class SequenceSession implements AutoCloseable {
         if (transactions.precedesVersion1End(request)) {
             requestFields.put("(epoch before an end in version 1)", "true");
         }
-        if (StaticMembers.replacesOtherProtocol(request, cluster)) {
+        if (ProtocolChanges.replacesOtherProtocol(request, cluster)) {
             requestFields.put("(replaces a member of the other protocol)", "true");
+        }
+        if (ProtocolChanges.convertsEmptyClassicGroup(request, cluster)) {
+            requestFields.put("(empty classic group)", "true");
         }
         transactions.beforeSending(request);
         var response = sendWithRetries(step, key, request, body);

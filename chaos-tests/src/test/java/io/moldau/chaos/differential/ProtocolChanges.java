@@ -9,11 +9,11 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
-/// Detects the joins with which a static member converts its group to the other protocol.
-final class StaticMembers {
+/// Detects the joins that convert a group to the other protocol.
+final class ProtocolChanges {
     private static final byte CONSUMER_PROTOCOL = 1;
 
-    private StaticMembers() {}
+    private ProtocolChanges() {}
 
     /// Returns true if the request replaces a member of a classic group with a consumer, or the
     /// last consumer of a consumer group with a classic member.
@@ -32,7 +32,22 @@ final class StaticMembers {
         };
     }
 
+    /// Returns true if a consumer joins an empty classic group.
+    static boolean convertsEmptyClassicGroup(ApiMessage request, ComparedCluster cluster) {
+        return request instanceof ConsumerGroupHeartbeatRequestData join
+                && join.memberEpoch() == 0
+                && !join.groupId().isEmpty()
+                && describeClassicGroup(join.groupId(), cluster).groupState().equals("Empty");
+    }
+
     private static List<String> classicInstanceIds(String group, ComparedCluster cluster) {
+        return describeClassicGroup(group, cluster).members().stream()
+                .map(member -> member.groupInstanceId())
+                .toList();
+    }
+
+    private static DescribeGroupsResponseData.DescribedGroup describeClassicGroup(
+            String group, ComparedCluster cluster) {
         var request = new DescribeGroupsRequestData().setGroups(List.of(group));
         var response =
                 (DescribeGroupsResponseData)
@@ -42,9 +57,7 @@ final class StaticMembers {
                                 ApiKeys.DESCRIBE_GROUPS,
                                 request,
                                 (short) 5);
-        return response.groups().getFirst().members().stream()
-                .map(member -> member.groupInstanceId())
-                .toList();
+        return response.groups().getFirst();
     }
 
     private static List<String> consumerInstanceIds(String group, ComparedCluster cluster) {
