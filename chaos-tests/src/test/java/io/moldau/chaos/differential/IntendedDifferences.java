@@ -210,6 +210,12 @@ final class IntendedDifferences {
                                     "INVALID_PRODUCER_ID_MAPPING")
                             .rule(
                                     "Produce",
+                                    "^v([3-9]|1[01]) ",
+                                    ERROR,
+                                    "INVALID_PRODUCER_ID_MAPPING",
+                                    "INVALID_TXN_STATE")
+                            .rule(
+                                    "Produce",
                                     "transactional_id=null",
                                     ERROR,
                                     "TRANSACTIONAL_ID_AUTHORIZATION_FAILED",

@@ -171,6 +171,9 @@ final class SequenceSession implements AutoCloseable {
         if (StreamsClients.changesRole(thread, targets)) {
             requestFields.put("(role change)", "true");
         }
+        if (StreamsClients.regainsTask(thread, targets)) {
+            requestFields.put("(regains a task)", "true");
+        }
         return new RecordedExchange(step, requestFields, response, targets, divergence);
     }
 

@@ -235,6 +235,15 @@ final class StreamsClients {
                                 || containsAny(target, "active ", tasks.standby()));
     }
 
+    /// Returns true if the member's target has an active task that the member was revoking.
+    static boolean regainsTask(Member member, DescribedTargetAssignment targets) {
+        return targets.partitions().getOrDefault(member.id(), Set.of()).stream()
+                .map(Set::of)
+                .anyMatch(task ->
+                        containsAny(task, "active ", member.owned().active())
+                                && !containsAny(task, "active ", member.assigned().active()));
+    }
+
     private static boolean containsAny(Set<String> target, String role, List<TaskIds> tasks) {
         return tasks.stream()
                 .anyMatch(ids ->

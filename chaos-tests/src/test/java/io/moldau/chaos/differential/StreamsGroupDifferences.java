@@ -154,6 +154,15 @@ final class StreamsGroupDifferences {
                                 ANY)
                         .thenDiverges(),
                 because(
+                                "A member gets a task back with the heartbeat that reports its revocation. Kafka may return it one heartbeat later.")
+                        .rule(
+                                HEARTBEAT,
+                                "\\(regains a task\\)",
+                                "partitions_by_user_endpoint.*active_partitions.*",
+                                NOTHING,
+                                SOMETHING)
+                        .thenDiverges(),
+                because(
                                 "A stream thread that waits for internal topics, an assignment, a"
                                         + " revocation or its warm-up gets a heartbeat interval of 500"
                                         + " ms.")
