@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// The options that give a node its settings, shared by `start` and `check`.
@@ -51,6 +52,13 @@ final class SettingsOptions {
             paramLabel = "HOST:PORT,...",
             description = "cluster addresses of other nodes (cluster.join)")
     private String join;
+
+    /// Returns the options of a command line that has at most `--config`.
+    static SettingsOptions ofFile(@Nullable Path configFile) {
+        var options = new SettingsOptions();
+        options.configFile = configFile;
+        return options;
+    }
 
     SettingSources sources(Map<String, String> environment) {
         var commandLine = new LinkedHashMap<>(overrides);

@@ -12,7 +12,6 @@ import io.moldau.env.Clock;
 import io.moldau.log.batch.Codecs;
 import io.moldau.metadata.UserImage;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -52,7 +51,7 @@ public final class StartCommand extends MoldauCommand {
             Logging.install();
             Logging.setFormat(logFormat);
             new HaltOnInvariantViolation(session().err(), Runtime.getRuntime()::halt).install();
-            var config = settings(System.getenv());
+            var config = BrokerConfig.load(settings.sources(System.getenv()));
             serve(config, initialUsers.users(System.getenv()));
             return ExitStatus.OK;
         } catch (InvalidSettingException invalid) {
@@ -102,9 +101,5 @@ public final class StartCommand extends MoldauCommand {
                         TimeUnit.MILLISECONDS,
                         task -> Thread.ofPlatform().name("codecs").daemon(true).start(task))
                 .execute(() -> Codecs.problems().forEach(problem -> LOGGER.atError().log(problem)));
-    }
-
-    BrokerConfig settings(Map<String, String> environment) {
-        return BrokerConfig.load(settings.sources(environment));
     }
 }

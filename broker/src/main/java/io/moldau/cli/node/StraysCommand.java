@@ -1,5 +1,6 @@
 package io.moldau.cli.node;
 
+import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.InvalidSettingException;
 import io.moldau.broker.text.Json;
 import io.moldau.cli.common.AdminCommand;
@@ -29,7 +30,6 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.utils.Utils;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -88,14 +88,9 @@ public final class StraysCommand extends CommandGroup {
             if (data != null) {
                 return data;
             }
-            var start = new StartCommand();
-            if (configFile != null) {
-                new CommandLine(start)
-                        .setCaseInsensitiveEnumValuesAllowed(true)
-                        .parseArgs("--config=" + configFile);
-            }
             try {
-                return start.settings(System.getenv()).logDirs();
+                var sources = SettingsOptions.ofFile(configFile).sources(System.getenv());
+                return BrokerConfig.load(sources).logDirs();
             } catch (InvalidSettingException e) {
                 throw new CliException(ExitStatus.BAD_SETTING, e.getMessage());
             }
