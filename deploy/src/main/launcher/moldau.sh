@@ -188,6 +188,7 @@ common="-XX:+UseCompactObjectHeaders -XX:-UsePerfData
     --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED"
 terminal=false
 [ -t 1 ] && terminal=true
+[ -t 2 ] && common="$common -Dmoldau.interactive=true"
 # glibc's default of one malloc arena per thread would cost tens of megabytes.
 export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
 # Keep operating system error messages in English, like the rest of the log, so that they can be searched for.

@@ -62,15 +62,33 @@ public record PasswordSource(@Nullable Path file, String variable, String fileOp
     @SuppressWarnings("SystemConsoleNull") // Since JDK 25 it can be null again.
     private String prompt(String label, String user) {
         var console = System.console();
-        if (console == null || !console.isTerminal()) {
-            throw CliException.usage(
-                    "No password for %s: specify a file with %s, or set %s."
-                            .formatted(user, fileOption, variable));
+        if (console != null && console.isTerminal()) {
+            var entered = console.readPassword("%s", label);
+            return requireEntered(entered == null ? null : String.valueOf(entered));
         }
-        var entered = console.readPassword("%s", label);
-        if (entered == null || entered.length == 0) {
+        if (!ControllingTerminal.isInteractive()) {
+            throw missing(user);
+        }
+        try {
+            return requireEntered(ControllingTerminal.readHidden(label));
+        } catch (IOException _) {
+            throw missing(user);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw missing(user);
+        }
+    }
+
+    private static String requireEntered(@Nullable String password) {
+        if (password == null || password.isEmpty()) {
             throw CliException.usage("No password was entered.");
         }
-        return String.valueOf(entered);
+        return password;
+    }
+
+    private CliException missing(String user) {
+        return CliException.usage(
+                "No password for %s: specify a file with %s, or set %s."
+                        .formatted(user, fileOption, variable));
     }
 }

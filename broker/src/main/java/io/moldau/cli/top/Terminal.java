@@ -1,18 +1,19 @@
 package io.moldau.cli.top;
 
+import static io.moldau.cli.common.ControllingTerminal.DEVICE;
+import static io.moldau.cli.common.ControllingTerminal.stty;
+
 import io.moldau.broker.text.ControlCharacters;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.text.TextOutput;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
-import java.io.File;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 
 /// The controlling terminal of this process, used as a full-screen display. The POSIX `stty`
@@ -20,7 +21,6 @@ import java.util.List;
 ///
 /// The terminal is restored on every exit of the process except SIGKILL.
 final class Terminal implements AutoCloseable {
-    private static final File DEVICE = new File("/dev/tty");
     private static final int INPUT_BYTES_MAX = 256;
 
     /// Switches to the alternate screen, hides the cursor and disables line wrapping.
@@ -61,18 +61,6 @@ final class Terminal implements AutoCloseable {
                     "Cannot use this terminal (%s); use --once to print the output once."
                             .formatted(unusable.getMessage()));
         }
-    }
-
-    private static String stty(String... arguments) throws IOException, InterruptedException {
-        var command = new ArrayList<>(List.of("stty"));
-        command.addAll(List.of(arguments));
-        var process =
-                new ProcessBuilder(command).redirectInput(DEVICE).redirectErrorStream(true).start();
-        var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (process.waitFor() != 0) {
-            throw new IOException(output.strip());
-        }
-        return output.strip();
     }
 
     TerminalSize size() throws IOException, InterruptedException {
