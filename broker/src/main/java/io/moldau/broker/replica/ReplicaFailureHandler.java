@@ -74,7 +74,7 @@ final class ReplicaFailureHandler {
     /// the ISR and ELR before it truncates or replicates again.
     boolean mustStayOffline(PartitionImage image) {
         return image.leader() == context.nodeId()
-                ? image.leaderEpoch() == failedEpoch || hasUnreportedLoss()
+                ? image.leaderEpoch() == failedEpoch || hasUnreportedLoss(image)
                 : isDiskFull() || (isSuspect() && isInIsrOrElr(image));
     }
 
@@ -88,10 +88,12 @@ final class ReplicaFailureHandler {
     }
 
     /// Returns true if this replica may have been elected on the strength of records that it no
-    /// longer has. It was a follower when it detected the loss, and was elected before the quorum
-    /// learned of it.
-    private boolean hasUnreportedLoss() {
-        return suspectEpoch > failedEpoch;
+    /// longer has. Either it was a follower when it detected the loss, or its report was rejected
+    /// because the leader epoch had changed. After an accepted report, it is elected only if no
+    /// other replica is in the ISR or ELR.
+    private boolean hasUnreportedLoss(PartitionImage image) {
+        boolean hasOtherCandidates = image.isr().size() > 1 || !image.elr().isEmpty();
+        return suspectEpoch > failedEpoch || (suspectEpoch != NONE && hasOtherCandidates);
     }
 
     private boolean isSuspect() {
@@ -123,7 +125,7 @@ final class ReplicaFailureHandler {
         if (isLeader && isReelectedWithFullDisk(image)) {
             return;
         }
-        if (isLeader && hasUnreportedLoss()) {
+        if (isLeader && hasUnreportedLoss(image)) {
             failedEpoch = image.leaderEpoch();
         }
         boolean needsNewEpoch = isLeader && image.leaderEpoch() == failedEpoch;

@@ -32,6 +32,11 @@ class ReplicaFailureHandlerTest implements ReplicaLogHandle.Listener {
         return new PartitionImage(leader, leaderEpoch, 0, both, both, List.of(), List.of());
     }
 
+    private static PartitionImage ledAlone(int leaderEpoch, List<Integer> elr) {
+        return new PartitionImage(
+                SELF, leaderEpoch, 0, List.of(OTHER, SELF), List.of(SELF), elr, List.of());
+    }
+
     private ReplicaFailureHandler newFailureHandler() {
         var disk = new SimDisk(1);
         var directory = LogDirectory.open(Path.of("/logs"), disk, Clock.system(), 8);
@@ -70,10 +75,38 @@ class ReplicaFailureHandlerTest implements ReplicaLogHandle.Listener {
         assertThat(failureHandler.mustStayOffline(image)).isTrue();
 
         // when
-        image = image(SELF, 9);
+        image = ledAlone(9, List.of());
 
         // then
         assertThat(failureHandler.mustStayOffline(image)).isFalse();
+    }
+
+    /// The node was fenced and elected from the ELR, so the quorum rejected its report as stale.
+    @Test
+    void aCorruptLeaderDoesNotLeadInANewEpochWhileAnotherReplicaIsEligible() {
+        // given
+        image = ledAlone(6, List.of(OTHER));
+        failureHandler.onCorrupted();
+
+        // when
+        image = ledAlone(8, List.of(OTHER));
+
+        // then
+        assertThat(failureHandler.mustStayOffline(image)).isTrue();
+    }
+
+    /// A reassignment or another replica's report has changed the epoch first.
+    @Test
+    void aCorruptLeaderDoesNotLeadInANewEpochWhileAnotherReplicaIsInSync() {
+        // given
+        image = image(SELF, 6);
+        failureHandler.onCorrupted();
+
+        // when
+        image = image(SELF, 7);
+
+        // then
+        assertThat(failureHandler.mustStayOffline(image)).isTrue();
     }
 
     @Override
