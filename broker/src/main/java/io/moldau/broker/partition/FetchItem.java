@@ -3,6 +3,7 @@ package io.moldau.broker.partition;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.segment.AbortedTransaction;
 import io.moldau.log.segment.FileSlice;
+import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.PartitionImage;
 import java.util.List;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
@@ -235,10 +236,14 @@ public final class FetchItem {
     /// Replaces the out-of-range error with `NOT_LEADER_OR_FOLLOWER`, unless this node is still the
     /// leader in the epoch in which it read the log.
     ///
-    /// @param isUpToDate whether [Partition#leadership] is known to be up to date
-    public void confirmOutOfRange(boolean isUpToDate) {
-        var current = partition.leadership();
-        if (!isUpToDate || current.leaderEpoch() != leaderEpoch) {
+    /// @param image the current metadata, or null if it is unknown. [Partition#leadership] does not
+    ///   suffice, because it stops changing when the replica is removed from this node.
+    public void confirmOutOfRange(@Nullable ClusterImage image) {
+        var topic = image == null ? null : image.topic(partition.topicId());
+        var current = topic == null ? null : topic.partitions().get(partition.name().partition());
+        if (current == null) {
+            fail(Errors.NOT_LEADER_OR_FOLLOWER, partition.leadership());
+        } else if (current.leaderEpoch() != leaderEpoch) {
             fail(Errors.NOT_LEADER_OR_FOLLOWER, current);
         }
     }

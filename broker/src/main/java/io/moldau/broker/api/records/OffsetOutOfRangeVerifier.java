@@ -53,10 +53,11 @@ final class OffsetOutOfRangeVerifier {
         return false;
     }
 
-    private static List<FetchItem> resolve(List<FetchItem> items, boolean isMetadataCurrent) {
+    private List<FetchItem> resolve(List<FetchItem> items, boolean isMetadataCurrent) {
+        var image = isMetadataCurrent ? metadata.image() : null;
         items.stream()
                 .filter(FetchItem::needsLeadershipCheck)
-                .forEach(item -> item.confirmOutOfRange(isMetadataCurrent));
+                .forEach(item -> item.confirmOutOfRange(image));
         return items;
     }
 }

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.broker.api.TestConnection;
 import io.moldau.broker.partition.ReplicaManagerFixture;
 import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.MetadataCommand.AlterReassignments;
+import io.moldau.metadata.MetadataCommand.Reassignment;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -67,6 +69,19 @@ class OffsetOutOfRangeVerifierTest {
                             new MetadataCommand.FenceNode(
                                     ReplicaManagerFixture.NODE,
                                     Objects.requireNonNull(node).nodeEpoch()));
+                    return CompletableFuture.completedFuture(null);
+                });
+
+        assertThat(Errors.forCode(fetched.errorCode())).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+    }
+
+    @Test
+    void aLeaderThatLearnsThatItsReplicaWasRemovedReturnsNotLeader() {
+        var move = new Reassignment("t", 0, List.of(ReplicaManagerFixture.OTHER_NODE));
+
+        var fetched =
+                fetch(() -> {
+                    fixture.apply(new AlterReassignments(List.of(move), true));
                     return CompletableFuture.completedFuture(null);
                 });
 
