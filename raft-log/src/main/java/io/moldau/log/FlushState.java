@@ -7,6 +7,7 @@ import io.moldau.log.layout.PartitionMetadata;
 import io.moldau.log.segment.PooledFile;
 import io.moldau.log.segment.Segment;
 import java.io.UncheckedIOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -216,7 +217,11 @@ final class FlushState {
             try {
                 file.force();
             } catch (UncheckedIOException e) {
-                if (!file.isDeleted()) { // Retention may have deleted the file meanwhile.
+                // Meanwhile, retention may have deleted the segment, or a read that found
+                // corruption its indexes.
+                boolean isMissingIndex =
+                        file.isRebuildable() && e.getCause() instanceof NoSuchFileException;
+                if (!file.isDeleted() && !isMissingIndex) {
                     throw e;
                 }
             }

@@ -8,13 +8,15 @@ import io.moldau.env.sim.SimDisk;
 import io.moldau.log.batch.TestBatches;
 import io.moldau.log.batch.TxnEndMarker;
 import io.moldau.log.segment.AbortedTransaction;
+import io.moldau.log.segment.PooledFile;
 import java.nio.file.Path;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
-/// Tests a clean shutdown during a flush that is never completed.
+/// Tests what happens to a log while a flush is in progress.
 class UnfinishedFlushTest {
     private static final Path ROOT = Path.of("/sim/log");
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
@@ -48,5 +50,32 @@ class UnfinishedFlushTest {
         assertThat(again.transactions().abortedIn(read, 3))
                 .containsExactly(new AbortedTransaction(ANNA, 0, 2, 3));
         read.slice().release();
+    }
+
+    /// A read that finds a corrupt batch deletes the indexes of its segment.
+    @Example
+    void flushSucceedsIfIndexesAreDeletedMeanwhile() throws Exception {
+        // given
+        var disk = new SimDisk(1).mount(ROOT);
+        try (var directory = directory(disk)) {
+            var config = LogConfig.defaults().with("segment.bytes", "16384");
+            var log = directory.openLog(ORDERS, TOPIC, config);
+            long nowMs = System.currentTimeMillis();
+            for (int i = 0; i < 20; i++) {
+                var batch = TestBatches.batch().timestamps(nowMs).records(100).build();
+                log.append(batch, AppendMode.CLIENT, 0, nowMs);
+            }
+            var ticket = (FlushState.Ticket) log.beginFlush();
+            var indexes = ticket.files().stream().filter(PooledFile::isRebuildable).toList();
+            assertThat(indexes).isNotEmpty();
+
+            // when
+            indexes.forEach(PooledFile::remove);
+            ticket.sync();
+            log.completeFlush(ticket);
+
+            // then
+            assertThat(log.recoveryPoint()).isEqualTo(2_000);
+        }
     }
 }

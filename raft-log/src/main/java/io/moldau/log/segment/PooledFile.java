@@ -103,6 +103,12 @@ public final class PooledFile implements ByteSource {
         return deleted;
     }
 
+    /// Returns true for an offset or time index, which is rebuilt if it is missing.
+    public boolean isRebuildable() {
+        return extension.equals(SegmentNames.OFFSET_INDEX)
+                || extension.equals(SegmentNames.TIME_INDEX);
+    }
+
     /// Returns the open file with one reference, which the caller must release.
     ///
     /// @throws UncheckedIOException if the file is missing, or on a disk error
