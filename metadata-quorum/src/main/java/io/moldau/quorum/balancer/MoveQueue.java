@@ -80,7 +80,15 @@ final class MoveQueue {
     private static boolean isReady(Step step, PartitionImage partition, ClusterImage image) {
         return !partition.reassigning()
                 || (!step.reason().isForEvenLoad()
-                        && Planner.mayRetarget(step.id(), partition, image.balancer()));
+                        && Planner.mayRetarget(step.id(), partition, image.balancer())
+                        && !replacesAddedReplica(step, partition));
+    }
+
+    /// Such a step waits for the running move to complete. A new target would remove the added
+    /// replica, which is in sync, before its replacement has any records.
+    private static boolean replacesAddedReplica(Step step, PartitionImage partition) {
+        return step.target().size() >= step.source().size()
+                && !step.target().containsAll(partition.addingReplicas());
     }
 
     /// Counts the copies that each node sends or receives. Repairs do not wait for other moves.

@@ -33,6 +33,7 @@ import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Test;
 
 class BalancerCoreTest {
@@ -420,6 +421,36 @@ class BalancerCoreTest {
 
         // then
         assertThat(cluster.partitions("orders").getFirst().replicas()).containsExactly(3, 4);
+    }
+
+    @Test
+    void aWaitingMoveKeepsItsAddedReplicaUntilThatHasAReplacement() {
+        // given
+        var cluster = ModelCluster.of(4);
+        cluster.apply(
+                new MetadataCommand.CreateTopic(
+                        "orders",
+                        Images.id(1),
+                        -1,
+                        (short) -1,
+                        List.of(List.of(1, 2)),
+                        Map.of("min.insync.replicas", "2"),
+                        1));
+        cluster.request(new StartDrain(new Drain(1, 3, false, false)));
+        cluster.run(2_000);
+        cluster.fence(2);
+        cluster.run(INTERVAL_MS);
+        assertThat(cluster.partitions("orders").getFirst().isr()).containsExactly(1, 3);
+
+        // when
+        cluster.apply(
+                new MetadataCommand.AlterConfigs(
+                        new ConfigResource(ConfigResource.Type.TOPIC, "orders"), List.of(), true));
+        cluster.request(new StartDrain(new Drain(3, 4, false, false)));
+        cluster.run(INTERVAL_MS);
+
+        // then
+        assertThat(cluster.partitions("orders").getFirst().isr()).containsExactly(1, 3);
     }
 
     @Test

@@ -173,6 +173,10 @@ final class RepairPlanner {
     }
 
     private static String noLeader(PlannedPartition partition) {
+        if (partition.image.elr().isEmpty() && partition.image.lastKnownElr().isEmpty()) {
+            return "it has no leader, because no replica is known to have its records; see"
+                    + " 'moldau partitions elect --unclean'";
+        }
         var replicas = partition.image.originalReplicas();
         return replicas.size() == 1
                 ? "its only replica is on node %s, which is offline".formatted(replicas.getFirst())
