@@ -448,8 +448,10 @@ final class SimNemesis {
     /// operator would.
     void electUncleanLeadersIfAllowed() {
         boolean leaderless = false;
-        for (int partition = 0; partition < cluster.scenario().logCount(); partition++) {
-            leaderless |= cluster.partition(partition).leader() == PartitionImage.NO_LEADER;
+        for (var topic : cluster.metadata().latestImage().topics()) {
+            for (var partition : topic.partitions()) {
+                leaderless |= partition.leader() == PartitionImage.NO_LEADER;
+            }
         }
         if (leaderless && cluster.scenario().allowsUncleanElections()) {
             cluster.metadata().submit(new ElectLeaders(ElectionType.UNCLEAN, null));
