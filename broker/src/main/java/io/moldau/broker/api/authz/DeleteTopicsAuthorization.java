@@ -6,36 +6,60 @@ import static org.apache.kafka.common.acl.AclOperation.DELETE;
 import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
 
 import io.moldau.broker.access.Resource;
+import io.moldau.broker.api.authz.AuthorizationChecks.ResourceResolver;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
-/// DeleteTopics requires DELETE on each topic, which is identified by name or, since v6, by id.
+/// DeleteTopics requires DELETE on the cluster or on each topic, which is identified by name or,
+/// since v6, by id. Deletion by name also requires DESCRIBE, which DELETE implies unless an ACL
+/// denies it.
 final class DeleteTopicsAuthorization {
     private DeleteTopicsAuthorization() {}
 
     private static final short TOPIC_ID_VERSION = 6;
 
     private static final AuthorizationCheck<DeleteTopicsRequestData, DeleteTopicsResponseData>
-            BY_NAME =
-                    requireForEach(
-                            DELETE,
-                            DeleteTopicsRequestData::topicNames,
-                            topic(name -> name),
-                            DeleteTopicsResponseData::responses);
+            BY_NAME = byName(DELETE).and(byName(DESCRIBE));
     private static final AuthorizationCheck<DeleteTopicsRequestData, DeleteTopicsResponseData>
             BY_NAME_OR_ID =
-                    requireForEach(
-                            DELETE,
-                            DeleteTopicsRequestData::topics,
-                            topic(each -> each.name(), each -> each.topicId()),
-                            DeleteTopicsResponseData::responses);
+                    byTopic(DELETE, topic(each -> each.name(), each -> each.topicId()))
+                            .and(byTopic(DESCRIBE, (_, each) -> namedTopic(each)));
 
     static AuthorizationCheck<DeleteTopicsRequestData, DeleteTopicsResponseData> check() {
-        return (context, request, next) ->
-                (context.client().apiVersion() < TOPIC_ID_VERSION ? BY_NAME : BY_NAME_OR_ID)
-                        .apply(context, request, next)
-                        .thenApply(response -> reportUnknownTopics(context, response));
+        return (context, request, next) -> {
+            if (context.authorizeSilently(DELETE, Resource.CLUSTER)) {
+                return next.apply(request);
+            }
+            return (context.client().apiVersion() < TOPIC_ID_VERSION ? BY_NAME : BY_NAME_OR_ID)
+                    .apply(context, request, next)
+                    .thenApply(response -> reportUnknownTopics(context, response));
+        };
+    }
+
+    private static AuthorizationCheck<DeleteTopicsRequestData, DeleteTopicsResponseData> byName(
+            AclOperation operation) {
+        return requireForEach(
+                operation,
+                DeleteTopicsRequestData::topicNames,
+                topic(name -> name),
+                DeleteTopicsResponseData::responses);
+    }
+
+    private static AuthorizationCheck<DeleteTopicsRequestData, DeleteTopicsResponseData> byTopic(
+            AclOperation operation, ResourceResolver<DeleteTopicState> resolver) {
+        return requireForEach(
+                operation,
+                DeleteTopicsRequestData::topics,
+                resolver,
+                DeleteTopicsResponseData::responses);
+    }
+
+    private static @Nullable Resource namedTopic(DeleteTopicState topic) {
+        return topic.name() == null ? null : Resource.topic(topic.name());
     }
 
     /// A client that may describe a topic is told that it does not exist, even without DELETE.

@@ -114,15 +114,22 @@ class BuiltInRequestAuthorizerTest {
 
     private static <Q extends ApiMessage, S extends ApiMessage> S authorize(
             AclOperation operation, String allowed, RequestHandler<Q, S> handler, Q request) {
-        var acl =
-                new AclBinding(
-                        new ResourcePattern(ResourceType.TOPIC, allowed, PatternType.LITERAL),
-                        new AccessControlEntry(
-                                "User:ANONYMOUS", "*", operation, AclPermissionType.ALLOW));
-        var acls = Acls.EMPTY.plus(acl);
+        var acl = acl(ResourceType.TOPIC, allowed, operation, AclPermissionType.ALLOW);
+        return authorize(Acls.EMPTY.plus(acl), handler, request);
+    }
+
+    private static AclBinding acl(
+            ResourceType type, String name, AclOperation operation, AclPermissionType permission) {
+        return new AclBinding(
+                new ResourcePattern(type, name, PatternType.LITERAL),
+                new AccessControlEntry("User:ANONYMOUS", "*", operation, permission));
+    }
+
+    private static <Q extends ApiMessage, S extends ApiMessage> S authorize(
+            Acls acls, RequestHandler<Q, S> handler, Q request) {
         var requestAuthorizer =
                 new BuiltInRequestAuthorizer(
-                        new BuiltInAuthorizer(() -> acls, _ -> false, true),
+                        new BuiltInAuthorizer(() -> acls, _ -> false, false),
                         new RecentDenials(Clock.system()),
                         ClusterImage::empty,
                         () -> true);
@@ -158,6 +165,49 @@ class BuiltInRequestAuthorizerTest {
         assertThat(handler.received).isEmpty();
         assertThat(response.responses().stream().map(DeletableTopicResult::errorCode))
                 .containsExactly(expected.code());
+    }
+
+    @Test
+    void aClientThatIsDeniedDescribeCannotDeleteATopicByName() {
+        var acls =
+                Acls.EMPTY
+                        .plus(
+                                acl(
+                                        ResourceType.TOPIC,
+                                        "*",
+                                        AclOperation.ALL,
+                                        AclPermissionType.ALLOW))
+                        .plus(
+                                acl(
+                                        ResourceType.TOPIC,
+                                        "hidden",
+                                        AclOperation.DESCRIBE,
+                                        AclPermissionType.DENY));
+        var topics =
+                List.of(
+                        new DeleteTopicState().setName("orders"),
+                        new DeleteTopicState().setName("hidden"));
+
+        var response = authorize(acls, handler, new DeleteTopicsRequestData().setTopics(topics));
+
+        assertThat(handler.received).containsExactly(topics.getFirst());
+        assertThat(response.responses().find("hidden").errorCode())
+                .isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED.code());
+    }
+
+    @Test
+    void deleteOnTheClusterAllowsDeletingEveryTopic() {
+        var acl =
+                acl(
+                        ResourceType.CLUSTER,
+                        "kafka-cluster",
+                        AclOperation.ALL,
+                        AclPermissionType.ALLOW);
+        var topics = List.of(new DeleteTopicState().setName("orders"), unknownId());
+
+        authorize(Acls.EMPTY.plus(acl), handler, new DeleteTopicsRequestData().setTopics(topics));
+
+        assertThat(handler.received).isEqualTo(topics);
     }
 
     @Test
