@@ -36,7 +36,7 @@ class DifferentialIT {
             "org.apache.kafka.common.security.scram.ScramLoginModule required;";
 
     /// The settings of both clusters. Assignments are computed within the heartbeat, and no session
-    /// expires and no leader changes on a busy machine.
+    /// expires and no leader or replica moves on a busy machine.
     static final List<String> SETTINGS =
             List.of(
                     "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
@@ -72,7 +72,8 @@ class DifferentialIT {
                     "default.replication.factor=1",
                     "broker.session.timeout.ms=120000",
                     "replica.lag.time.max.ms=120000",
-                    "auto.leader.rebalance.enable=false");
+                    "auto.leader.rebalance.enable=false",
+                    "balancer.enable=false");
 
     @ParameterizedTest
     @MethodSource("sizes")

@@ -250,7 +250,13 @@ final class IntendedDifferences {
                                     ERROR,
                                     "INVALID_REPLICATION_FACTOR|TOPIC_ALREADY_EXISTS"
                                             + "|INVALID_TOPIC_EXCEPTION",
-                                    "INVALID_(PARTITIONS|CONFIG|REPLICA_ASSIGNMENT)"),
+                                    "INVALID_(PARTITIONS|CONFIG|REPLICA_ASSIGNMENT)")
+                            .rule(
+                                    "CreateTopics",
+                                    "num_partitions=\\d{6}.*assignments\\[0\\]",
+                                    ERROR,
+                                    "INVALID_REQUEST",
+                                    "POLICY_VIOLATION"),
                     because(
                                     "If a request names a topic or partition twice, the response"
                                             + " may have two entries for it where Kafka's has one, or"

@@ -34,6 +34,9 @@ final class SequenceSession implements AutoCloseable {
     private static final int TIMEOUT_MS = 20_000;
     private static final int PEER_POLL_MS = 50;
 
+    /// The first version of Produce that adds its partitions to the transaction.
+    private static final short IMPLICIT_ADD_VERSION = 12;
+
     /// The requests whose changes take some time to propagate to all nodes.
     private static final Set<ApiKeys> METADATA_CHANGES =
             Set.of(
@@ -165,6 +168,12 @@ final class SequenceSession implements AutoCloseable {
                 && !succeeded
                 && !response.containsValue(Errors.MEMBER_ID_REQUIRED.name())) {
             divergence = Optional.of("rejected JoinGroup for an empty consumer group");
+        }
+        if (request instanceof ProduceRequestData produce
+                && produce.transactionalId() != null
+                && step.version() >= IMPLICIT_ADD_VERSION
+                && response.containsValue(Errors.NOT_LEADER_OR_FOLLOWER.name())) {
+            divergence = Optional.of("transactional batch sent to a follower");
         }
         awaitEffects(step, request, succeeded);
         var targets = targets(step);

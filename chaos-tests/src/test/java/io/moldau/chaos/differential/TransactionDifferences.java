@@ -9,6 +9,9 @@ import java.util.List;
 
 /// The entries of [IntendedDifferences] that concern transactions.
 final class TransactionDifferences {
+    private static final String COORDINATOR_REQUESTS =
+            "AddOffsetsToTxn|AddPartitionsToTxn|EndTxn|InitProducerId";
+
     private TransactionDifferences() {}
 
     static List<IntendedDifferences.Entry> all() {
@@ -109,6 +112,31 @@ final class TransactionDifferences {
                                 "NONE",
                                 "PRODUCER_FENCED")
                         .thenDiverges(),
+                because(
+                                "Every node serves the requests of every transactional id. Kafka returns NOT_COORDINATOR on all nodes but one.")
+                        .rule(COORDINATOR_REQUESTS, ERROR, "NOT_COORDINATOR", "NONE")
+                        .thenDiverges()
+                        .rule(
+                                COORDINATOR_REQUESTS + "|DescribeTransactions",
+                                ERROR,
+                                "NOT_COORDINATOR",
+                                ".+")
+                        .rule(
+                                "DescribeTransactions",
+                                "=> .*NOT_COORDINATOR",
+                                "transaction_states\\[\\w+\\]\\.(transaction_.*|producer_.*|topics\\[\\w+\\])",
+                                "|0|\\(some id\\)|" + NOTHING,
+                                ".+"),
+                because(
+                                "Since transaction version 2, a batch that is sent to a follower adds its partition to the transaction, although it is rejected.")
+                        .endsSequence("Produce"),
+                because(
+                                "A transaction marker has the timestamp type `CreateTime` even in a topic with `LogAppendTime`. Both are the leader's time.")
+                        .rule(
+                                "Fetch",
+                                ".*records\\[\\d+\\]",
+                                ".*LogAppendTime.*control: .*",
+                                ".*CreateTime.*control: .*"),
                 because("A deleted topic is removed from open transactions.")
                         .rule("DescribeTransactions", ".*topics\\[c\\]", SOMETHING, NOTHING),
                 because(
