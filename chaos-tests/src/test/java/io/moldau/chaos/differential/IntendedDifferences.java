@@ -33,7 +33,7 @@ final class IntendedDifferences {
     static final String MEMBER = "\\(id of .*";
     static final String NOTHING = "\\(nothing\\)";
     static final String SOMETHING = "\\(there\\).*";
-    private static final String SENTENCE = "\\(a sentence\\)";
+    static final String SENTENCE = "\\(a sentence\\)";
 
     /// Kafka's response has a top-level error.
     private static final String FAILED = "=> \\{(throttle_time_ms=0, )?error_code=(?!NONE)";
@@ -113,150 +113,6 @@ final class IntendedDifferences {
 
     private static final List<Entry> GENERAL =
             List.of(
-                    because("Moldau returns an error message where Kafka returns none.")
-                            .rule(ANY, ".*error_message", "null|", SENTENCE),
-                    because(
-                                    "Where Kafka fails with UNKNOWN_SERVER_ERROR, Moldau either"
-                                            + " handles the request successfully or returns a specific"
-                                            + " error code.")
-                            .rule(
-                                    ANY,
-                                    ERROR,
-                                    "UNKNOWN_SERVER_ERROR",
-                                    "(?!UNKNOWN_SERVER_ERROR|NONE).*")
-                            .rule(ANY, ERROR, "UNKNOWN_SERVER_ERROR", "NONE")
-                            .thenDiverges()
-                            .rule(
-                                    "DescribeTopicPartitions",
-                                    "topics\\[\\]\\.name=",
-                                    "next_cursor.*",
-                                    ANY,
-                                    ANY)
-                            .rule(
-                                    "Metadata",
-                                    "name=null.* => .*brokers=\\[\\].*UNKNOWN_SERVER_ERROR",
-                                    "cluster_id|controller_id|brokers.*|topics\\[.*",
-                                    ANY,
-                                    ANY),
-                    because(
-                                    "If a request is invalid for several reasons, Moldau and Kafka"
-                                            + " may return the error codes of different reasons.")
-                            .rule(
-                                    "OffsetCommit",
-                                    ERROR,
-                                    "GROUP_ID_NOT_FOUND|ILLEGAL_GENERATION|NOT_COORDINATOR"
-                                            + "|REBALANCE_IN_PROGRESS|UNKNOWN_MEMBER_ID",
-                                    "OFFSET_METADATA_TOO_LARGE|UNKNOWN_TOPIC_.*")
-                            .rule("OffsetCommit", ERROR, "UNKNOWN_TOPIC_.*", "NOT_COORDINATOR")
-                            .rule(
-                                    "ConsumerGroupHeartbeat",
-                                    ERROR,
-                                    "UNSUPPORTED_ASSIGNOR",
-                                    "GROUP_ID_NOT_FOUND|UNKNOWN_MEMBER_ID|FENCED_MEMBER_EPOCH")
-                            .rule(
-                                    "Fetch",
-                                    "topic=,",
-                                    ERROR,
-                                    "TOPIC_AUTHORIZATION_FAILED",
-                                    "UNKNOWN_TOPIC_OR_PARTITION")
-                            .rule(
-                                    "Produce|TxnOffsetCommit",
-                                    ERROR,
-                                    "UNKNOWN_TOPIC_.*|UNSUPPORTED_COMPRESSION_TYPE",
-                                    "INVALID_PRODUCER_(EPOCH|ID_MAPPING)")
-                            .rule(
-                                    "TxnOffsetCommit",
-                                    ERROR,
-                                    "INVALID_GROUP_ID",
-                                    "OFFSET_METADATA_TOO_LARGE")
-                            .rule(
-                                    "Produce",
-                                    ERROR,
-                                    "INVALID_(PRODUCER_EPOCH|PRODUCER_ID_MAPPING|TXN_STATE)|TRANSACTION_ABORTABLE",
-                                    "MESSAGE_TOO_LARGE|INVALID_RECORD")
-                            .rule(
-                                    "CreatePartitions|CreateTopics|AlterConfigs|IncrementalAlterConfigs",
-                                    ERROR,
-                                    "INVALID_REQUEST",
-                                    "TOPIC_AUTHORIZATION_FAILED")
-                            .rule(
-                                    "JoinGroup",
-                                    "metadata=010203",
-                                    ERROR,
-                                    "MEMBER_ID_REQUIRED",
-                                    "INCONSISTENT_GROUP_PROTOCOL")
-                            .thenDiverges()
-                            .rule(
-                                    "EndTxn",
-                                    "=> .*producer_epoch",
-                                    ERROR,
-                                    "INVALID_TXN_STATE",
-                                    "PRODUCER_FENCED")
-                            .rule(
-                                    "AlterUserScramCredentials",
-                                    ERROR,
-                                    "RESOURCE_NOT_FOUND|UNACCEPTABLE_CREDENTIAL",
-                                    "DUPLICATE_RESOURCE|UNSUPPORTED_SASL_MECHANISM")
-                            .rule(
-                                    "DescribeProducers",
-                                    ERROR,
-                                    "INVALID_TOPIC_EXCEPTION",
-                                    "TOPIC_AUTHORIZATION_FAILED")
-                            .rule(
-                                    "AddOffsetsToTxn|AddPartitionsToTxn|EndTxn|Produce|TxnOffsetCommit",
-                                    "transactional_id=,",
-                                    ERROR,
-                                    "INVALID_REQUEST",
-                                    "INVALID_PRODUCER_ID_MAPPING")
-                            .rule(
-                                    "Produce",
-                                    "^v([3-9]|1[01]) ",
-                                    ERROR,
-                                    "INVALID_PRODUCER_ID_MAPPING",
-                                    "INVALID_TXN_STATE")
-                            .rule(
-                                    "Produce",
-                                    "transactional_id=null",
-                                    ERROR,
-                                    "TRANSACTIONAL_ID_AUTHORIZATION_FAILED",
-                                    "TOPIC_AUTHORIZATION_FAILED|UNKNOWN_TOPIC_ID")
-                            .rule(
-                                    "TxnOffsetCommit",
-                                    ERROR,
-                                    "INVALID_(PRODUCER_EPOCH|PRODUCER_ID_MAPPING|TXN_STATE)|TRANSACTION_ABORTABLE",
-                                    "FENCED_INSTANCE_ID|ILLEGAL_GENERATION|UNKNOWN_MEMBER_ID")
-                            .rule(
-                                    "JoinGroup",
-                                    ERROR,
-                                    "UNKNOWN_MEMBER_ID",
-                                    "INCONSISTENT_GROUP_PROTOCOL")
-                            .rule(
-                                    "AlterConfigs|IncrementalAlterConfigs",
-                                    ERROR,
-                                    "INVALID_(CONFIG|REQUEST)",
-                                    "UNKNOWN_TOPIC_OR_PARTITION|INVALID_.*")
-                            .rule(
-                                    "DeleteTopics",
-                                    ERROR,
-                                    "INVALID_REQUEST",
-                                    "UNKNOWN_TOPIC_.*|TOPIC_AUTHORIZATION_FAILED")
-                            .rule(
-                                    "Fetch|ListOffsets|OffsetForLeaderEpoch|Produce",
-                                    ERROR,
-                                    "(FENCED|UNKNOWN)_LEADER_EPOCH|UNSUPPORTED_COMPRESSION_TYPE",
-                                    "NOT_LEADER_OR_FOLLOWER")
-                            .rule(
-                                    "CreateTopics",
-                                    ERROR,
-                                    "INVALID_REPLICATION_FACTOR|TOPIC_ALREADY_EXISTS"
-                                            + "|INVALID_TOPIC_EXCEPTION",
-                                    "INVALID_(PARTITIONS|CONFIG|REPLICA_ASSIGNMENT)")
-                            .rule(
-                                    "CreateTopics",
-                                    "num_partitions=\\d{6}.*assignments\\[0\\]",
-                                    ERROR,
-                                    "INVALID_REQUEST",
-                                    "POLICY_VIOLATION"),
                     because(
                                     "If a request names a topic or partition twice, the response"
                                             + " may have two entries for it where Kafka's has one, or"
@@ -534,6 +390,7 @@ final class IntendedDifferences {
 
     private static final List<Entry> ALL =
             Stream.of(
+                            ErrorDifferences.all(),
                             GENERAL,
                             ConsumerGroupDifferences.all(),
                             TransactionDifferences.all(),

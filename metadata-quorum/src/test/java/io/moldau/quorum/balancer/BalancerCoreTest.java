@@ -399,9 +399,8 @@ class BalancerCoreTest {
                         assertThat(partition.replicas()).containsExactlyInAnyOrder(1, 2));
     }
 
-    @Test
-    void aMoveThatWaitsForALostReplicaGetsANewTarget() {
-        // given
+    /// The move completes only while node 2 is in sync.
+    private static ModelCluster movingFromNode1ToNode3() {
         var cluster = ModelCluster.of(4);
         cluster.apply(
                 new MetadataCommand.CreateTopic(
@@ -414,6 +413,13 @@ class BalancerCoreTest {
                         1));
         cluster.request(new StartDrain(new Drain(1, 3, false, false)));
         cluster.run(2_000);
+        return cluster;
+    }
+
+    @Test
+    void aMoveThatWaitsForALostReplicaGetsANewTarget() {
+        // given
+        var cluster = movingFromNode1ToNode3();
 
         // when
         cluster.fence(2);
@@ -426,18 +432,7 @@ class BalancerCoreTest {
     @Test
     void aWaitingMoveKeepsItsAddedReplicaUntilThatHasAReplacement() {
         // given
-        var cluster = ModelCluster.of(4);
-        cluster.apply(
-                new MetadataCommand.CreateTopic(
-                        "orders",
-                        Images.id(1),
-                        -1,
-                        (short) -1,
-                        List.of(List.of(1, 2)),
-                        Map.of("min.insync.replicas", "2"),
-                        1));
-        cluster.request(new StartDrain(new Drain(1, 3, false, false)));
-        cluster.run(2_000);
+        var cluster = movingFromNode1ToNode3();
         cluster.fence(2);
         cluster.run(INTERVAL_MS);
         assertThat(cluster.partitions("orders").getFirst().isr()).containsExactly(1, 3);
