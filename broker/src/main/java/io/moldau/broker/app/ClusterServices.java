@@ -78,7 +78,7 @@ final class ClusterServices implements AutoCloseable {
                         () -> controllerSettings(settings.current()));
     }
 
-    private static ControllerSettings controllerSettings(BrokerConfig config) {
+    static ControllerSettings controllerSettings(BrokerConfig config) {
         var defaults = ControllerSettings.DEFAULTS;
         return new ControllerSettings(
                 config.getLong("broker.session.timeout.ms"),
@@ -87,7 +87,7 @@ final class ClusterServices implements AutoCloseable {
                 config.getBoolean("auto.leader.rebalance.enable"),
                 config.getLong("leader.imbalance.check.interval.seconds") * 1_000,
                 config.getShort("offsets.topic.replication.factor"),
-                defaults.transactionsReplicationFactor(),
+                config.getShort("transaction.state.log.replication.factor"),
                 config.getLong("cluster.upgrade.finalize.after.ms"));
     }
 
