@@ -9,9 +9,7 @@ import io.moldau.broker.group.classic.GroupResponse;
 import io.moldau.broker.group.classic.GroupResponse.HeartbeatResult;
 import io.moldau.broker.group.classic.GroupResponse.JoinGroupResult;
 import io.moldau.broker.group.classic.GroupResponse.LeaveGroupResult;
-import io.moldau.broker.group.classic.GroupResponse.MemberLeaveResult;
 import io.moldau.broker.group.classic.GroupResponse.SyncGroupResult;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -199,22 +197,7 @@ final class ClassicMemberProcessor {
     }
 
     private void onLeave(GroupEvent.Leave leave, long nowMs) {
-        var results = group.inOneEpoch(topics.get(), () -> remove(leave, nowMs));
+        var results = group.leave(leave.members(), topics.get(), nowMs);
         responder.respond(leave.caller(), group.unsaved(), new LeaveGroupResult(results));
-    }
-
-    private List<MemberLeaveResult> remove(GroupEvent.Leave leave, long nowMs) {
-        var results = new ArrayList<MemberLeaveResult>();
-        for (var member : leave.members()) {
-            var error =
-                    group.removeMember(
-                            member.memberId(),
-                            member.instanceId(),
-                            member.kind(),
-                            member.action(),
-                            nowMs);
-            results.add(new MemberLeaveResult(member.memberId(), member.instanceId(), error));
-        }
-        return results;
     }
 }

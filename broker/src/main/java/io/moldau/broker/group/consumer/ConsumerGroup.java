@@ -1,11 +1,14 @@
 package io.moldau.broker.group.consumer;
 
+import io.moldau.broker.group.classic.GroupEvent.LeavingMember;
+import io.moldau.broker.group.classic.GroupResponse.MemberLeaveResult;
 import io.moldau.broker.group.history.RebalanceEvent;
 import io.moldau.broker.group.history.RebalanceReason;
 import io.moldau.broker.group.history.RebalanceReason.Kind;
 import io.moldau.metadata.ConsumerGroupImage;
 import io.moldau.metadata.MetadataCommand.ChangeConsumerGroup;
 import io.moldau.metadata.PartitionId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -116,7 +119,7 @@ public final class ConsumerGroup {
     }
 
     /// Runs one request. Its changes, and those of the topics, increment the group epoch once.
-    public <T> T inOneEpoch(TopicsSnapshot topics, Supplier<T> request) {
+    private <T> T inOneEpoch(TopicsSnapshot topics, Supplier<T> request) {
         try {
             state.refreshTopics(topics);
             return request.get();
@@ -184,17 +187,29 @@ public final class ConsumerGroup {
         return member == null ? Set.of() : member.assigned();
     }
 
-    /// Removes a member of either protocol on a LeaveGroup request from the member or an admin
-    /// client. Must be called within [#inOneEpoch].
-    ///
-    /// @param memberId may be empty for a static member
-    /// @param action completes a sentence whose subject is the member
-    public Errors removeMember(
-            String memberId, Optional<String> instanceId, Kind kind, String action, long nowMs) {
-        var member = memberId.isEmpty() ? members.byInstanceId(instanceId) : members.get(memberId);
-        var error = members.validateMember(member == null ? memberId : member.id, instanceId);
+    /// Removes members of either protocol on a LeaveGroup request from a member or an admin client.
+    /// The group epoch is incremented once, and only if a member is removed.
+    public List<MemberLeaveResult> leave(
+            List<LeavingMember> leaving, TopicsSnapshot topics, long nowMs) {
+        try {
+            var results = new ArrayList<MemberLeaveResult>();
+            for (var each : leaving) {
+                var error = remove(each, topics, nowMs);
+                results.add(new MemberLeaveResult(each.memberId(), each.instanceId(), error));
+            }
+            return results;
+        } finally {
+            target.endRequest();
+        }
+    }
+
+    private Errors remove(LeavingMember leaving, TopicsSnapshot topics, long nowMs) {
+        var id = leaving.memberId(); // May be empty for a static member.
+        var member = id.isEmpty() ? members.byInstanceId(leaving.instanceId()) : members.get(id);
+        var error = members.validateMember(member == null ? id : member.id, leaving.instanceId());
         if (error == Errors.NONE) {
-            state.remove(member, member.rebalanceReason(kind, action), nowMs);
+            state.refreshTopics(topics);
+            state.remove(member, member.rebalanceReason(leaving.kind(), leaving.action()), nowMs);
         }
         return error;
     }

@@ -3,6 +3,7 @@ package io.moldau.broker.group.consumer;
 import static io.moldau.broker.group.consumer.MigrationPolicy.BIDIRECTIONAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.group.classic.GroupEvent.LeavingMember;
 import io.moldau.broker.group.history.RebalanceEvent;
 import io.moldau.broker.group.history.RebalanceReason;
 import io.moldau.metadata.PartitionId;
@@ -263,12 +264,31 @@ class ConsumerGroupTest {
         var fixture = ConsumerGroupFixture.stable(4);
         var current = fixture.staticClient("anne", "static").heartbeats();
 
-        var error =
-                fixture.group.removeMember(
-                        "replaced", Optional.of("static"), RebalanceReason.Kind.LEFT, "left", 0);
+        var error = leave(fixture, "replaced", "static");
 
         assertThat(error).isEqualTo(Errors.FENCED_INSTANCE_ID);
         assertThat(current.send(current.epoch).error()).isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void leaveGroupOfAnUnknownMemberKeepsTheEpochAfterATopicHasChanged() {
+        var fixture = ConsumerGroupFixture.stable(4);
+        var anne = fixture.client("anne");
+        anne.topics = List.of("later");
+        anne.heartbeats();
+        int epoch = fixture.group.epoch();
+        fixture.store.withTopic("later", 3);
+
+        var error = leave(fixture, "", "unknown");
+
+        assertThat(error).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
+        assertThat(fixture.group.epoch()).isEqualTo(epoch);
+    }
+
+    private static Errors leave(ConsumerGroupFixture fixture, String memberId, String instanceId) {
+        var member = new LeavingMember(memberId, Optional.of(instanceId), "");
+        var topics = TopicsSnapshot.of(fixture.store.image());
+        return fixture.group.leave(List.of(member), topics, fixture.nowMs).getFirst().error();
     }
 
     @Test
