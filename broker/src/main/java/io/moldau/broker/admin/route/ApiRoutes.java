@@ -176,7 +176,7 @@ public final class ApiRoutes {
                     "DELETE /topics/{topic}",
                     TopicRequest.class,
                     Empty.class,
-                    new Permission.ByHandler("DELETE on the topic or the cluster"),
+                    new Permission.ByHandler("DELETE on the topic"),
                     "Deletes a topic");
     public static final ApiRoute<PageQuery, Page<DeletedTopic>> TRASH =
             list(

@@ -14,9 +14,11 @@ import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// DeleteTopics requires DELETE on the cluster or on each topic, which is identified by name or,
-/// since v6, by id. Deletion by name also requires DESCRIBE, which DELETE implies unless an ACL
-/// denies it.
+/// DeleteTopics requires DELETE on each topic, which is identified by name or, since v6, by id.
+/// Deletion by name also requires DESCRIBE, which DELETE implies unless an ACL denies it.
+///
+/// Kafka also accepts DELETE on the cluster. With `allow.everyone.if.no.acl.found` and no ACL for
+/// the cluster, that would let every client delete a topic whose ACLs deny it.
 final class DeleteTopicsAuthorization {
     private DeleteTopicsAuthorization() {}
 
@@ -30,14 +32,10 @@ final class DeleteTopicsAuthorization {
                             .and(byTopic(DESCRIBE, (_, each) -> namedTopic(each)));
 
     static AuthorizationCheck<DeleteTopicsRequestData, DeleteTopicsResponseData> check() {
-        return (context, request, next) -> {
-            if (context.authorizeSilently(DELETE, Resource.CLUSTER)) {
-                return next.apply(request);
-            }
-            return (context.client().apiVersion() < TOPIC_ID_VERSION ? BY_NAME : BY_NAME_OR_ID)
-                    .apply(context, request, next)
-                    .thenApply(response -> reportUnknownTopics(context, response));
-        };
+        return (context, request, next) ->
+                (context.client().apiVersion() < TOPIC_ID_VERSION ? BY_NAME : BY_NAME_OR_ID)
+                        .apply(context, request, next)
+                        .thenApply(response -> reportUnknownTopics(context, response));
     }
 
     private static AuthorizationCheck<DeleteTopicsRequestData, DeleteTopicsResponseData> byName(

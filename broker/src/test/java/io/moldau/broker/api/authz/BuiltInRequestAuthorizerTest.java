@@ -129,7 +129,7 @@ class BuiltInRequestAuthorizerTest {
             Acls acls, RequestHandler<Q, S> handler, Q request) {
         var requestAuthorizer =
                 new BuiltInRequestAuthorizer(
-                        new BuiltInAuthorizer(() -> acls, _ -> false, false),
+                        new BuiltInAuthorizer(() -> acls, _ -> false, true),
                         new RecentDenials(Clock.system()),
                         ClusterImage::empty,
                         () -> true);
@@ -193,21 +193,6 @@ class BuiltInRequestAuthorizerTest {
         assertThat(handler.received).containsExactly(topics.getFirst());
         assertThat(response.responses().find("hidden").errorCode())
                 .isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED.code());
-    }
-
-    @Test
-    void deleteOnTheClusterAllowsDeletingEveryTopic() {
-        var acl =
-                acl(
-                        ResourceType.CLUSTER,
-                        "kafka-cluster",
-                        AclOperation.ALL,
-                        AclPermissionType.ALLOW);
-        var topics = List.of(new DeleteTopicState().setName("orders"), unknownId());
-
-        authorize(Acls.EMPTY.plus(acl), handler, new DeleteTopicsRequestData().setTopics(topics));
-
-        assertThat(handler.received).isEqualTo(topics);
     }
 
     @Test
