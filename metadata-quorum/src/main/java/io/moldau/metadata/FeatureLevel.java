@@ -63,10 +63,13 @@ public enum FeatureLevel {
     ADMIN_API(7),
 
     /// Deleted topics that can be restored.
-    TOPIC_TRASH(7);
+    TOPIC_TRASH(7),
+
+    /// Impairments of nodes and data directories, which move leadership to other replicas.
+    IMPAIRMENTS(8);
 
     /// The highest level that this build supports. It also supports all lower levels.
-    public static final int NEWEST = 7;
+    public static final int NEWEST = 8;
 
     private final int number;
 
