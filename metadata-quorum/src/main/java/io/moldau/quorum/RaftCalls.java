@@ -41,7 +41,6 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.RaftServerProtocol;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
@@ -326,7 +325,7 @@ final class RaftCalls implements RaftLink.Calls {
 
     private final class ServerAppendStream implements StreamObserver<AppendEntriesRequestProto> {
         private final StreamObserver<AppendEntriesReplyProto> replies;
-        private @Nullable RaftServer server;
+        private @Nullable SyncedAppends appends;
         private boolean ended;
 
         private ServerAppendStream(StreamObserver<AppendEntriesReplyProto> replies) {
@@ -336,11 +335,11 @@ final class RaftCalls implements RaftLink.Calls {
         @Override
         public void onNext(AppendEntriesRequestProto append) {
             try {
-                if (server == null) { // All requests of a stream have the same sender and target.
-                    server = targetServer(append.getServerRequest());
+                if (appends == null) { // All requests of a stream have the same sender and target.
+                    appends = targetServer(append.getServerRequest()).appends();
                 }
                 var _ =
-                        server.appendEntriesAsync(append)
+                        appends.append(append)
                                 .whenComplete((reply, failure) -> respond(append, reply, failure));
             } catch (IOException | RuntimeException error) {
                 respond(append, null, error);
@@ -423,7 +422,7 @@ final class RaftCalls implements RaftLink.Calls {
             RaftRpcRequestProto header, StreamObserver<A> reply, Handler<A> handler) {
         A response;
         try {
-            response = handler.handle(targetServer(header));
+            response = handler.handle(targetServer(header).server());
         } catch (IOException | RuntimeException error) {
             reject(reply, error);
             return;
@@ -438,7 +437,8 @@ final class RaftCalls implements RaftLink.Calls {
         try {
             var _ =
                     targetServer(request.getServerRequest())
-                            .appendEntriesAsync(request)
+                            .appends()
+                            .append(request)
                             .whenComplete((response, failure) -> {
                                 if (failure == null) {
                                     reply.onNext(response);
@@ -458,16 +458,16 @@ final class RaftCalls implements RaftLink.Calls {
     }
 
     /// Records the sender's address and returns the server that the call is addressed to.
-    private RaftServer targetServer(RaftRpcRequestProto header) throws IOException {
-        var server = link.server();
-        checkTarget(server.getId(), header.getReplyId());
+    private RaftLink.Serving targetServer(RaftRpcRequestProto header) throws IOException {
+        var serving = link.serving();
+        checkTarget(serving.server().getId(), header.getReplyId());
         var sender = SENDER_ADDRESS.get();
         if (sender != null) {
             addresses.onAnnouncement(
                     RaftPeerId.valueOf(header.getRequestorId()),
                     HostPort.parse(sender, 0).requireConnectable());
         }
-        return server;
+        return serving;
     }
 
     /// Rejects a call for another peer. An address may have been reused by another node, or by the

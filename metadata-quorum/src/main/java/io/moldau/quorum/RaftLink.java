@@ -24,8 +24,11 @@ final class RaftLink {
     private final Set<RaftPeerId> followersWithAppender = new HashSet<>();
     private @Nullable LeaderState leaderState;
     private volatile @Nullable Calls calls;
-    private volatile @Nullable RaftServer server;
+    private volatile @Nullable Serving serving;
     private volatile @Nullable RaftStorageSync storageSync;
+
+    /// A running instance of Ratis. Appends must go through `appends`.
+    record Serving(RaftServer server, SyncedAppends appends) {}
 
     /// The calls to other nodes.
     interface Calls extends RaftServerProtocol {
@@ -81,25 +84,27 @@ final class RaftLink {
         }
     }
 
-    void serve(RaftServer started) {
-        server = started;
+    void serve(RaftServer started) throws IOException {
+        var onlyGroup = started.getGroupIds().iterator().next();
+        serving = new Serving(started, new SyncedAppends(started.getDivision(onlyGroup)));
     }
 
     void stopServing(RaftServer stopped) {
-        if (stopped.equals(server)) {
-            server = null;
+        var current = serving;
+        if (current != null && stopped.equals(current.server())) {
+            serving = null;
         }
     }
 
     /// Returns the server that handles calls from other nodes.
     ///
     /// @throws IOException if Ratis is not running
-    RaftServer server() throws IOException {
-        var serving = server;
-        if (serving == null) {
+    Serving serving() throws IOException {
+        var current = serving;
+        if (current == null) {
             throw new IOException("the metadata quorum is not running on this node");
         }
-        return serving;
+        return current;
     }
 
     /// Returns true for the first appender that `leader`, which represents this node in one term,

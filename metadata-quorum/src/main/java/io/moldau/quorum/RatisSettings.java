@@ -64,7 +64,8 @@ final class RatisSettings {
         // Otherwise Ratis follows every entry with a metadata entry for the commit index, which
         // every node writes and syncs. RaftLink sends the commit index instead.
         Log.setLogMetadataEnabled(properties, false);
-        // The calling thread writes the append; callers are already serialized.
+        // The calling thread writes the append. SyncedAppends serializes the callers, and keeps a
+        // repeated append from being acknowledged before its sync.
         Log.setAppendEntriesComposeEnabled(properties, false);
         Log.setPurgeGap(properties, 1);
         Log.setPurgeUptoSnapshotIndex(properties, true);
