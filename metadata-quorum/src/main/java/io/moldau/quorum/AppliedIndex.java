@@ -13,9 +13,24 @@ final class AppliedIndex {
     private final PriorityQueue<Waiter> waiters =
             new PriorityQueue<>(Comparator.comparingLong(Waiter::index));
     private volatile long reached = -1;
+    private volatile long applyingIndex = Long.MAX_VALUE;
 
     long reached() {
         return reached;
+    }
+
+    /// Returns the last index whose application has returned. [#reached()] advances earlier, before
+    /// the actions that depend on the entry run on the apply thread.
+    long finished() {
+        return Math.min(reached, applyingIndex - 1);
+    }
+
+    void onApplyStarted(long index) {
+        applyingIndex = index;
+    }
+
+    void onApplyFinished() {
+        applyingIndex = Long.MAX_VALUE;
     }
 
     /// Completes on the apply thread.

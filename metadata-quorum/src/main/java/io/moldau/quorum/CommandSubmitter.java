@@ -105,6 +105,11 @@ final class CommandSubmitter {
         return commitTimes;
     }
 
+    /// Returns true if a batch has been sent and not yet applied.
+    synchronized boolean hasPendingBatches() {
+        return !window.isEmpty();
+    }
+
     private static long deadline() {
         return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(SUBMIT_TIMEOUT_MS);
     }

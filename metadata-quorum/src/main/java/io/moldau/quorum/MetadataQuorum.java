@@ -48,6 +48,7 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
             new PeerAddressRegistry(this::registeredAddress, this::nodeEpoch);
     private final QuorumRuntime runtime;
     private final QuorumMembership membership;
+    private final ProgressMonitor progress;
     private volatile @Nullable QuorumPeerServices peers;
 
     MetadataQuorum(QuorumConfig config, QuorumDirectory directory) {
@@ -55,6 +56,8 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
         this.directory = directory;
         this.runtime = new QuorumRuntime(config, directory, link, failure, addresses);
         this.membership = new QuorumMembership(runtime, addresses);
+        this.progress =
+                new ProgressMonitor(runtime::current, applied, submitter::hasPendingBatches);
         failure.listen(submitter::stop);
         failure.listen(applied::stop);
         leadership.listen((_, _, _) -> submitter.pump());
@@ -93,6 +96,7 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
         }
         addresses.onReplaying();
         runtime.start(context);
+        progress.start();
     }
 
     void onCaughtUp() {
@@ -216,6 +220,13 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
 
     public long appliedIndex() {
         return applied.reached();
+    }
+
+    /// Returns for how long this node's metadata log or state machine has made no progress although
+    /// work is waiting, or 0. The resolution is 100 ms, and a pause of the whole process does not
+    /// count. Never blocks, and may be called from any thread.
+    public long stalledMs() {
+        return progress.stalledMs();
     }
 
     /// Returns the index of the last entry that this node knows to be committed.
@@ -347,6 +358,7 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
             transferLeadership().join();
         }
         failure.markClosing();
+        progress.close();
         submitter.stop("the metadata quorum is closed");
         applied.stop("the metadata quorum is closed");
         var services = peers;

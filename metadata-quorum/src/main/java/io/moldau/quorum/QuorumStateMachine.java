@@ -122,7 +122,9 @@ final class QuorumStateMachine extends BaseStateMachine {
         var entry = transaction.getLogEntry();
         var content = entry.getStateMachineLogEntry().getLogData();
         try {
+            context.applied().onApplyStarted(entry.getIndex());
             apply(content, entry);
+            context.applied().onApplyFinished();
         } catch (FeatureLevelException tooOld) {
             context.failure().report(String.valueOf(tooOld.getMessage()));
             throw tooOld;
