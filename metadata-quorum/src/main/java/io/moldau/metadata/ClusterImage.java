@@ -183,6 +183,11 @@ public final class ClusterImage {
         return appliedIndex;
     }
 
+    /// Returns true if any registered node has an [Impairment].
+    public boolean hasImpairedNodes() {
+        return nodes().values().stream().anyMatch(NodeImage::isImpaired);
+    }
+
     /// Returns the finalized feature level, which every node supports. It never decreases.
     public int featureLevel() {
         return parts.featureLevel;

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// @param observerOnly true if it must not be promoted to a voter of the metadata quorum: it is
 ///   broker-only, or an operator removed its vote
 /// @param featureLevel the highest feature level that the node supports
+/// @param impairments what the controller has found wrong with this incarnation; empty if it is
+///   healthy
 public record NodeImage(
         int id,
         Uuid incarnation,
@@ -27,7 +29,8 @@ public record NodeImage(
         boolean fenced,
         boolean shuttingDown,
         boolean observerOnly,
-        int featureLevel) {
+        int featureLevel,
+        List<Impairment> impairments) {
 
     /// Returns true if the node may become a leader or join an ISR.
     public boolean eligible() {
@@ -52,7 +55,8 @@ public record NodeImage(
                 newFenced,
                 newShuttingDown,
                 observerOnly,
-                featureLevel);
+                featureLevel,
+                impairments);
     }
 
     public NodeImage withObserverOnly(boolean newObserverOnly) {
@@ -67,7 +71,8 @@ public record NodeImage(
                 fenced,
                 shuttingDown,
                 newObserverOnly,
-                featureLevel);
+                featureLevel,
+                impairments);
     }
 
     public NodeImage withDirectory(Uuid newDirectoryId, long newNodeEpoch) {
@@ -82,7 +87,32 @@ public record NodeImage(
                 fenced,
                 shuttingDown,
                 observerOnly,
-                featureLevel);
+                featureLevel,
+                impairments);
+    }
+
+    public NodeImage withImpairments(List<Impairment> newImpairments) {
+        return new NodeImage(
+                id,
+                incarnation,
+                nodeEpoch,
+                directoryId,
+                endpoints,
+                clusterAddress,
+                rack,
+                fenced,
+                shuttingDown,
+                observerOnly,
+                featureLevel,
+                List.copyOf(newImpairments));
+    }
+
+    public boolean isImpaired() {
+        return !impairments.isEmpty();
+    }
+
+    public boolean hasImpairment(Impairment.Cause cause) {
+        return impairments.stream().anyMatch(impairment -> impairment.cause() == cause);
     }
 
     /// Returns the endpoint of `listener`, or `null` if the node has no such listener.

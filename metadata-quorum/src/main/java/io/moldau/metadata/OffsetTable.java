@@ -165,6 +165,7 @@ public final class OffsetTable implements CommittedOffsets {
                     MetadataCommand.BeginControlledShutdown _,
                     MetadataCommand.UnregisterNode _,
                     MetadataCommand.SetObserverOnly _,
+                    MetadataCommand.SetImpairments _,
                     MetadataCommand.ElectLeaders _,
                     MetadataCommand.AlterReassignments _,
                     MetadataCommand.InitProducerId _,

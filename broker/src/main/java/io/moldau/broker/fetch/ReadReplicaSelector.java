@@ -36,6 +36,6 @@ public interface ReadReplicaSelector {
 
     private static boolean isInRack(String rack, int nodeId, ClusterImage image) {
         var node = image.node(nodeId);
-        return node != null && node.eligible() && rack.equals(node.rack());
+        return node != null && node.eligible() && !node.isImpaired() && rack.equals(node.rack());
     }
 }

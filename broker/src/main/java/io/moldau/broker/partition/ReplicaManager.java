@@ -5,7 +5,6 @@ import io.moldau.broker.replica.PartitionView;
 import io.moldau.broker.replica.ReplicaContext;
 import io.moldau.broker.replica.ReplicationPeers;
 import io.moldau.broker.replica.ReplicationQuotas;
-import io.moldau.broker.replication.NodeEpochs;
 import io.moldau.broker.replication.stream.LeaderPartition;
 import io.moldau.broker.shard.Shard;
 import io.moldau.broker.shard.Shards;
@@ -194,18 +193,8 @@ public final class ReplicaManager {
                         && source.balancer()
                                 .moves()
                                 .containsKey(new PartitionId(topic.id(), name.partition()));
-        return new PartitionView(assigned, epochsIn(source), minIsr, isBalancerMove);
-    }
-
-    /// Returns the node epochs for ISR changes. This node keeps its epoch during controlled
-    /// shutdown, so that it can still add its successor to the ISR.
-    private NodeEpochs epochsIn(ClusterImage source) {
-        return id -> {
-            var node = source.node(id);
-            return node != null && (node.eligible() || id == nodeId)
-                    ? node.nodeEpoch()
-                    : NodeEpochs.NOT_ELIGIBLE;
-        };
+        return new PartitionView(
+                assigned, ImageNodeEpochs.of(nodeId, name, source), minIsr, isBalancerMove);
     }
 
     private void addPartition(TopicPartition name, Uuid topicId, PartitionView view) {

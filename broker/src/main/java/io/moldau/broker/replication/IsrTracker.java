@@ -114,6 +114,9 @@ class IsrTracker {
         if (follower.inIsr()) {
             return leader.staysInSync(follower, nowMs);
         }
+        if (hasMinIsr() && nodes.isExcludedFromIsr(follower.node)) {
+            return false;
+        }
         // A follower that is too slow to stay in the ISR would be removed again immediately.
         return leader.isSameIncarnation(follower, epoch)
                 && leader.mayJoin(follower)

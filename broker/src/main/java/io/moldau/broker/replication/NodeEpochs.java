@@ -10,4 +10,10 @@ public interface NodeEpochs {
     /// keeps its epoch during controlled shutdown, so that it can still add its successor to the
     /// ISR.
     long epochOf(int node);
+
+    /// Returns true if the node's replica is impaired, and may join the ISR only while that is
+    /// smaller than `min.insync.replicas`.
+    default boolean isExcludedFromIsr(int node) {
+        return false;
+    }
 }

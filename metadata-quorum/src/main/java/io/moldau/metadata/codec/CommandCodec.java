@@ -130,6 +130,8 @@ public final class CommandCodec {
             case UnregisterNode(var id) -> proto.getUnregisterNodeBuilder().setNodeId(id);
             case SetObserverOnly(var id, var observerOnly) ->
                     proto.getObserveOnlyBuilder().setNodeId(id).setObserverOnly(observerOnly);
+            case MetadataCommand.SetImpairments set ->
+                    proto.setSetImpairments(ImpairmentCodec.encode(set));
             case ElectLeaders elect -> proto.setElectLeaders(LeaderCommandCodec.encode(elect));
             case AlterReassignments alter ->
                     proto.setAlterReassignments(LeaderCommandCodec.encode(alter));
@@ -216,6 +218,7 @@ public final class CommandCodec {
                     new SetObserverOnly(
                             proto.getObserveOnly().getNodeId(),
                             proto.getObserveOnly().getObserverOnly());
+            case SET_IMPAIRMENTS -> ImpairmentCodec.decode(proto.getSetImpairments());
             case ELECT_LEADERS -> LeaderCommandCodec.decode(proto.getElectLeaders());
             case ALTER_REASSIGNMENTS -> LeaderCommandCodec.decode(proto.getAlterReassignments());
             case BEGIN_PRODUCER -> TransactionCodec.decode(proto.getBeginProducer());

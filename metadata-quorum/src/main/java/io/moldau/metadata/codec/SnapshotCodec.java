@@ -194,7 +194,8 @@ public final class SnapshotCodec {
                         .setFenced(node.fenced())
                         .setShuttingDown(node.shuttingDown())
                         .setObserverOnly(node.observerOnly())
-                        .setFeatureLevel(node.featureLevel());
+                        .setFeatureLevel(node.featureLevel())
+                        .addAllImpairments(ImpairmentCodec.encode(node.impairments()));
         if (node.clusterAddress() != null) {
             proto.setClusterAddress(toProto(node.clusterAddress()));
         }

@@ -141,7 +141,8 @@ final class SnapshotReader {
                 proto.getFenced(),
                 proto.getShuttingDown(),
                 proto.getObserverOnly(),
-                proto.getFeatureLevel());
+                proto.getFeatureLevel(),
+                ImpairmentCodec.decode(proto.getImpairmentsList()));
     }
 
     private static void restore(OffsetBlock block, ImageEdit edit, OffsetTable offsets)

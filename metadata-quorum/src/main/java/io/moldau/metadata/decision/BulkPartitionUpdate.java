@@ -61,7 +61,7 @@ final class BulkPartitionUpdate {
                 continue;
             }
             rules = rules == null ? PartitionRules.of(topic.name(), image) : rules;
-            var next = new PartitionChange(before, rules);
+            var next = new PartitionChange(topic, i, before, rules);
             change.accept(next);
             var after = next.build();
             if (after != before) {

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
@@ -56,16 +57,17 @@ final class ConfigDecisions {
                         : changed);
     }
 
-    /// Re-evaluates the affected partitions: a change of `min.insync.replicas` may clear the ELR,
-    /// and enabling unclean leader election may elect a leader.
+    /// Re-evaluates the affected partitions: a change of `min.insync.replicas` may clear the ELR or
+    /// let an impaired replica leave the ISR, and enabling unclean leader election may elect a
+    /// leader.
     private static ClusterImage reevaluatePartitions(ClusterImage image, ConfigResource resource) {
+        Predicate<PartitionImage> isAffected =
+                image.hasImpairedNodes() ? _ -> true : ConfigDecisions::isLeaderlessOrHasElr;
         if (resource.type() != ConfigResource.Type.TOPIC) {
-            return BulkPartitionUpdate.apply(image, ConfigDecisions::isLeaderlessOrHasElr, _ -> {});
+            return BulkPartitionUpdate.apply(image, isAffected, _ -> {});
         }
         var topic = Objects.requireNonNull(image.topic(resource.name()));
-        var changed =
-                BulkPartitionUpdate.apply(
-                        topic, image, ConfigDecisions::isLeaderlessOrHasElr, _ -> {});
+        var changed = BulkPartitionUpdate.apply(topic, image, isAffected, _ -> {});
         return changed == null ? image : new ImageEdit(image).put(changed).build();
     }
 

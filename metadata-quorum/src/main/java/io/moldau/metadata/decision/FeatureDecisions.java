@@ -101,6 +101,13 @@ public final class FeatureDecisions {
                     "The balancer requires a higher feature level: upgrade every node to this"
                             + " version, then run 'moldau cluster upgrade finalize'.");
         }
+        if (command instanceof MetadataCommand.SetImpairments
+                && !image.supports(FeatureLevel.IMPAIRMENTS)) {
+            return new Outcome.Rejected(
+                    Errors.UNSUPPORTED_VERSION,
+                    "Impairments require a higher feature level: upgrade every node to this"
+                            + " version, then run 'moldau cluster upgrade finalize'.");
+        }
         if (command instanceof ChangeLink && !image.supports(FeatureLevel.CLUSTER_LINKS)) {
             return new Outcome.Rejected(
                     Errors.UNSUPPORTED_VERSION,

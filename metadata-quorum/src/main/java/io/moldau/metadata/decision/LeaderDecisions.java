@@ -57,7 +57,7 @@ final class LeaderDecisions {
             return rejection;
         }
         var changed =
-                new PartitionChange(partition, edit.rules(topic))
+                new PartitionChange(topic, command.partition(), partition, edit.rules(topic))
                         .isr(orderedIsr(command.isr(), partition))
                         .build();
         edit.set(topic, command.partition(), changed);
@@ -101,7 +101,12 @@ final class LeaderDecisions {
         if (!inIsrOrElr && !leaderMayAddToIsr) {
             return accepted(image, new Outcome.IsrChanged(partition));
         }
-        var change = new PartitionChange(partition, PartitionRules.of(topic.name(), image));
+        var change =
+                new PartitionChange(
+                        topic,
+                        command.partition(),
+                        partition,
+                        PartitionRules.of(topic.name(), image));
         var changed =
                 (inIsrOrElr
                                 ? change.withoutFailed(command.nodeId(), command.recordsLost())
@@ -235,7 +240,7 @@ final class LeaderDecisions {
             var before = changed.get(partitionIndex);
             var result = checkElection(type, topic.name(), partitionIndex, before, rules);
             if (result == null) {
-                var change = new PartitionChange(before, rules);
+                var change = new PartitionChange(topic, partitionIndex, before, rules);
                 var after =
                         switch (type) {
                             case PREFERRED ->
@@ -244,13 +249,26 @@ final class LeaderDecisions {
                             case UNCLEAN -> change.allowUncleanElection().build();
                         };
                 changed.set(partitionIndex, after);
-                result = new PartitionOutcome(topic.name(), partitionIndex, Errors.NONE, null);
+                result = electionOutcome(type, topic.name(), partitionIndex, after);
             }
             results.add(result);
         }
         if (changed.isChanged()) {
             edit.put(changed.build());
         }
+    }
+
+    private static PartitionOutcome electionOutcome(
+            ElectionType type, String topic, int partitionIndex, PartitionImage after) {
+        int preferred = after.replicas().getFirst();
+        return type == ElectionType.PREFERRED && after.leader() != preferred
+                ? new PartitionOutcome(
+                        topic,
+                        partitionIndex,
+                        Errors.PREFERRED_LEADER_NOT_AVAILABLE,
+                        "The preferred replica, node %s, cannot lead while it or another in-sync replica is impaired."
+                                .formatted(preferred))
+                : new PartitionOutcome(topic, partitionIndex, Errors.NONE, null);
     }
 
     /// Returns the error if the election is impossible or unnecessary, otherwise `null`.

@@ -70,6 +70,7 @@ public final class MetadataMachine {
                     NodeDecisions.beginControlledShutdown(begin, image);
             case UnregisterNode unregister -> NodeDecisions.unregister(unregister, image);
             case SetObserverOnly observe -> NodeDecisions.setObserverOnly(observe, image);
+            case MetadataCommand.SetImpairments set -> NodeDecisions.setImpairments(set, image);
             case AlterPartition change -> LeaderDecisions.alterPartition(change, image);
             case AlterPartitionBatch changes -> LeaderDecisions.alterPartitions(changes, image);
             case LeaveIsr leave -> LeaderDecisions.leaveIsr(leave, image);

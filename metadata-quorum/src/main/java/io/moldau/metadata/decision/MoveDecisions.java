@@ -52,7 +52,7 @@ final class MoveDecisions {
                 || state.moveOf(move.id(), before) == MoveReason.MANUAL) {
             return;
         }
-        var change = new PartitionChange(before, edit.rules(topic));
+        var change = new PartitionChange(topic, index, before, edit.rules(topic));
         if (move.target().isEmpty()
                 ? cancel(topic, before, change)
                 : mayStart(move, before) && start(move, topic, before, change)) {

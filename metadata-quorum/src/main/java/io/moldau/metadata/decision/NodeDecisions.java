@@ -10,6 +10,7 @@ import io.moldau.metadata.MetadataCommand.AllocateProducerIds;
 import io.moldau.metadata.MetadataCommand.BeginControlledShutdown;
 import io.moldau.metadata.MetadataCommand.FenceNode;
 import io.moldau.metadata.MetadataCommand.RegisterNode;
+import io.moldau.metadata.MetadataCommand.SetImpairments;
 import io.moldau.metadata.MetadataCommand.SetObserverOnly;
 import io.moldau.metadata.MetadataCommand.UnfenceNode;
 import io.moldau.metadata.MetadataCommand.UnregisterNode;
@@ -50,7 +51,8 @@ final class NodeDecisions {
                         !isOnlyNode,
                         false,
                         existing != null && existing.observerOnly(),
-                        command.featureLevel());
+                        command.featureLevel(),
+                        List.of());
         var registered = withNode(image, node).lastNodeEpoch(nodeEpoch).build();
         boolean sameDisk = existing == null || existing.directoryId().equals(command.directoryId());
         int id = command.nodeId();
@@ -201,6 +203,24 @@ final class NodeDecisions {
                         new ImageEdit(image)
                                 .put(node.withObserverOnly(command.observerOnly()))
                                 .build());
+    }
+
+    static Decision setImpairments(SetImpairments command, ClusterImage image) {
+        var rejection = FeatureDecisions.checkSupported(command, image);
+        if (rejection == null) {
+            rejection = checkNodeEpoch(command.nodeId(), command.nodeEpoch(), image);
+        }
+        if (rejection != null) {
+            return new Decision(image, rejection);
+        }
+        var node = image.nodes().get(command.nodeId());
+        if (node.impairments().equals(command.impairments())) {
+            return done(image);
+        }
+        var changed = new ImageEdit(image).put(node.withImpairments(command.impairments())).build();
+        return done(
+                BulkPartitionUpdate.apply(
+                        changed, partition -> partition.isr().contains(node.id()), _ -> {}));
     }
 
     static Decision allocateProducerIds(AllocateProducerIds command, ClusterImage image) {

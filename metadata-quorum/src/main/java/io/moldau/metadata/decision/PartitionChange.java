@@ -3,16 +3,21 @@ package io.moldau.metadata.decision;
 import static io.moldau.env.Invariant.check;
 import static io.moldau.metadata.PartitionImage.NO_LEADER;
 
+import io.moldau.metadata.Impairment.Cause;
+import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.ReplicaHealth;
+import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.placement.LeaderChoice;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.apache.kafka.common.internals.Topic;
 
 /// Computes the next state of one partition, like Kafka's `PartitionChangeBuilder`. The caller
 /// first specifies the changes; [#build()] then completes a reassignment that has reached its
-/// target, elects the leader and updates the ELR.
+/// target, updates the ELR, elects the leader and removes impaired followers from the ISR.
 ///
 /// The result always satisfies these invariants: the ISR is a subset of the replicas and contains
 /// no fenced node; the leader, if any, is unfenced and in the ISR; the ISR and the ELR are
@@ -22,6 +27,8 @@ import java.util.Set;
 final class PartitionChange {
     private final PartitionImage before;
     private final PartitionRules rules;
+    private final ReplicaHealth health;
+    private final boolean isInternal;
     private final Set<Integer> excludedFromElr = new HashSet<>();
     private List<Integer> replicas;
     private List<Integer> isr;
@@ -36,9 +43,11 @@ final class PartitionChange {
     private boolean bumpLeaderEpoch;
     private boolean bumpPartitionEpoch;
 
-    PartitionChange(PartitionImage before, PartitionRules rules) {
+    PartitionChange(TopicImage topic, int index, PartitionImage before, PartitionRules rules) {
         this.before = before;
         this.rules = rules;
+        health = new ReplicaHealth(rules.nodes(), new PartitionId(topic.id(), index));
+        isInternal = Topic.isInternal(topic.name());
         replicas = before.replicas();
         isr = before.isr();
         adding = before.addingReplicas();
@@ -102,7 +111,7 @@ final class PartitionChange {
         return this;
     }
 
-    /// Elects `nodeId` if it is in the ISR.
+    /// Elects `nodeId` if it is in the ISR and no other member is less impaired.
     PartitionChange withPreferredLeader(int nodeId) {
         preferred = nodeId;
         return this;
@@ -133,6 +142,7 @@ final class PartitionChange {
                 newLeader == NO_LEADER || isr.contains(newLeader),
                 "leader %s is not in the ISR",
                 newLeader);
+        removeImpairedFromIsr(newLeader);
         lastLeader = newLeader == NO_LEADER ? lastKnownLeader() : List.of();
         if (newLeader == before.leader()
                 && !bumpLeaderEpoch
@@ -221,19 +231,27 @@ final class PartitionChange {
     }
 
     private int electLeader() {
-        if (preferred != NO_LEADER && isr.contains(preferred) && mayLead(preferred)) {
-            return preferred;
-        }
-        if (isr.contains(before.leader()) && rules.live(before.leader())) {
+        boolean leaderRemains = isr.contains(before.leader()) && rules.live(before.leader());
+        if (leaderRemains && mustKeepLeader()) {
             return before.leader();
         }
-        var inSync = LeaderChoice.leader(replicas, isr, this::mayLead);
+        var inSync = LeaderChoice.leader(replicas, isr, this::mayLead, health::severity);
+        int lowestSeverity =
+                inSync.isPresent() ? health.severity(inSync.getAsInt()) : Integer.MAX_VALUE;
+        if (isr.contains(preferred)
+                && mayLead(preferred)
+                && health.severity(preferred) <= lowestSeverity) {
+            return preferred;
+        }
+        if (leaderRemains && health.severity(before.leader()) <= lowestSeverity) {
+            return before.leader();
+        }
         if (inSync.isPresent()) {
             return inSync.getAsInt();
         }
         isr = List.of(); // Only followers in controlled shutdown can remain.
         updateElr();
-        var eligible = LeaderChoice.leader(replicas, elr, this::mayLead);
+        var eligible = LeaderChoice.leader(replicas, elr, this::mayLead, health::severity);
         if (eligible.isPresent()) {
             return electAsOnlyIsrMember(eligible.getAsInt());
         }
@@ -241,7 +259,7 @@ final class PartitionChange {
         if (elr.isEmpty() && !last.isEmpty() && mayLead(last.getFirst())) {
             return electAsOnlyIsrMember(last.getFirst());
         }
-        var any = LeaderChoice.leader(replicas, replicas, this::mayLead);
+        var any = LeaderChoice.leader(replicas, replicas, this::mayLead, health::severity);
         if (any.isPresent() && mayElectUnclean(last)) {
             elr = List.of(); // Unclean election: its log becomes authoritative.
             return electAsOnlyIsrMember(any.getAsInt());
@@ -250,6 +268,41 @@ final class PartitionChange {
         return failedNode == before.leader() && rules.live(failedNode) && noBetterCandidate
                 ? electAsOnlyIsrMember(failedNode)
                 : NO_LEADER;
+    }
+
+    /// Returns true if a new leader epoch would stop writes that succeed now. A replica that does
+    /// not apply metadata keeps replicating only in the epoch that it knows, and
+    /// `min.insync.replicas` may require that replica. Internal topics have no records, and their
+    /// leaders are coordinators, which must apply metadata.
+    private boolean mustKeepLeader() {
+        int stalled = 0;
+        for (int id : isr) {
+            stalled += health.has(id, Cause.METADATA_STALLED) ? 1 : 0;
+        }
+        return stalled > 0
+                && !isInternal
+                && isr.size() >= effectiveMinIsr()
+                && isr.size() - stalled < effectiveMinIsr()
+                && !health.has(before.leader(), Cause.DISK_STALLED)
+                && !health.has(before.leader(), Cause.DISK_LOW);
+    }
+
+    /// Removes the followers that would delay every write, the most impaired first, as long as the
+    /// ISR keeps `min.insync.replicas` members.
+    private void removeImpairedFromIsr(int newLeader) {
+        while (isr.size() > effectiveMinIsr()) {
+            int worst = NO_LEADER;
+            for (int id : isr) {
+                if (health.isExcludedFromIsr(id, newLeader)
+                        && health.severity(id) > health.severity(worst)) {
+                    worst = id;
+                }
+            }
+            if (worst == NO_LEADER) {
+                return;
+            }
+            isr = minus(isr, worst);
+        }
     }
 
     /// After an import, all nodes start at once. The order in which they are unfenced must not

@@ -60,7 +60,7 @@ final class ReassignmentDecisions {
         var edit = topics.computeIfAbsent(topic.name(), _ -> new TopicEdit(topic));
         var before = edit.get(requested.partition());
         var rules = PartitionRules.of(topic.name(), image);
-        var change = new PartitionChange(before, rules);
+        var change = new PartitionChange(topic, requested.partition(), before, rules);
         var target = requested.target();
         var rejection =
                 target == null

@@ -4,6 +4,7 @@ import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.Outcome.Rejected;
 import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.ReplicaHealth;
 import io.moldau.metadata.placement.LeaderChoice;
 import io.moldau.metadata.placement.ReplicaPlacement;
 import io.moldau.metadata.placement.ReplicaPlacement.Candidate;
@@ -155,11 +156,13 @@ final class ReplicaAssignments {
     /// of which there is at least one.
     static List<PartitionImage> toPartitions(List<List<Integer>> assignment, ClusterImage image) {
         var partitions = new PartitionImage[assignment.size()];
+        var health = new ReplicaHealth(image.nodes(), null);
         for (int i = 0; i < partitions.length; i++) {
             var replicas = List.copyOf(assignment.get(i));
             var isr = initialIsr(replicas, image);
             int leader =
-                    LeaderChoice.leader(replicas, isr, id -> isEligible(id, image))
+                    LeaderChoice.leader(
+                                    replicas, isr, id -> isEligible(id, image), health::severity)
                             .orElse(PartitionImage.NO_LEADER);
             partitions[i] = PartitionImage.created(leader, replicas, isr);
         }

@@ -47,7 +47,20 @@ final class TopicDecisions {
         if (!command.configs().isEmpty()) {
             after.configs(configResource(topic), command.configs());
         }
-        return accepted(after.build(), new Outcome.TopicPlaced(topic));
+        return placed(topic, after.build());
+    }
+
+    /// Accepts a topic with new partitions, whose ISRs must not wait for impaired replicas.
+    private static Decision placed(TopicImage topic, ClusterImage after) {
+        var changed =
+                after.hasImpairedNodes()
+                        ? BulkPartitionUpdate.apply(topic, after, _ -> true, _ -> {})
+                        : null;
+        return changed == null
+                ? accepted(after, new Outcome.TopicPlaced(topic))
+                : accepted(
+                        new ImageEdit(after).put(changed).build(),
+                        new Outcome.TopicPlaced(changed));
     }
 
     /// Drops an automatic assignment that was computed before one of its nodes was excluded.
@@ -200,9 +213,7 @@ final class TopicDecisions {
                                 currentCount, added, replicationFactor, command.seed(), nodes)
                         : ReplicaAssignments.toPartitions(command.assignment(), image));
         var grown = new TopicImage(topic.id(), topic.name(), List.copyOf(partitions));
-        return accepted(
-                put(grown, command.manual(), currentCount, image).build(),
-                new Outcome.TopicPlaced(grown));
+        return placed(grown, put(grown, command.manual(), currentCount, image).build());
     }
 
     private static @Nullable Rejected checkNewPartitions(
