@@ -6,6 +6,7 @@ import io.moldau.chaos.sim.world.Scenario;
 public enum OptionalWorkload {
     BALANCER,
     GROUPS,
+    LASTING_FAULT,
     SHARE_GROUPS,
     STREAMS_GROUPS,
     TRANSACTIONS;
@@ -14,6 +15,7 @@ public enum OptionalWorkload {
         return switch (this) {
             case BALANCER -> scenario.hasBalancer();
             case GROUPS -> scenario.groups() > 0;
+            case LASTING_FAULT -> scenario.lastingFault().isPresent();
             case STREAMS_GROUPS -> scenario.hasStreamsGroup();
             case SHARE_GROUPS -> scenario.hasShareGroup();
             case TRANSACTIONS -> scenario.transactionalProducers() > 0;

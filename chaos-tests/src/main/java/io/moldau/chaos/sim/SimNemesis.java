@@ -41,6 +41,7 @@ final class SimNemesis {
     private final SimCluster cluster;
     private final SimGroups groups;
     private final SimAdmin admin;
+    private final TimedFaults timedFaults;
     private final Map<SimFault, SimRandom> randomByFault = new EnumMap<>(SimFault.class);
     private final boolean[][] mayLackData;
 
@@ -58,6 +59,7 @@ final class SimNemesis {
         this.cluster = cluster;
         this.groups = groups;
         this.admin = admin;
+        timedFaults = new TimedFaults(cluster);
         var scenario = cluster.scenario();
         topicId = cluster.metadata().latestImage().topic(Scenario.TOPIC).id();
         hasBitRot = new boolean[scenario.nodes() + 1];
@@ -125,6 +127,14 @@ final class SimNemesis {
             case BIT_ROT -> injectBitRot(node, random);
             case FULL_DISK -> fillDisk(node, random);
             case SLOW_DISK -> node.slowDisk(random.between(100, 2000));
+            case HUNG_DISK,
+                    SLOW_WRITES,
+                    HUNG_METADATA_DISK,
+                    LOW_DISK,
+                    SLOW_NODE,
+                    SLOW_CLUSTER,
+                    VANISHED_MACHINE ->
+                    timedFaults.inject(fault, node, random.between(20, 1500), random);
             case SNAPSHOT -> installSnapshot(node, random);
             case COORDINATOR -> injectCoordinatorFault(groups.coordinator(random), random);
             case MEMBER_CRASH, MEMBER_PAUSE, MEMBER_LEAVE ->
@@ -461,6 +471,7 @@ final class SimNemesis {
     /// Stops injecting faults and ends the active ones.
     void heal() {
         healed = true;
+        timedFaults.endAll();
         cluster.network().heal();
         cluster.metadata().heal();
         cluster.deleteShortLivedTopic();

@@ -29,7 +29,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Runs one seed in two phases. The first injects faults and checks safety; the second stops the
-/// faults and checks liveness.
+/// faults and checks liveness. Some seeds add a [LastingFaultPhase], and recover once more.
 public final class Simulation {
     /// The time allowed for recovery. It covers the backoff for reopening a log after repeated disk
     /// errors, which is at most one minute.
@@ -60,7 +60,9 @@ public final class Simulation {
             Logging.setLevel("io.moldau." + loggerName, Optional.of(LogThreshold.OFF));
         }
         Logging.setLevel("org.apache.kafka.clients", Optional.of(LogThreshold.OFF));
-        Logging.setLevel("io.moldau.broker.group", Optional.of(LogThreshold.ERROR));
+        for (var loggerName : List.of("group", "coordinator", "share")) {
+            Logging.setLevel("io.moldau.broker." + loggerName, Optional.of(LogThreshold.ERROR));
+        }
     }
 
     private final SimCluster cluster;
@@ -162,8 +164,36 @@ public final class Simulation {
         producers.forEach(SimProducer::stop);
         transactionalProducers.forEach(SimTransactionalProducer::stop);
         competingCommitter.stop();
-        long deadlineMs =
-                loadEndMs + RECOVERY_TIMEOUT_MS + BACKLOG_FACTOR * (loadEndMs - faultPhaseMs);
+        awaitRecovery(loadEndMs - faultPhaseMs);
+        cluster.scenario().lastingFault().ifPresent(this::runLastingFault);
+        for (int logIndex = 0; logIndex < cluster.scenario().logCount(); logIndex++) {
+            cluster.replicationChecker().checkExactlyOnce(logIndex);
+            for (int id : cluster.partition(logIndex).replicas()) {
+                cluster.replicationChecker().checkDisk(cluster.node(id).replica(logIndex));
+            }
+        }
+        groups.checkStates();
+        if (!transactionalProducers.isEmpty()) {
+            atomicityChecker.check();
+        }
+    }
+
+    private void runLastingFault(SimFault fault) {
+        long startMs = cluster.scheduler().nowMs();
+        var phase = new LastingFaultPhase(cluster, groups, fault);
+        producers.addAll(phase.producers());
+        phase.run();
+        groups.heal();
+        awaitRecovery(awaitIdleBalancer(cluster.scheduler().nowMs()) - startMs);
+    }
+
+    /// Runs without load until all liveness conditions are met.
+    ///
+    /// @param backlogMs for how long the load has run in addition to the fault injection phase
+    private void awaitRecovery(long backlogMs) {
+        var scheduler = cluster.scheduler();
+        long loadEndMs = scheduler.nowMs();
+        long deadlineMs = loadEndMs + RECOVERY_TIMEOUT_MS + BACKLOG_FACTOR * backlogMs;
         String unmetCondition = "";
         for (long ms = loadEndMs - STEP_MS;
                 ms < deadlineMs && unmetCondition != null;
@@ -175,16 +205,6 @@ public final class Simulation {
         }
         if (unmetCondition != null) {
             throw new InvariantViolation("cluster did not recover: " + unmetCondition);
-        }
-        for (int logIndex = 0; logIndex < cluster.scenario().logCount(); logIndex++) {
-            cluster.replicationChecker().checkExactlyOnce(logIndex);
-            for (int id : cluster.partition(logIndex).replicas()) {
-                cluster.replicationChecker().checkDisk(cluster.node(id).replica(logIndex));
-            }
-        }
-        groups.checkStates();
-        if (!transactionalProducers.isEmpty()) {
-            atomicityChecker.check();
         }
     }
 

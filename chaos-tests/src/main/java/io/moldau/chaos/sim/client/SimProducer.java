@@ -16,6 +16,7 @@ import org.apache.kafka.common.protocol.Errors;
 /// instances use `acks=1` instead, and never retry.
 public final class SimProducer {
     private static final long TIMEOUT_MS = 300;
+    private static final int ANY_PARTITION = -1;
     private static final int REJECTED = -1;
     private static final int OUT_OF_ORDER = -2;
 
@@ -34,19 +35,31 @@ public final class SimProducer {
     private int attempt;
     private boolean inFlight;
     private boolean stopped;
+    private long acknowledgedAtMs;
 
     public SimProducer(int id, SimCluster cluster) {
+        this(id, cluster, ANY_PARTITION);
+    }
+
+    /// Creates a producer that writes to the given partition with `acks=all`.
+    public SimProducer(int id, SimCluster cluster, int fixedPartition) {
         this.id = id;
         this.cluster = cluster;
         random = new SimRandom(cluster.scenario().seed(), 500 + id);
-        partition = random.below(cluster.scenario().partitions());
-        acksAll = id == 0 || random.chance(0.6);
+        boolean isFixed = fixedPartition != ANY_PARTITION;
+        partition = isFixed ? fixedPartition : random.below(cluster.scenario().partitions());
+        acksAll = isFixed || id == 0 || random.chance(0.6);
         intervalMs = random.between(4, 40);
         sendNextBatch();
     }
 
     public void stop() {
         stopped = true;
+    }
+
+    /// Returns when the last batch was acknowledged, or 0 if none was.
+    public long acknowledgedAtMs() {
+        return acknowledgedAtMs;
     }
 
     public boolean isDone() {
@@ -176,6 +189,7 @@ public final class SimProducer {
                         && SimRecords.sequence(record) == sequence;
         if (isCurrentBatch && attemptId <= attempt) {
             inFlight = false;
+            acknowledgedAtMs = cluster.scheduler().nowMs();
             attempt++;
             cluster.scheduler().schedule(random.between(1, intervalMs * 2), this::sendNextBatch);
         }

@@ -21,6 +21,12 @@ interface BrokerHost extends SimPeer, MetadataFollower {
     /// Returns whether syncs are currently slow.
     boolean hasSlowDisk();
 
+    /// Returns whether every sync is fast.
+    boolean hasSteadyDisk();
+
+    /// Returns how long the data disk will not respond.
+    long diskHungForMs();
+
     /// Returns the node epoch, or a negative value until this incarnation has registered.
     long nodeEpoch();
 

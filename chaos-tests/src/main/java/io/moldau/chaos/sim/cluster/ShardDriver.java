@@ -42,9 +42,14 @@ public final class ShardDriver {
         };
     }
 
-    /// Runs the due tasks, and schedules another run for the next timer.
+    /// Runs the due tasks, and schedules another run for the next timer. Shards that wait for the
+    /// disk run their tasks when it responds.
     public void drive() {
         if (!node.isRunning(incarnation)) {
+            return;
+        }
+        if (node.shardsBlockedForMs() > node.pausedForMs()) {
+            wakeIn(0);
             return;
         }
         long nextNanos = Long.MAX_VALUE;

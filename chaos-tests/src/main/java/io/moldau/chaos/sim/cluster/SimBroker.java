@@ -4,7 +4,6 @@ import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ConfigService;
 import io.moldau.broker.config.SettingSources;
 import io.moldau.broker.disk.DataDir;
-import io.moldau.broker.disk.DiskSpaceThresholds;
 import io.moldau.broker.partition.AppendJob;
 import io.moldau.broker.partition.ClusterAccess;
 import io.moldau.broker.partition.Partition;
@@ -86,7 +85,7 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
         this.hostedPartitions = new Partition[topicPartitions.size()];
         Clock clock = ShardDriver.clockOf(node);
         directory = node.disk().open(clock);
-        dataDir = DataDir.of(directory, node.disk().visibleDisk(), DiskSpaceThresholds.NONE, 0);
+        dataDir = DataDir.of(directory, node.disk().visibleDisk(), node.disk().thresholds(), 0);
         settings = new ConfigService(DEFAULTS.withNodeId(node.id()));
         settings.start(image);
         var shards = Shards.driven(1, "node-" + node.id(), clock);
@@ -207,17 +206,21 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
     /// Runs a disk operation after a random delay, which is occasionally long. The operation
     /// proceeds even while the process is paused.
     private void runOnDisk(Runnable task) {
-        boolean isSlow = random.chance(node.hasSlowDisk() ? 0.9 : 0.1);
+        boolean isSlow = !node.hasSteadyDisk() && random.chance(node.hasSlowDisk() ? 0.9 : 0.1);
         long ms = isSlow ? random.between(20, node.hasSlowDisk() ? 1500 : 500) : random.below(8);
-        context.scheduler()
-                .schedule(
-                        ms,
-                        () -> {
-                            if (node.isRunning(incarnation)) {
-                                task.run();
-                                node.deliver(incarnation, this::drive);
-                            }
-                        });
+        context.scheduler().schedule(ms, () -> completeOnDisk(task));
+    }
+
+    private void completeOnDisk(Runnable task) {
+        if (!node.isRunning(incarnation)) {
+            return;
+        }
+        if (node.diskHungForMs() > 0) {
+            context.scheduler().schedule(node.diskHungForMs(), () -> completeOnDisk(task));
+        } else {
+            task.run();
+            node.deliver(incarnation, this::drive);
+        }
     }
 
     /// Runs the tasks that are due.

@@ -45,6 +45,9 @@ public final class SimNode implements BrokerHost, ControlledNode {
     private boolean alive;
     private long pausedUntilMs;
     private long slowDiskUntilMs;
+    private long hungDiskUntilMs;
+    private long hungMetadataDiskUntilMs;
+    private boolean steadyDisk;
     private boolean isolated;
     private double clockRate = 1;
     private long clockOffsetMs;
@@ -228,6 +231,38 @@ public final class SimNode implements BrokerHost, ControlledNode {
     public void resume() {
         pausedUntilMs = 0;
         slowDiskUntilMs = 0;
+        hungDiskUntilMs = 0;
+        hungMetadataDiskUntilMs = 0;
+    }
+
+    /// Blocks the shards and the disk's executors for the given duration, or until a restart.
+    public void hangDisk(long ms) {
+        hungDiskUntilMs = Math.max(hungDiskUntilMs, scheduler.nowMs() + ms);
+    }
+
+    @Override
+    public long diskHungForMs() {
+        return Math.max(0, hungDiskUntilMs - scheduler.nowMs());
+    }
+
+    /// Stops the node from applying metadata for the given duration, or until a restart.
+    public void hangMetadataDisk(long ms) {
+        hungMetadataDiskUntilMs = Math.max(hungMetadataDiskUntilMs, scheduler.nowMs() + ms);
+    }
+
+    @Override
+    public boolean hasHungMetadataDisk() {
+        return hungMetadataDiskUntilMs > scheduler.nowMs();
+    }
+
+    /// Ends the occasional long syncs that every disk otherwise has.
+    public void makeDiskSteady() {
+        steadyDisk = true;
+    }
+
+    @Override
+    public boolean hasSteadyDisk() {
+        return steadyDisk;
     }
 
     /// Makes syncs slow for the given duration.
@@ -246,13 +281,27 @@ public final class SimNode implements BrokerHost, ControlledNode {
     }
 
     @Override
+    public long shardsBlockedForMs() {
+        return Math.max(pausedForMs(), diskHungForMs());
+    }
+
+    @Override
     public void deliver(long expectedIncarnation, Runnable action) {
+        deliver(expectedIncarnation, true, action);
+    }
+
+    @Override
+    public void deliverOffShard(long expectedIncarnation, Runnable action) {
+        deliver(expectedIncarnation, false, action);
+    }
+
+    private void deliver(long expectedIncarnation, boolean needsShards, Runnable action) {
         if (!isRunning(expectedIncarnation)) {
             return;
         }
-        long waitMs = pausedForMs();
+        long waitMs = needsShards ? shardsBlockedForMs() : pausedForMs();
         if (waitMs > 0) {
-            scheduler.schedule(waitMs, () -> deliver(expectedIncarnation, action));
+            scheduler.schedule(waitMs, () -> deliver(expectedIncarnation, needsShards, action));
         } else {
             action.run();
         }
@@ -266,6 +315,8 @@ public final class SimNode implements BrokerHost, ControlledNode {
         incarnation++;
         nodeEpoch = -1;
         pausedUntilMs = 0;
+        hungDiskUntilMs = 0;
+        hungMetadataDiskUntilMs = 0;
         incarnationId = new Uuid(id, 1000 + incarnation);
         scheduler.recordEvent(2, id, incarnation, 0, () -> "node %s starts".formatted(id));
         commands = new SimCommandSubmitter(this, environment.metadata(), environment.context());
@@ -280,7 +331,7 @@ public final class SimNode implements BrokerHost, ControlledNode {
             if (outcome == null) {
                 catchUpFirst(expectedIncarnation);
             } else {
-                startBroker(expectedIncarnation);
+                deliver(expectedIncarnation, () -> startBroker(expectedIncarnation));
             }
         });
     }
@@ -378,7 +429,12 @@ public final class SimNode implements BrokerHost, ControlledNode {
         disk.kill();
     }
 
+    /// Closes the logs and exits. If the disk hangs, the process exits without closing them.
     public void shutDownCleanly() {
+        if (diskHungForMs() > 0) {
+            kill();
+            return;
+        }
         component.onClose();
         var closing = broker;
         stop();

@@ -103,6 +103,6 @@ public final class SimBalancer {
         var event = new BalancerEvent.LoadReported(node.id(), responds ? node.load() : null);
         scheduler.schedule(
                 responds ? network.delayMs() : LOAD_TIMEOUT_MS,
-                () -> host.deliver(incarnation, () -> step(event)));
+                () -> host.deliverOffShard(incarnation, () -> step(event)));
     }
 }

@@ -73,12 +73,16 @@ public final class SimController {
         tick();
     }
 
-    long sessionTimeoutMs() {
+    public long electionTimeoutMs() {
+        return electionTimeoutMs;
+    }
+
+    public long sessionTimeoutMs() {
         return settings.sessionTimeoutMs();
     }
 
     /// Returns the node that runs the active controller, or null if there is none.
-    @Nullable ControlledNode host() {
+    public @Nullable ControlledNode host() {
         return host;
     }
 
@@ -103,7 +107,14 @@ public final class SimController {
         } else if (nowMs - hostHealthyAtMs > electionTimeoutMs) {
             failOver();
         }
-        scheduler.schedule(random.between(20, 50), this::tick);
+        scheduler.schedule(nextTickMs(), this::tick);
+    }
+
+    /// A slow node may run only between two regular ticks. Its overdue timers then expire at once.
+    private long nextTickMs() {
+        long ms = random.between(20, 50);
+        long pausedMs = host != null && scenario.hasPartialFailures() ? host.pausedForMs() : 0;
+        return pausedMs > 0 ? Math.min(ms, pausedMs) : ms;
     }
 
     private boolean isHealthy(@Nullable ControlledNode node) {
@@ -111,6 +122,7 @@ public final class SimController {
                 && node.isAlive()
                 && node.pausedForMs() == 0
                 && !node.isIsolated()
+                && !node.hasHungMetadataDisk()
                 && (core == null || !node.equals(host) || node.isRunning(hostIncarnation));
     }
 

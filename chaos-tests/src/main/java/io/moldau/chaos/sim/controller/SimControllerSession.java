@@ -41,7 +41,7 @@ public final class SimControllerSession implements ControllerSession {
 
     /// Sends heartbeats for as long as the process runs.
     public void start() {
-        node.deliver(incarnation, this::heartbeat);
+        node.deliverOffShard(incarnation, this::heartbeat);
         if (node.isRunning(incarnation)) {
             scheduler.schedule(heartbeatIntervalMs + random.below(5), this::start);
         }
@@ -95,7 +95,7 @@ public final class SimControllerSession implements ControllerSession {
     public void onControllerChanged() {
         long sessionId = session;
         scheduler.schedule(
-                random.below(200), () -> node.deliver(incarnation, () -> end(sessionId)));
+                random.below(200), () -> node.deliverOffShard(incarnation, () -> end(sessionId)));
     }
 
     private void end(long sessionId) {

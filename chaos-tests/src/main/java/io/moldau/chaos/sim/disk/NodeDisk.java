@@ -1,7 +1,9 @@
 package io.moldau.chaos.sim.disk;
 
+import io.moldau.broker.disk.DiskSpaceThresholds;
 import io.moldau.chaos.sim.world.MutationHooks;
 import io.moldau.chaos.sim.world.Scenario;
+import io.moldau.chaos.sim.world.SimFault;
 import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.env.Clock;
 import io.moldau.env.Disk;
@@ -20,10 +22,13 @@ import java.util.function.UnaryOperator;
 public final class NodeDisk {
     private static final Path ROOT = Path.of("/logs");
     private static final int OPEN_FILES = 64;
+    private static final DiskSpaceThresholds DEFAULT_THRESHOLDS =
+            DiskSpaceThresholds.of(-1, Long.MAX_VALUE);
 
     private final MutationHooks hooks;
     private final SimRandom random;
     private final UnaryOperator<LogConfig> configOverrides;
+    private final DiskSpaceThresholds thresholds;
     private SimDisk disk;
     private Disk visibleDisk;
     private int flips;
@@ -32,6 +37,9 @@ public final class NodeDisk {
         this.hooks = hooks;
         random = new SimRandom(scenario.seed(), 3000 + nodeId);
         configOverrides = configOverrides(scenario);
+        // Without thresholds, a disk becomes full in the middle of a write more often.
+        thresholds =
+                scenario.has(SimFault.LOW_DISK) ? DEFAULT_THRESHOLDS : DiskSpaceThresholds.NONE;
         replace();
     }
 
@@ -84,6 +92,15 @@ public final class NodeDisk {
     /// Limits the free space to `freeBytes`.
     public void fill(long freeBytes) {
         disk.setFreeBytes(freeBytes);
+    }
+
+    public DiskSpaceThresholds thresholds() {
+        return thresholds;
+    }
+
+    /// Leaves enough free space for replication, but not for producers.
+    public void fillToLowLevel() {
+        fill((thresholds.low() + thresholds.critical()) / 2);
     }
 
     /// Flips a bit below the checkpointed recovery point. Recovery and the scrub must distinguish

@@ -71,7 +71,7 @@ final class GroupInvariantChecker implements CommandListener {
         if (outcome instanceof Outcome.Rejected) {
             return;
         }
-        if (command instanceof CommitOffsets commit) {
+        if (command instanceof CommitOffsets commit && histories.containsKey(commit.group())) {
             onCommit(commit, before);
         } else if (command instanceof SaveGroup(var group, _)) {
             onSave(group, before.group(group.groupId()));

@@ -137,6 +137,11 @@ public final class SimGroups {
         return checker.takeovers();
     }
 
+    /// Starts a client that commits offsets at the leader of a partition of the offsets topic.
+    public SimStandaloneCommitter startCommitter(int partition) {
+        return new SimStandaloneCommitter(cluster, coordinators, partition);
+    }
+
     // ---- faults ----
 
     /// Returns the coordinator node of a random group, or null if that group has none.

@@ -44,7 +44,8 @@ public final class SimCommandSubmitter {
         var reply = new Reply(onReply);
         var entry = new Entry(command, reply);
         entries.add(entry);
-        scheduler.schedule(TIMEOUT_MS, () -> sender.deliver(incarnation, () -> onTimeout(entry)));
+        scheduler.schedule(
+                TIMEOUT_MS, () -> sender.deliverOffShard(incarnation, () -> onTimeout(entry)));
         schedule();
     }
 
@@ -82,11 +83,11 @@ public final class SimCommandSubmitter {
         }
         var outcome = entry.command() == null ? BARRIER_REACHED : metadata.commit(entry.command());
         int index = metadata.latestIndex();
-        if (!metadata.losesResponse()) {
+        if (!metadata.losesResponse() && !sender.hasHungMetadataDisk()) {
             scheduler.schedule(
                     random.below(3),
                     () ->
-                            sender.deliver(
+                            sender.deliverOffShard(
                                     incarnation,
                                     () -> {
                                         sender.apply(index);

@@ -122,8 +122,7 @@ public final class SimMetadataQuorum {
             MetadataFollower sender, MetadataCommand command, Consumer<@Nullable Outcome> reply) {
         long incarnation = sender.incarnation();
         if (shouldInject(SimFault.COMMAND_LOSS, 0.15) || sender.isIsolated()) {
-            scheduler.schedule(
-                    TIMEOUT_MS, () -> sender.deliver(incarnation, () -> reply.accept(null)));
+            timeOut(sender, incarnation, reply);
             return;
         }
         scheduler.schedule(
@@ -163,20 +162,25 @@ public final class SimMetadataQuorum {
             int index,
             Outcome outcome,
             Consumer<Outcome> reply) {
-        if (shouldInject(SimFault.COMMAND_LOSS, 0.15)) {
-            scheduler.schedule(
-                    TIMEOUT_MS, () -> sender.deliver(incarnation, () -> reply.accept(null)));
+        if (shouldInject(SimFault.COMMAND_LOSS, 0.15) || sender.hasHungMetadataDisk()) {
+            timeOut(sender, incarnation, reply);
             return;
         }
         scheduler.schedule(
                 random.below(3),
                 () ->
-                        sender.deliver(
+                        sender.deliverOffShard(
                                 incarnation,
                                 () -> {
                                     sender.apply(index);
                                     reply.accept(outcome);
                                 }));
+    }
+
+    private void timeOut(
+            MetadataFollower sender, long incarnation, Consumer<@Nullable Outcome> reply) {
+        scheduler.schedule(
+                TIMEOUT_MS, () -> sender.deliverOffShard(incarnation, () -> reply.accept(null)));
     }
 
     public Outcome commit(MetadataCommand command) {
@@ -230,10 +234,10 @@ public final class SimMetadataQuorum {
     }
 
     private void applyOn(MetadataFollower node, long incarnation, int index) {
-        if (node.isIsolated()) {
+        if (node.isIsolated() || node.hasHungMetadataDisk()) {
             scheduler.schedule(25, () -> applyOn(node, incarnation, index));
             return;
         }
-        node.deliver(incarnation, () -> node.apply(index));
+        node.deliverOffShard(incarnation, () -> node.apply(index));
     }
 }

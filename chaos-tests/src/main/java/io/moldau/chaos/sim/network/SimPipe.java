@@ -17,7 +17,7 @@ public final class SimPipe {
     private boolean scheduled;
 
     /// @param isQuorumTraffic whether this is quorum traffic, which also stops while either node is
-    ///   isolated from the quorum
+    ///   isolated from the quorum, and does not need the shards
     public SimPipe(
             EventScheduler scheduler,
             SimNetwork network,
@@ -58,7 +58,8 @@ public final class SimPipe {
             messages.clear();
             return;
         }
-        long waitMs = isCut() ? 20 : target.pausedForMs();
+        long blockedMs = isQuorumTraffic ? target.pausedForMs() : target.shardsBlockedForMs();
+        long waitMs = isCut() ? 20 : blockedMs;
         if (waitMs > 0) {
             scheduled = true;
             scheduler.schedule(waitMs, this::deliverDue);

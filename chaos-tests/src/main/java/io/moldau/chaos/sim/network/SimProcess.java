@@ -19,9 +19,16 @@ public interface SimProcess {
     /// Returns whether the whole machine is down, so that no kernel resets its connections.
     boolean isMachineDown();
 
-    /// Runs the action as soon as the process is not paused. The action is dropped if the given
-    /// incarnation has exited by then.
+    /// Returns how long the shards will not run, because the process is paused or they wait for the
+    /// data disk.
+    long shardsBlockedForMs();
+
+    /// Runs the action as soon as the shards run, which also serve the client and replication
+    /// connections. The action is dropped if the given incarnation has exited by then.
     void deliver(long expectedIncarnation, Runnable action);
+
+    /// Like [#deliver], for the threads of the quorum and the controller, which only a pause stops.
+    void deliverOffShard(long expectedIncarnation, Runnable action);
 
     /// Returns the time on the node's local clock.
     long nowMs();

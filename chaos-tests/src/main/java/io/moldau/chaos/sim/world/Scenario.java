@@ -3,7 +3,9 @@ package io.moldau.chaos.sim.world;
 import io.moldau.broker.replication.ReplicationSettings;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /// The cluster configuration, workload and faults that are drawn from one seed.
@@ -41,6 +43,7 @@ public record Scenario(
     private static final long TICK_MS = 50;
     private static final double GROUPS_PROBABILITY = 0.4;
     private static final double BALANCER_PROBABILITY = 0.15;
+    private static final double PARTIAL_FAILURES_PROBABILITY = 0.15;
 
     /// The faults that require consumer groups.
     private static final Set<SimFault> GROUP_FAULTS =
@@ -49,6 +52,14 @@ public record Scenario(
                     SimFault.MEMBER_PAUSE,
                     SimFault.MEMBER_LEAVE,
                     SimFault.COORDINATOR);
+
+    /// The faults that leave a node partly working, or that its peers cannot detect directly.
+    private static final Set<SimFault> PARTIAL_FAILURES =
+            EnumSet.range(SimFault.HUNG_DISK, SimFault.VANISHED_MACHINE);
+
+    /// The faults during which liveness is checked.
+    private static final List<SimFault> LASTING_FAULTS =
+            List.of(SimFault.KILL, SimFault.ISOLATION, SimFault.VANISHED_MACHINE);
 
     /// Draws the scenario of a seed, excluding the given faults.
     public static Scenario of(long seed, Set<SimFault> excludedFaults) {
@@ -64,6 +75,10 @@ public record Scenario(
                         random.between(200, 1500),
                         ReplicationSettings.DEFAULT.leadershipWaitMs(),
                         TICK_MS);
+        if (hasPartialFailures(seed) && new SimRandom(seed, 4902).chance(0.5)) {
+            // The default outlasts the fault, so that the lag time alone does not restore liveness.
+            settings = settings.withLagTimeMaxMs(ReplicationSettings.DEFAULT.lagTimeMaxMs());
+        }
         var groupRandom = new SimRandom(seed, 11);
         int groups = groupRandom.chance(GROUPS_PROBABILITY) ? 1 + groupRandom.below(2) : 0;
         // The balancer needs a spare node and more partitions to have a choice.
@@ -82,10 +97,11 @@ public record Scenario(
                 new SimRandom(seed, 12).chance(0.5),
                 random.between(1500, 5000),
                 settings,
-                faults(random, minIsr, flushesBeforeAck, groups, excludedFaults));
+                faults(seed, random, minIsr, flushesBeforeAck, groups, excludedFaults));
     }
 
     private static Map<SimFault, Long> faults(
+            long seed,
             SimRandom random,
             int minIsr,
             boolean flushesBeforeAck,
@@ -111,6 +127,11 @@ public record Scenario(
                             || fault == SimFault.BIT_ROT;
             boolean allowed = toleratesDataLoss || !(losesData || fault == SimFault.POWER_LOSS);
             boolean isApplicable = groups > 0 || !GROUP_FAULTS.contains(fault);
+            if (hasPartialFailures(seed)) {
+                drawn |= fault == drawLastingFault(seed);
+            } else {
+                drawn &= !PARTIAL_FAILURES.contains(fault);
+            }
             if (drawn && allowed && isApplicable && !excludedFaults.contains(fault)) {
                 faultIntervalsMs.put(fault, interval);
             }
@@ -150,6 +171,7 @@ public record Scenario(
     /// restarts with the current level, and the cluster upgrades once all nodes have restarted.
     public boolean startsAtLevel4() {
         return !hasBalancer()
+                && !hasPartialFailures()
                 && transactionalProducers() > 0
                 && new SimRandom(seed, 31).chance(0.25);
     }
@@ -192,6 +214,26 @@ public record Scenario(
 
     private static boolean hasBalancer(long seed) {
         return new SimRandom(seed, 98).chance(BALANCER_PROBABILITY);
+    }
+
+    /// Returns whether the seed draws from the partial failures, such as hung disks and slow nodes.
+    public boolean hasPartialFailures() {
+        return hasPartialFailures(seed);
+    }
+
+    private static boolean hasPartialFailures(long seed) {
+        return new SimRandom(seed, 4900).chance(PARTIAL_FAILURES_PROBABILITY);
+    }
+
+    /// Returns the fault that is injected alone after the cluster has recovered, and during which
+    /// liveness is checked.
+    public Optional<SimFault> lastingFault() {
+        return Optional.of(drawLastingFault(seed))
+                .filter(fault -> hasPartialFailures() && has(fault));
+    }
+
+    private static SimFault drawLastingFault(long seed) {
+        return LASTING_FAULTS.get(new SimRandom(seed, 4901).below(LASTING_FAULTS.size()));
     }
 
     /// Returns whether a share group consumes the data topic.

@@ -78,7 +78,23 @@ public enum SimFault {
     /// Retention limits change for the topic, the cluster or a single node.
     RETENTION,
     /// A second topic that transactions write to is deleted and created again.
-    TOPIC_DELETION;
+    TOPIC_DELETION,
+    /// A data disk hangs. The node's shards and disk executors stop, while it sends heartbeats and
+    /// applies metadata.
+    HUNG_DISK,
+    /// A data disk is so slow that the node's shards wait for it nearly all the time.
+    SLOW_WRITES,
+    /// A metadata disk hangs. The node applies no metadata, while it sends heartbeats and its
+    /// shards run.
+    HUNG_METADATA_DISK,
+    /// A data disk has enough free space for replication, but not for producers.
+    LOW_DISK,
+    /// A node runs a tenth of the time, in intervals that are too short for its session to expire.
+    SLOW_NODE,
+    /// All nodes are slow at once.
+    SLOW_CLUSTER,
+    /// A machine stops responding without resetting its connections, and restarts later.
+    VANISHED_MACHINE;
 
     /// Returns the name in earlier releases. `--without` still accepts it, and the JSON field
     /// `faults` still contains it.

@@ -1,0 +1,138 @@
+package io.moldau.chaos.sim;
+
+import static io.moldau.chaos.sim.world.InvariantViolation.require;
+
+import io.moldau.chaos.sim.client.SimProducer;
+import io.moldau.chaos.sim.cluster.SimCluster;
+import io.moldau.chaos.sim.cluster.SimNode;
+import io.moldau.chaos.sim.group.SimGroups;
+import io.moldau.chaos.sim.group.SimStandaloneCommitter;
+import io.moldau.chaos.sim.world.Scenario;
+import io.moldau.chaos.sim.world.SimFault;
+import io.moldau.chaos.sim.world.SimRandom;
+import io.moldau.metadata.decision.PartitionRules;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/// Injects one fault into a cluster that has recovered, keeps it for longer than the deadline for a
+/// failover, and checks liveness meanwhile.
+///
+/// Each data partition has a producer, and each partition of the offsets topic a committer. If the
+/// partition has `min.insync.replicas` in-sync replicas on healthy nodes, its client never waits
+/// longer than the deadline for an acknowledgement.
+final class LastingFaultPhase {
+    private static final long STEP_MS = 50;
+    private static final int FIRST_PRODUCER_ID = 100;
+
+    /// The time for a client's timeouts and retries, and for the new leader's first replication.
+    private static final long CLIENT_SLACK_MS = 1_200;
+
+    /// How long the fault continues after the deadline.
+    private static final long OBSERVATION_MS = 1_000;
+
+    private final SimCluster cluster;
+    private final SimFault fault;
+    private final SimRandom random;
+    private final List<SimProducer> producers = new ArrayList<>();
+    private final List<SimStandaloneCommitter> committers = new ArrayList<>();
+
+    /// By log index: when its client last received an acknowledgement.
+    private final List<LongSupplier> acknowledgedAtMs = new ArrayList<>();
+
+    /// Starts the clients.
+    LastingFaultPhase(SimCluster cluster, SimGroups groups, SimFault fault) {
+        this.cluster = cluster;
+        this.fault = fault;
+        random = new SimRandom(cluster.scenario().seed(), 4903);
+        cluster.nodes().forEach(SimNode::makeDiskSteady);
+        for (int partition = 0; partition < cluster.scenario().partitions(); partition++) {
+            producers.add(new SimProducer(FIRST_PRODUCER_ID + partition, cluster, partition));
+            acknowledgedAtMs.add(producers.getLast()::acknowledgedAtMs);
+        }
+        for (int partition = 0; partition < cluster.scenario().groups(); partition++) {
+            committers.add(groups.startCommitter(partition));
+            acknowledgedAtMs.add(committers.getLast()::acknowledgedAtMs);
+        }
+    }
+
+    /// Returns the producers, which may still wait for an acknowledgement after [#run].
+    List<SimProducer> producers() {
+        return producers;
+    }
+
+    /// Runs until the fault has ended, and stops the clients.
+    void run() {
+        var scheduler = cluster.scheduler();
+        scheduler.runUntil(scheduler.nowMs() + random.between(50, 300));
+        var node = chooseNode();
+        var available = availableLogs(node);
+        long startMs = scheduler.nowMs();
+        long deadlineMs = deadlineMs();
+        long durationMs = deadlineMs + OBSERVATION_MS;
+        scheduler.recordEvent(
+                10,
+                fault.name().hashCode(),
+                node.id(),
+                durationMs,
+                () -> "%s at node %s for %s ms".formatted(fault, node.id(), durationMs));
+        cluster.onFaultInjected(fault);
+        new TimedFaults(cluster).inject(fault, node, durationMs, random);
+        for (long ms = STEP_MS; ms < durationMs; ms += STEP_MS) {
+            scheduler.runUntil(startMs + ms);
+            for (int logIndex : available) {
+                long sinceMs = Math.max(startMs, acknowledgedAtMs.get(logIndex).getAsLong());
+                require(
+                        scheduler.nowMs() - sinceMs <= deadlineMs,
+                        "during %s at node %s, no %s of partition %s was acknowledged for %s ms: %s",
+                        fault,
+                        node.id(),
+                        isDataLog(logIndex) ? "write" : "offset commit",
+                        logIndex,
+                        deadlineMs,
+                        cluster.partition(logIndex));
+            }
+        }
+        scheduler.runUntil(startMs + durationMs);
+        producers.forEach(SimProducer::stop);
+        committers.forEach(SimStandaloneCommitter::stop);
+    }
+
+    /// Prefers the nodes that have a role.
+    private SimNode chooseNode() {
+        var controller = cluster.controller().host();
+        int leader = cluster.partition(random.below(cluster.scenario().logCount())).leader();
+        int role = random.below(4);
+        if (role == 0 && controller != null) {
+            return cluster.node(controller.id());
+        }
+        return cluster.node(
+                role > 1 && leader > 0 ? leader : 1 + random.below(cluster.scenario().nodes()));
+    }
+
+    /// Returns the logs that have enough in-sync replicas without the node. Offsets are stored in
+    /// the quorum, so a coordinator needs no follower.
+    private List<Integer> availableLogs(SimNode node) {
+        var available = new ArrayList<Integer>();
+        int minIsr = PartitionRules.of(Scenario.TOPIC, cluster.metadata().latestImage()).minIsr();
+        for (int logIndex = 0; logIndex < cluster.scenario().logCount(); logIndex++) {
+            var partition = cluster.partition(logIndex);
+            long healthy = partition.isr().stream().filter(id -> id != node.id()).count();
+            int needed = isDataLog(logIndex) ? Math.min(minIsr, partition.replicas().size()) : 1;
+            if (healthy >= needed) {
+                available.add(logIndex);
+            }
+        }
+        return available;
+    }
+
+    private boolean isDataLog(int logIndex) {
+        return logIndex < cluster.scenario().partitions();
+    }
+
+    /// The node may be the controller, whose successor then has to detect the fault.
+    private long deadlineMs() {
+        var controller = cluster.controller();
+        return controller.electionTimeoutMs() + 2 * controller.sessionTimeoutMs() + CLIENT_SLACK_MS;
+    }
+}
