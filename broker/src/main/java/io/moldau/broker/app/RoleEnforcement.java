@@ -44,7 +44,8 @@ final class RoleEnforcement {
     /// Returns the commands that must be committed before the node opens a session. The controller
     /// only promotes a node that has a session, so a broker-only node is never eligible.
     ///
-    /// @param isVoter whether the node is already a voter; it then remains one
+    /// @param isVoter whether the node is already a voter; it then remains one, but is not promoted
+    ///   again once it has lost its vote
     static List<MetadataCommand> beforeSession(
             int nodeId, NodeRole role, boolean isVoter, ClusterImage image) {
         if (role != NodeRole.BROKER) {
@@ -52,15 +53,14 @@ final class RoleEnforcement {
                     ? List.of(new SetObserverOnly(nodeId, false))
                     : List.of();
         }
-        if (!isVoter) {
-            return List.of(new SetObserverOnly(nodeId, true));
+        if (isVoter) {
+            LOGGER.atWarn()
+                    .addKeyValue("nodeId", nodeId)
+                    .log(
+                            "process.roles=broker, but this node is already a voter of the metadata"
+                                    + " quorum and remains one: set process.roles=broker,controller, or"
+                                    + " remove its vote with kafka-metadata-quorum remove-controller");
         }
-        LOGGER.atWarn()
-                .addKeyValue("nodeId", nodeId)
-                .log(
-                        "process.roles=broker, but this node is already a voter of the metadata"
-                                + " quorum and remains one: set process.roles=broker,controller, or"
-                                + " remove its vote with kafka-metadata-quorum remove-controller");
-        return List.of();
+        return List.of(new SetObserverOnly(nodeId, true));
     }
 }

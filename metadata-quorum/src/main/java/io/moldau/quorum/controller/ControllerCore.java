@@ -35,7 +35,7 @@ public final class ControllerCore {
     public ControllerCore(int nodeId, ControllerSettings settings) {
         liveness = new NodeLivenessTracker(nodeId, settings, requests);
         balance = new PreferredLeaderBalancer(nodeId, settings, requests);
-        voters = new VoterSetManager(nodeId, settings);
+        voters = new VoterSetManager(nodeId, settings, liveness);
         internalTopics = new InternalTopicExpander(settings, requests);
         features = new FeatureFinalizer(settings, requests);
     }
@@ -46,7 +46,7 @@ public final class ControllerCore {
         switch (event) {
             case Elected(var first, var membership) -> {
                 image = first;
-                voters.onMembershipChanged(membership, image);
+                voters.onMembershipChanged(membership, image, nowMs);
                 features.onMembershipChanged(membership);
                 balance.onElected(image, nowMs);
                 liveness.onElected(image, nowMs, effects);
@@ -63,14 +63,14 @@ public final class ControllerCore {
             case CommandCompleted(long id, var outcome) ->
                     liveness.onCommandCompleted(id, outcome, effects);
             case MembershipChanged(var membership) -> {
-                voters.onMembershipChanged(membership, image);
+                voters.onMembershipChanged(membership, image, nowMs);
                 features.onMembershipChanged(membership);
             }
             case SettingsChanged(var settings) -> internalTopics.onSettingsChanged(settings);
             case Tick() -> {
                 liveness.tick(nowMs, effects);
                 balance.tick(image, liveness::hasSession, nowMs, effects);
-                voters.tick(image, liveness::hasSession, nowMs, effects);
+                voters.tick(image, nowMs, effects);
                 internalTopics.tick(image, nowMs, effects);
                 features.tick(image, nowMs, effects);
             }

@@ -26,6 +26,10 @@ public sealed interface ControllerEffect {
     /// ends.
     record Promote(Member member) implements ControllerEffect {}
 
+    /// Make a voter an observer, and report [ControllerEvent.MembershipChanged] when the change
+    /// ends.
+    record Demote(Member member) implements ControllerEffect {}
+
     /// Remove a member, and report [ControllerEvent.MembershipChanged] when the change ends.
     record Remove(Member member) implements ControllerEffect {}
 

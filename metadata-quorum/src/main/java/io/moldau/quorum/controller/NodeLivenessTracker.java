@@ -340,6 +340,12 @@ final class NodeLivenessTracker {
         return live != null && node != null && node.nodeEpoch() == live.opened.nodeEpoch();
     }
 
+    /// Returns the index that the node last reported as applied, or -1.
+    long appliedIndex(int nodeId) {
+        var live = byNode.get(nodeId);
+        return live == null ? -1 : live.appliedIndex;
+    }
+
     long visibleIndex() {
         long visible = Long.MAX_VALUE;
         for (var live : byNode.values()) {

@@ -303,6 +303,9 @@ public final class QuorumController implements SessionHost, AutoCloseable {
                             quorum.membership().promote(toQuorumMember(member)),
                             "promoted",
                             member);
+            case ControllerEffect.Demote(var member) ->
+                    awaitMembershipChange(
+                            quorum.membership().demote(toQuorumMember(member)), "demoted", member);
             case Remove(var member) ->
                     awaitMembershipChange(
                             quorum.membership().remove(toQuorumMember(member)), "removed", member);

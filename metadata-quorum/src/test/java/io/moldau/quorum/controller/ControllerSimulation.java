@@ -176,6 +176,7 @@ final class ControllerSimulation {
                                 .forEach(process -> process.session = -1);
                 case ControllerEffect.ShutdownProgress _,
                         ControllerEffect.Promote _,
+                        ControllerEffect.Demote _,
                         ControllerEffect.Remove _ -> {}
             }
         }

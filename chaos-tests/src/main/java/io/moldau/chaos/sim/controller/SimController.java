@@ -226,7 +226,9 @@ public final class SimController {
                     stopping.onShutdownProgress(remainingPartitions);
                 }
             }
-            case ControllerEffect.Promote _, ControllerEffect.Remove _ -> {} // All are voters.
+            case ControllerEffect.Promote _,
+                    ControllerEffect.Demote _,
+                    ControllerEffect.Remove _ -> {} // All are voters.
         }
     }
 
