@@ -24,10 +24,16 @@ final class AcceptHandler extends ChannelInboundHandlerAdapter {
     private final ConnectionQuotas connectionQuotas;
     private final ClientQuotas quotas;
     private final ListenerConfig listener;
+    private final AcceptedConnections accepted;
     private ConnectionQuotas.ListenerQuota listenerQuota;
     private int delayedCloses;
 
-    AcceptHandler(ConnectionQuotas connectionQuotas, ClientQuotas quotas, ListenerConfig listener) {
+    AcceptHandler(
+            ConnectionQuotas connectionQuotas,
+            ClientQuotas quotas,
+            ListenerConfig listener,
+            AcceptedConnections accepted) {
+        this.accepted = accepted;
         this.connectionQuotas = connectionQuotas;
         this.quotas = quotas;
         this.listener = listener;
@@ -41,6 +47,10 @@ final class AcceptHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         var client = (Channel) message;
+        if (accepted.isRefusing()) {
+            client.unsafe().closeForcibly();
+            return;
+        }
         long throttleMs =
                 client.remoteAddress() instanceof InetSocketAddress inet
                         ? quotas.tryRecordIpConnection(inet.getAddress())
@@ -49,6 +59,7 @@ final class AcceptHandler extends ChannelInboundHandlerAdapter {
             closeAfterDelay(ctx, client, throttleMs);
         } else if (listenerQuota.tryAcquire(client)) {
             ctx.fireChannelRead(client);
+            accepted.add(client);
             long acceptDelayMs = quotas.recordAcceptedConnection(listener.name());
             if (acceptDelayMs > 0) {
                 listenerQuota.throttle(acceptDelayMs);

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
@@ -253,6 +254,13 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
     void stop() {
         requests.disableThrottling();
         shutdown.stop();
+    }
+
+    /// See [SocketServer#disconnectClientsWaitingFor].
+    void closeIfWaitingFor(long ms) {
+        if (requests.isWaitingSince(System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(ms))) {
+            shutdown.abort();
+        }
     }
 
     /// Called while other connections are waiting for memory; see

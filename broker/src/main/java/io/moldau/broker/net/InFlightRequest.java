@@ -68,6 +68,10 @@ final class InFlightRequest {
         startedNanos = nowNanos;
     }
 
+    long startedNanos() {
+        return startedNanos;
+    }
+
     void markCompleted(long nowNanos) {
         completedNanos = nowNanos;
     }

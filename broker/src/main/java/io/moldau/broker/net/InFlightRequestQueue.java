@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.jspecify.annotations.Nullable;
 
 /// The in-flight requests of one connection, in arrival order.
 ///
@@ -48,6 +49,10 @@ final class InFlightRequestQueue {
             drained = true;
         }
         return drained;
+    }
+
+    @Nullable InFlightRequest oldest() {
+        return queue.peekFirst();
     }
 
     boolean isEmpty() {

@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -83,6 +84,16 @@ final class RequestPipeline {
     /// Disables throttling because the connection is closing.
     void disableThrottling() {
         throttle.disable();
+    }
+
+    /// Returns true if the oldest request in flight started before `nanos`. Rebalances are ignored,
+    /// because they wait for other clients.
+    boolean isWaitingSince(long nanos) {
+        var oldest = inFlightRequests.oldest();
+        return oldest != null
+                && oldest.context.apiKey() != ApiKeys.JOIN_GROUP
+                && oldest.context.apiKey() != ApiKeys.SYNC_GROUP
+                && oldest.startedNanos() - nanos <= 0;
     }
 
     boolean isDone() {

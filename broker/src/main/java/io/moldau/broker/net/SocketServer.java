@@ -80,6 +80,7 @@ public final class SocketServer implements AutoCloseable {
     /// while the event loops are busy.
     private final MultiThreadIoEventLoopGroup acceptor;
 
+    private final AcceptedConnections accepted;
     private final PooledByteBufAllocator allocator;
 
     /// Runs TLS handshake tasks off the event loops. A key exchange takes about a thousand times as
@@ -102,6 +103,7 @@ public final class SocketServer implements AutoCloseable {
         this.loops = loops;
         this.acceptor =
                 new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("accept", true), io);
+        this.accepted = new AcceptedConnections(acceptor);
         // One arena per event loop, as far as direct memory allows. The heap arenas are for TLS and
         // otherwise stay empty.
         int arenas =
@@ -153,7 +155,7 @@ public final class SocketServer implements AutoCloseable {
                         .childOption(ChannelOption.SO_KEEPALIVE, true)
                         .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARKS)
                         .childOption(ChannelOption.MESSAGE_SIZE_ESTIMATOR, SIZE_ESTIMATOR)
-                        .handler(new AcceptHandler(connectionQuotas, quotas, listener))
+                        .handler(new AcceptHandler(connectionQuotas, quotas, listener, accepted))
                         .childHandler(initializer(listener.security()));
         if (config.receiveBufferBytes() > 0) {
             // Set on the server socket, because the TCP window scale is negotiated before the
@@ -256,6 +258,28 @@ public final class SocketServer implements AutoCloseable {
         }
     }
 
+    /// Ends all client connections, even if their event loops are blocked. Does not block.
+    public void disconnectClients() {
+        accepted.disconnectAll();
+    }
+
+    /// Ends the connections on which a request that may involve a partition has been in progress
+    /// for `ms`. Does not block.
+    public void disconnectClientsWaitingFor(long ms) {
+        connections.forEach((channel, handler) ->
+                channel.eventLoop().execute(() -> handler.closeIfWaitingFor(ms)));
+    }
+
+    /// Ends all client connections, and closes new ones at once until [#resume()].
+    public void suspend() {
+        accepted.setRefusing(true);
+        accepted.disconnectAll();
+    }
+
+    public void resume() {
+        accepted.setRefusing(false);
+    }
+
     /// Returns the listeners in configuration order, with their bound ports.
     public List<BoundListener> listeners() {
         return List.copyOf(listeners);
@@ -296,6 +320,14 @@ public final class SocketServer implements AutoCloseable {
     /// Returns the bytes of direct memory in use, excluding free pooled memory.
     long pinnedBytes() {
         return allocator.pinnedDirectMemory();
+    }
+
+    /// Closes the listeners and ends all connections, without waiting for their event loops.
+    public void closeAbruptly() {
+        if (!acceptor.isShuttingDown()) {
+            servers.forEach(server -> server.close().awaitUninterruptibly());
+            accepted.disconnectAll().join();
+        }
     }
 
     /// Stops accepting, waits a few seconds at most for received requests to complete and their
