@@ -103,7 +103,8 @@ final class AdminApi {
 
     private synchronized LocalNode localNode() {
         if (localNode == null) {
-            var loop = coordinators.replicaManager().shards().all().getLast().eventLoop();
+            // No disk can block a coordinator thread.
+            var loop = coordinators.eventLoop();
             var created =
                     new LocalNode(
                             node.nodeId(),

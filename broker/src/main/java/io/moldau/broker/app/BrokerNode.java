@@ -43,6 +43,7 @@ public final class BrokerNode implements AutoCloseable {
     private BrokerConfig config;
     private ClusterMembership membership;
     private MetadataQuorum quorum;
+    private StorageSubsystem storage;
     private ClusterServices clusterServices;
     private ShareSubsystem shareGroups;
     private BalancerSubsystem balancer;
@@ -114,8 +115,8 @@ public final class BrokerNode implements AutoCloseable {
 
         var node = joinCluster(plan, directories);
         authentication.subscribe(node.settings());
-        var storage = StorageSubsystem.start(node, directories);
-        startClusterServices(node, storage);
+        storage = StorageSubsystem.start(node, directories);
+        startClusterServices(node);
         var coordinators = CoordinatorSubsystem.open(node, storage.replicaManager());
         var cluster = ClusterSubsystem.start(node, storage, admin::quorumProblem);
         var shared = handlerDependencies(node);
@@ -223,7 +224,7 @@ public final class BrokerNode implements AutoCloseable {
         }
     }
 
-    private void startClusterServices(NodeContext node, StorageSubsystem storage) {
+    private void startClusterServices(NodeContext node) {
         clusterServices =
                 components.add(
                         new ClusterServices(
@@ -385,6 +386,27 @@ public final class BrokerNode implements AutoCloseable {
     /// require.
     @Override
     public void close() {
+        var _ = shutDown();
+    }
+
+    /// Like [#close()]. Returns false if a disk does not respond, so that the shutdown is
+    /// incomplete and the process must exit.
+    public boolean shutDown() {
+        if (storage == null) {
+            components.close();
+            return true;
+        }
+        return storage.runShutdown(this::transferRolesAndClose, this::closePorts);
+    }
+
+    private void closePorts() {
+        if (socketServer != null) {
+            socketServer.closeAbruptly();
+        }
+        membership.link().ifPresent(peers -> peers.server().close());
+    }
+
+    private void transferRolesAndClose() {
         if (clusterServices != null) {
             clusterServices.controlledShutdown(
                     socketServer != null && socketServer.connectionCount() > 0);
@@ -396,6 +418,6 @@ public final class BrokerNode implements AutoCloseable {
     /// leadership is transferred.
     public void closeAbruptly() {
         membership.link().ifPresent(peers -> peers.server().close());
-        components.close();
+        var _ = storage.runShutdown(components::close, this::closePorts);
     }
 }

@@ -20,17 +20,21 @@ import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.broker.shard.Shards;
 import io.moldau.broker.txn.TransactionCoordinator;
 import io.moldau.broker.txn.TransactionLimits;
+import io.netty.channel.EventLoop;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.internals.Topic;
 
 /// The group coordinator and the transaction coordinator, which share the coordinator threads.
+///
+/// @param eventLoop one of those threads
 record CoordinatorSubsystem(
         NodeContext node,
         ReplicaManager replicaManager,
         GroupCoordinator groups,
-        TransactionCoordinator transactions)
+        TransactionCoordinator transactions,
+        EventLoop eventLoop)
         implements Subsystem {
 
     /// Creates the coordinators. They are inactive until [#start()].
@@ -53,7 +57,8 @@ record CoordinatorSubsystem(
                 node.config().getLong("delegation.token.expiry.check.interval.ms"),
                 shards.all().getFirst(),
                 node.clock());
-        return new CoordinatorSubsystem(node, replicaManager, groups, transactions);
+        return new CoordinatorSubsystem(
+                node, replicaManager, groups, transactions, shards.all().getFirst().eventLoop());
     }
 
     private static GroupCoordinator openGroups(NodeContext node, Shards shards) {

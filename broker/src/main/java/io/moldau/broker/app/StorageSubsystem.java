@@ -4,6 +4,7 @@ import io.moldau.broker.admin.Route;
 import io.moldau.broker.admin.SegmentPage;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.definition.BalancerSettingDefinitions;
+import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.DiskMonitor;
 import io.moldau.broker.metrics.DiskMetrics;
 import io.moldau.broker.metrics.DiskStats;
@@ -20,6 +21,7 @@ import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.broker.replica.ReplicationQuotas;
 import io.moldau.broker.shard.Shards;
 import io.moldau.broker.storage.CleanerLimits;
+import io.moldau.broker.storage.DiskWatchdog;
 import io.moldau.broker.storage.LogCleanerManager;
 import io.moldau.broker.storage.LogDirMover;
 import io.moldau.broker.storage.MaintenanceScheduler;
@@ -36,16 +38,28 @@ final class StorageSubsystem implements Subsystem {
     private final Shards shards;
     private final ReplicaManager replicaManager;
     private final LogDirMover mover;
+    private final DiskWatchdog watchdog;
+    private volatile boolean stopping;
 
     private StorageSubsystem(NodeContext node, DataDirectories directories) {
         this.node = node;
         this.directories = directories;
         this.shards =
                 node.components()
-                        .add(Shards.start(node.config().shardCount(), "shard", node.clock()));
+                        .add(
+                                Shards.start(
+                                        node.config().shardCount(),
+                                        directories.all().size(),
+                                        "shard",
+                                        node.clock()));
         cordon(node.settings().current());
         node.settings().onBrokerConfigChanged(this::cordon);
         this.replicaManager = openReplicaManager(node, directories, shards);
+        this.watchdog =
+                DiskWatchdog.start(
+                        directories.watched(),
+                        replicaManager::shardsOf,
+                        () -> stopping || !isSingleNode());
         this.mover =
                 node.components()
                         .add(
@@ -136,17 +150,23 @@ final class StorageSubsystem implements Subsystem {
                         DiskMonitor.start(
                                 directories.watched(),
                                 node.clock(),
-                                () -> replicaManager.image().nodes().size() <= 1,
+                                this::isSingleNode,
                                 directory -> {
                                     replicaManager.onDiskStateChanged(directory);
                                     directories
                                             .fatalError(directory)
                                             .ifPresent(node.failure()::complete);
                                 },
-                                () -> {
-                                    descriptors.check(FileDescriptors.used());
-                                    trash.check();
+                                directory -> {
+                                    if (directory.equals(directories.watched().getFirst())) {
+                                        descriptors.check(FileDescriptors.used());
+                                    }
+                                    trash.check(directory);
                                 }));
+    }
+
+    private boolean isSingleNode() {
+        return replicaManager.image().nodes().size() <= 1;
     }
 
     private void startCleaner() {
@@ -167,6 +187,24 @@ final class StorageSubsystem implements Subsystem {
 
     ReplicaManager replicaManager() {
         return replicaManager;
+    }
+
+    /// Returns the log directories and the metadata directory.
+    List<DataDir> directories() {
+        return directories.watched();
+    }
+
+    DiskWatchdog watchdog() {
+        return watchdog;
+    }
+
+    /// Runs the node's shutdown, during which the disks are still measured. See
+    /// [StalledShutdown#run].
+    boolean runShutdown(Runnable shutdown, Runnable closePorts) {
+        stopping = true;
+        try (watchdog) {
+            return StalledShutdown.run(shutdown, directories.watched(), closePorts);
+        }
     }
 
     LogDirMover mover() {

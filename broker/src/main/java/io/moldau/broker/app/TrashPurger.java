@@ -34,9 +34,9 @@ final class TrashPurger {
         this.clock = clock;
     }
 
-    /// Runs one check. May block on the disk.
-    void check() {
-        logManager.deletePurgedLogs();
+    /// Runs one check of a directory. May block on its disk.
+    void check(DataDir directory) {
+        logManager.deletePurgedLogs(directory);
         var image = metadata.image();
         if (image.trash().all().isEmpty()) {
             return;
@@ -47,13 +47,11 @@ final class TrashPurger {
                     .filter(topic -> topic.expiresAtMs() <= nowMs)
                     .forEach(topic -> purge(topic, "topic.trash.retention.ms has passed"));
         }
-        for (var directory : logManager.directories()) {
-            if (needsSpace(directory)) {
-                for (var topicId : logManager.trash().topicsIn(directory)) {
-                    var topic = image.trash().get(topicId);
-                    if (topic != null) {
-                        purge(topic, "the disk of %s is nearly full".formatted(directory));
-                    }
+        if (needsSpace(directory)) {
+            for (var topicId : logManager.trash().topicsIn(directory)) {
+                var topic = image.trash().get(topicId);
+                if (topic != null) {
+                    purge(topic, "the disk of %s is nearly full".formatted(directory));
                 }
             }
         }

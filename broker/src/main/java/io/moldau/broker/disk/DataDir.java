@@ -1,5 +1,6 @@
 package io.moldau.broker.disk;
 
+import io.moldau.env.Clock;
 import io.moldau.env.Disk;
 import io.moldau.env.DiskErrorType;
 import io.moldau.log.LogDirectory;
@@ -19,6 +20,7 @@ import org.slf4j.LoggerFactory;
 public final class DataDir implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(DataDir.class);
     private static final String PROBE = ".probe";
+    private static final String TOUCHED = "meta.properties";
     private static final int PROBE_BYTES = 512;
 
     /// A disk with less free space than this is considered full.
@@ -37,6 +39,7 @@ public final class DataDir implements AutoCloseable {
     private final DiskSpaceThresholds thresholds;
     private final DiskReserveFile reserve;
     private final AtomicLong estimatedFreeBytes = new AtomicLong(Long.MAX_VALUE);
+    private final DiskProgress progress = new DiskProgress();
     private volatile @Nullable String failure;
     private volatile DiskSpaceLevel diskSpaceLevel = DiskSpaceLevel.ENOUGH;
     private volatile boolean probeRequested;
@@ -128,6 +131,28 @@ public final class DataDir implements AutoCloseable {
     /// Returns the reason why the directory is offline, or null if it is online.
     public @Nullable String failure() {
         return failure;
+    }
+
+    public DiskProgress progress() {
+        return progress;
+    }
+
+    /// Returns for how long work on this directory, or a shard that serves it, has made no
+    /// progress.
+    public long stalledMs() {
+        return progress.stalledMs();
+    }
+
+    /// Updates the modification time of a file, which blocks if the file system accepts no writes.
+    /// It creates nothing, and leaves errors to [#check].
+    public void touch() {
+        try {
+            if (isOnline()) {
+                disk.setLastModifiedMs(root.resolve(TOUCHED), Clock.system().wallMs());
+            }
+        } catch (UncheckedIOException e) {
+            LOGGER.atDebug().addKeyValue("directory", root).setCause(e).log("failed to touch");
+        }
     }
 
     public DiskSpaceLevel diskSpaceLevel() {

@@ -2,7 +2,10 @@ package io.moldau.broker.disk;
 
 import io.moldau.env.Clock;
 import io.moldau.env.Tasks;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -12,7 +15,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Checks the data directories periodically. Uses a dedicated thread, because disk operations may
+/// Checks the data directories periodically. Each has its own thread, because disk operations may
 /// block.
 public final class DiskMonitor implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(DiskMonitor.class);
@@ -26,9 +29,7 @@ public final class DiskMonitor implements AutoCloseable {
     private final Clock clock;
     private final BooleanSupplier isSingleNode;
     private final Consumer<DataDir> listener;
-    private final ScheduledExecutorService executor =
-            Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofPlatform().name("disk-monitor").daemon(true).factory());
+    private final List<ScheduledExecutorService> executors = new ArrayList<>();
     private final long startMs;
 
     private DiskMonitor(Clock clock, BooleanSupplier isSingleNode, Consumer<DataDir> listener) {
@@ -38,44 +39,54 @@ public final class DiskMonitor implements AutoCloseable {
         this.startMs = nowMs();
     }
 
-    /// @param listener called on the monitor thread when a directory's online state or space level
+    /// @param listener called on the directory's thread when its online state or space level
     ///   changes
     public static DiskMonitor start(
             List<DataDir> directories, Clock clock, Consumer<DataDir> listener) {
-        return start(directories, clock, () -> true, listener, () -> {});
+        return start(directories, clock, () -> true, listener, _ -> {});
     }
 
     /// Starts checking the directories.
     ///
     /// @param isSingleNode returns true if the cluster has no other node
-    /// @param extraCheck an additional check that runs at the same interval
+    /// @param extraCheck an additional check that runs at the same interval, on the directory's
+    ///   thread
     public static DiskMonitor start(
             List<DataDir> directories,
             Clock clock,
             BooleanSupplier isSingleNode,
             Consumer<DataDir> listener,
-            Runnable extraCheck) {
+            Consumer<DataDir> extraCheck) {
         var monitor = new DiskMonitor(clock, isSingleNode, listener);
-        for (var directory : directories) {
-            directory.setCheckScheduler(() -> monitor.scheduleCheck(directory));
-        }
+        directories.forEach(directory -> monitor.watch(directory, extraCheck));
+        return monitor;
+    }
+
+    private void watch(DataDir directory, Consumer<DataDir> extraCheck) {
+        var executor =
+                Executors.newSingleThreadScheduledExecutor(
+                        Thread.ofPlatform().name("disk-monitor").daemon(true).factory());
+        executors.add(executor);
+        directory.setCheckScheduler(() -> scheduleCheck(directory, executor));
         var _ =
-                monitor.executor.scheduleWithFixedDelay(
+                executor.scheduleWithFixedDelay(
                         () -> {
-                            directories.forEach(monitor::checkSafely);
-                            Tasks.runSafely(extraCheck, LOGGER, "periodic check failed");
+                            checkSafely(directory);
+                            Tasks.runSafely(
+                                    () -> extraCheck.accept(directory),
+                                    LOGGER,
+                                    "periodic check failed");
                         },
                         0,
                         CHECK_INTERVAL_MS,
                         TimeUnit.MILLISECONDS);
-        return monitor;
     }
 
     private long nowMs() {
         return TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos());
     }
 
-    private void scheduleCheck(DataDir directory) {
+    private void scheduleCheck(DataDir directory, Executor executor) {
         try {
             executor.execute(() -> checkSafely(directory));
         } catch (RejectedExecutionException stopping) {
@@ -119,6 +130,6 @@ public final class DiskMonitor implements AutoCloseable {
 
     @Override
     public void close() {
-        executor.shutdownNow();
+        executors.forEach(ExecutorService::shutdownNow);
     }
 }

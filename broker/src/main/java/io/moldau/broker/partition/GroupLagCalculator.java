@@ -88,14 +88,18 @@ public final class GroupLagCalculator {
         }
 
         CompletableFuture<List<GroupLag>> run() {
-            return CompletableFuture.runAsync(this::runBatch, shard::executeQuery)
-                    .thenCompose(_ ->
-                            next < positions.size()
-                                    ? run()
-                                    : CompletableFuture.completedFuture(lags));
+            return shard.query(this::runBatch, false)
+                    .thenCompose(hasRun -> {
+                        if (!hasRun) {
+                            return CompletableFuture.completedFuture(List.of());
+                        }
+                        return next < positions.size()
+                                ? run()
+                                : CompletableFuture.completedFuture(lags);
+                    });
         }
 
-        private void runBatch() {
+        private boolean runBatch() {
             for (int lookups = 0; lookups < LOOKUPS_PER_TASK && next < positions.size(); next++) {
                 var position = positions.get(next);
                 if (position.previous != null || hasTimeForAnother()) {
@@ -106,6 +110,7 @@ public final class GroupLagCalculator {
                     lookups++;
                 }
             }
+            return true;
         }
 
         private boolean hasTimeForAnother() {

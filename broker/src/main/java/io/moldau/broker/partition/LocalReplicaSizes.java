@@ -32,24 +32,8 @@ public final class LocalReplicaSizes {
     public CompletableFuture<Map<PartitionId, Long>> measure() {
         var byShard = new ItemsByShard<Partition>();
         replicas.all().forEach(partition -> byShard.add(partition.shard(), partition));
-        var parts =
-                byShard.all().stream()
-                        .map(group ->
-                                CompletableFuture.supplyAsync(
-                                        () ->
-                                                group.items().stream()
-                                                        .map(LocalReplicaSizes::sizeOf)
-                                                        .toList(),
-                                        group.shard()::executeQuery))
-                        .toList();
-        return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
-                .thenApplyAsync(
-                        _ ->
-                                withClosedLogs(
-                                        parts.stream()
-                                                .flatMap(part -> part.join().stream())
-                                                .toList()),
-                        executor);
+        return byShard.query(LocalReplicaSizes::sizeOf)
+                .thenApplyAsync(this::withClosedLogs, executor);
     }
 
     private static Size sizeOf(Partition partition) {

@@ -1,10 +1,10 @@
 package io.moldau.broker.partition;
 
-import io.moldau.broker.shard.Shard;
 import io.moldau.log.explain.LogExplanation;
 import io.moldau.log.explain.SegmentReport;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /// Describes what will happen to each segment of one partition on this node, and why.
@@ -13,24 +13,32 @@ import java.util.concurrent.CompletableFuture;
 public record PartitionReport(
         int partition, boolean leads, long nowMs, List<SegmentReport> segments) {
     /// Returns the reports for all partitions of a topic on this node, in partition order. Each
-    /// report is built on the partition's shard thread, which opens the log if necessary.
+    /// report is built on the partition's shard thread, which opens the log if necessary. The
+    /// partitions of a blocked shard are omitted.
     ///
     /// @param checkIntervalMs `log.retention.check.interval.ms`
     public static CompletableFuture<List<PartitionReport>> of(
             ReplicaManager replicaManager, String topic, long checkIntervalMs) {
-        var parts = new ArrayList<CompletableFuture<PartitionReport>>();
+        var parts = new ArrayList<CompletableFuture<Optional<PartitionReport>>>();
         for (var partition : replicaManager.all()) {
             if (partition.name().topic().equals(topic)) {
-                Shard shard = partition.shard();
                 parts.add(
-                        CompletableFuture.supplyAsync(
-                                () -> of(replicaManager, partition, checkIntervalMs), shard));
+                        partition
+                                .shard()
+                                .query(
+                                        () ->
+                                                Optional.of(
+                                                        of(
+                                                                replicaManager,
+                                                                partition,
+                                                                checkIntervalMs)),
+                                        Optional.empty()));
             }
         }
         return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
                 .thenApply(_ ->
                         parts.stream()
-                                .map(CompletableFuture::join)
+                                .flatMap(part -> part.join().stream())
                                 .sorted((a, b) -> Integer.compare(a.partition(), b.partition()))
                                 .toList());
     }

@@ -1,6 +1,5 @@
 package io.moldau.broker.partition;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -24,26 +23,12 @@ public record PartitionStats(
         long logEndOffset,
         long sizeBytes) {
 
-    /// Collects the metrics of all partitions on this node, with one task per shard.
+    /// Collects the metrics of all partitions on this node, with one task per shard. Omits those of
+    /// a blocked shard.
     public static CompletableFuture<List<PartitionStats>> of(ReplicaManager replicaManager) {
         var byShard = new ItemsByShard<Partition>();
         replicaManager.all().forEach(partition -> byShard.add(partition.shard(), partition));
-        var parts =
-                byShard.all().stream()
-                        .map(group ->
-                                CompletableFuture.supplyAsync(
-                                        () ->
-                                                group.items().stream()
-                                                        .map(p -> of(p, replicaManager.nodeId()))
-                                                        .toList(),
-                                        group.shard()::executeQuery))
-                        .toList();
-        return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
-                .thenApply(_ -> {
-                    var all = new ArrayList<PartitionStats>();
-                    parts.forEach(part -> all.addAll(part.join()));
-                    return all;
-                });
+        return byShard.query(partition -> of(partition, replicaManager.nodeId()));
     }
 
     /// Must run on the partition's shard thread.

@@ -19,6 +19,7 @@ import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.decision.PartitionRules;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -44,6 +45,10 @@ public final class ReplicaManager {
     private final ToIntBiFunction<String, ClusterImage> minInsyncReplicasIn;
     private final Clock clock;
     private final Map<TopicPartition, Partition> partitions = new ConcurrentHashMap<>();
+
+    /// The removed partitions whose shards have not deleted them yet.
+    private final Map<TopicPartition, Partition> deleting = new ConcurrentHashMap<>();
+
     private final FetchesAwaitingEpoch awaitingEpoch = new FetchesAwaitingEpoch();
     private final NodeTraffic traffic = new NodeTraffic();
     private volatile ReplicationPeers peers = ReplicationPeers.NONE;
@@ -198,7 +203,8 @@ public final class ReplicaManager {
     }
 
     private void addPartition(TopicPartition name, Uuid topicId, PartitionView view) {
-        var shard = shards.of(name.hashCode());
+        boolean isNew = logManager.directoryOf(name) == null;
+        var shard = selectShard(name, topicId);
         var context = new ReplicaContext(nodeId, name, topicId, shard, clock, () -> peers);
         var partition =
                 new Partition(
@@ -209,12 +215,39 @@ public final class ReplicaManager {
                         this::image,
                         view);
         partitions.put(name, partition);
-        if (logManager.directoryOf(name) == null) {
+        if (isNew) {
             shard.execute(partition::create);
         }
         if (view.image().replicas().size() > 1) {
             partition.applyMetadata(view);
         }
+    }
+
+    /// Returns a shard of the partition's directory. A partition that replaces another of the same
+    /// name gets that one's shard, so that it is created after the deletion.
+    private Shard selectShard(TopicPartition name, Uuid topicId) {
+        if (!shards.arePerDirectory()) {
+            return shards.of(name.hashCode());
+        }
+        var directories = logManager.directories();
+        var previous = deleting.get(name);
+        if (previous == null) {
+            var directory = logManager.assignDirectory(name, topicId);
+            return shards.of(
+                    directory == null ? 0 : directories.indexOf(directory), name.hashCode());
+        }
+        for (int i = 0; i < directories.size(); i++) {
+            if (shards.ofDirectory(i).contains(previous.shard())) {
+                logManager.prefer(name, directories.get(i));
+            }
+        }
+        return previous.shard();
+    }
+
+    /// Returns the shards that own the partitions of a directory; none if it holds only metadata.
+    public List<Shard> shardsOf(DataDir directory) {
+        int index = logManager.directories().indexOf(directory);
+        return index < 0 ? List.of() : shards.ofDirectory(index);
     }
 
     /// Updates the partitions that this node leads when ISR eligibility or `min.insync.replicas`
@@ -242,7 +275,16 @@ public final class ReplicaManager {
         var partition = partitions.remove(name);
         if (partition != null) {
             logManager.recovery().remove(name);
-            partition.shard().execute(() -> partition.delete(toTrash));
+            deleting.put(name, partition);
+            partition
+                    .shard()
+                    .execute(() -> {
+                        try {
+                            partition.delete(toTrash);
+                        } finally {
+                            deleting.remove(name, partition);
+                        }
+                    });
         }
     }
 
@@ -298,6 +340,13 @@ public final class ReplicaManager {
         }
         if (currentLeaderEpoch > state.leaderEpoch()) {
             return PartitionLookup.Unavailable.withError(Errors.UNKNOWN_LEADER_EPOCH);
+        }
+        if (partition.shard().isBlocked()) {
+            var error =
+                    state.leader() == nodeId
+                            ? Errors.KAFKA_STORAGE_ERROR
+                            : Errors.NOT_LEADER_OR_FOLLOWER;
+            return new PartitionLookup.Unavailable(error, state.leader(), state.leaderEpoch());
         }
         return new PartitionLookup.Found(partition);
     }

@@ -132,10 +132,15 @@ final class ReplicaLogFlusher {
             return;
         }
         flushing = true;
+        boolean isAwaited = ackableEndOffset < log.logEndOffset();
+        var awaited = isAwaited ? logProvider.directoryOf(name).progress().begin() : null;
         logProvider
                 .flusher(name)
                 .execute(() -> {
                     var error = sync(ticket);
+                    if (awaited != null) {
+                        awaited.end();
+                    }
                     shard.execute(() -> onSynced(log, ticket, error));
                 });
     }

@@ -8,12 +8,16 @@ import io.netty.channel.IoHandlerFactory;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,7 +48,9 @@ public final class Shard implements Executor, AutoCloseable {
     private final ConcurrentLinkedQueue<Runnable> queries = new ConcurrentLinkedQueue<>();
     private final PriorityQueue<ShardTimer> timers = new PriorityQueue<>();
     private final AtomicLong timerSequence = new AtomicLong();
+    private final Set<Runnable> queryFallbacks = ConcurrentHashMap.newKeySet();
     private volatile boolean closing;
+    private volatile boolean blocked;
 
     /// Null for a shard that its creator drives.
     private @Nullable ShardLoop loop;
@@ -90,6 +96,36 @@ public final class Shard implements Executor, AutoCloseable {
     /// after them, so that an overloaded node can still report its state.
     public void executeQuery(Runnable task) {
         add(task, queries);
+    }
+
+    /// Runs a query with [#executeQuery]. The result is `fallback` if the shard is
+    /// [blocked][#isBlocked()] before the query completes. Thread-safe.
+    public <T> CompletableFuture<T> query(Supplier<T> query, T fallback) {
+        if (blocked) {
+            return CompletableFuture.completedFuture(fallback);
+        }
+        var result = CompletableFuture.supplyAsync(query, this::executeQuery);
+        Runnable useFallback = () -> result.complete(fallback);
+        queryFallbacks.add(useFallback);
+        var _ = result.whenComplete((_, _) -> queryFallbacks.remove(useFallback));
+        if (blocked) {
+            useFallback.run();
+        }
+        return result;
+    }
+
+    /// Returns true if the thread has been waiting for a disk for so long that nothing should wait
+    /// for it. Its tasks remain queued, and run when the disk responds. Thread-safe.
+    public boolean isBlocked() {
+        return blocked;
+    }
+
+    /// See [#isBlocked()]. Thread-safe.
+    public void setBlocked(boolean isBlocked) {
+        blocked = isBlocked;
+        if (isBlocked) {
+            queryFallbacks.forEach(Runnable::run);
+        }
     }
 
     /// Queues a task that will run, or rejects it. Package-private for tests.

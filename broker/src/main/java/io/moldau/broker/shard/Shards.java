@@ -8,31 +8,64 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.nio.NioIoHandler;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A fixed set of shards. Equal hashes map to the same shard.
+///
+/// A shard blocks if the disk that it writes to does. With several data directories, each therefore
+/// has shards of its own, and the sockets are served by shards that use no disk. With one, the same
+/// shards serve the sockets and the partitions, which saves a thread switch per request.
 public final class Shards implements AutoCloseable {
     private final List<Shard> shards;
+    private final List<Shard> socketShards;
+
+    /// The shards of each data directory; empty if the socket shards own the partitions.
+    private final List<List<Shard>> directoryShards;
 
     private final @Nullable IoEventLoopGroup loops;
 
-    private Shards(List<Shard> shards, @Nullable IoEventLoopGroup loops) {
-        this.shards = shards;
+    private Shards(
+            List<Shard> socketShards,
+            List<List<Shard>> directoryShards,
+            @Nullable IoEventLoopGroup loops) {
+        this.shards =
+                Stream.concat(socketShards.stream(), directoryShards.stream().flatMap(List::stream))
+                        .toList();
+        this.socketShards = socketShards;
+        this.directoryShards = directoryShards;
         this.loops = loops;
     }
 
     /// Starts `count` threads named `name-0`, `name-1`, ….
     public static Shards start(int count, String name, Clock clock) {
-        var shards = create(count, name, clock);
+        return start(count, 1, name, clock);
+    }
+
+    /// Starts `count` shards for the sockets. If there are several directories, as many again are
+    /// divided among them, and each gets at least one.
+    public static Shards start(int count, int directories, String name, Clock clock) {
+        var socketShards = create(0, count, name, clock);
+        var directoryShards = new ArrayList<List<Shard>>();
+        int countEach = Math.ceilDiv(count, directories);
+        for (int i = 0; directories > 1 && i < directories; i++) {
+            directoryShards.add(create(count + i * countEach, countEach, name, clock));
+            startLoops(directoryShards.getLast());
+        }
+        return new Shards(socketShards, directoryShards, startLoops(socketShards));
+    }
+
+    private static IoEventLoopGroup startLoops(List<Shard> shards) {
         var withoutLoop = shards.iterator();
         var handlers =
                 Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         var loops =
-                new MultiThreadIoEventLoopGroup(count, handlers) {
+                new MultiThreadIoEventLoopGroup(shards.size(), handlers) {
                     @Override
                     protected IoEventLoop newChild(
                             Executor executor, IoHandlerFactory io, Object... arguments) {
@@ -40,30 +73,54 @@ public final class Shards implements AutoCloseable {
                     }
                 };
         loops.forEach(loop -> loop.execute(() -> {}));
-        return new Shards(shards, loops);
+        return loops;
     }
 
     /// Creates shards without threads, for a simulation. The caller runs their tasks with
     /// [Shard#runDue()].
     public static Shards driven(int count, String name, Clock clock) {
-        return new Shards(create(count, name, clock), null);
+        return new Shards(create(0, count, name, clock), List.of(), null);
     }
 
-    private static List<Shard> create(int count, String name, Clock clock) {
-        return IntStream.range(0, count)
+    private static List<Shard> create(int firstIndex, int count, String name, Clock clock) {
+        return IntStream.range(firstIndex, firstIndex + count)
                 .mapToObj(i -> new Shard(i, name + "-" + i, clock))
                 .toList();
     }
 
-    /// Returns the shards' threads as event loops for sockets. Closing the shards shuts them down.
+    /// Returns the socket shards' threads as event loops. Closing the shards shuts them down.
     public IoEventLoopGroup eventLoops() {
         return Objects.requireNonNull(loops, "the shards have no threads");
     }
 
-    /// Returns the shard that owns this hash.
+    /// Returns the socket shard that owns this hash.
     public Shard of(int hash) {
+        return ownerOf(hash, socketShards);
+    }
+
+    /// Returns the shard of a data directory that owns this hash.
+    public Shard of(int directoryIndex, int hash) {
+        return ownerOf(hash, ofDirectory(directoryIndex));
+    }
+
+    private static Shard ownerOf(int hash, List<Shard> candidates) {
         int mixed = hash ^ (hash >>> 16);
-        return shards.get(Math.floorMod(mixed, shards.size()));
+        return candidates.get(Math.floorMod(mixed, candidates.size()));
+    }
+
+    /// Returns the shards that own the partitions of a data directory.
+    public List<Shard> ofDirectory(int directoryIndex) {
+        return arePerDirectory() ? directoryShards.get(directoryIndex) : socketShards;
+    }
+
+    /// Returns the shards that serve sockets.
+    public List<Shard> ofSockets() {
+        return socketShards;
+    }
+
+    /// Returns true if each data directory has shards of its own.
+    public boolean arePerDirectory() {
+        return !directoryShards.isEmpty();
     }
 
     public List<Shard> all() {
@@ -77,6 +134,6 @@ public final class Shards implements AutoCloseable {
 
     @Override
     public void close() {
-        shards.forEach(Shard::close);
+        shards.reversed().forEach(Shard::close); // The socket shards write the last responses.
     }
 }

@@ -17,10 +17,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -184,28 +184,23 @@ public final class SharePartitionManager implements AutoCloseable {
                 groups.stream()
                         .flatMap(group -> led(group, _ -> true).stream())
                         .collect(Collectors.groupingBy(led -> led.partition().shard().index()));
-        var statuses = new ConcurrentLinkedQueue<SharePartitionStatus>();
-        var tasks = new ArrayList<CompletableFuture<Void>>();
+        var parts = new ArrayList<CompletableFuture<List<SharePartitionStatus>>>();
         byShard.forEach((index, all) -> {
+            var shareShard = shareShards.get(index);
             for (int from = 0; from < all.size(); from += STATUSES_PER_TASK) {
                 var some = all.subList(from, Math.min(all.size(), from + STATUSES_PER_TASK));
-                tasks.add(
-                        CompletableFuture.runAsync(
-                                () ->
-                                        some.stream()
-                                                .map(led ->
-                                                        shareShards
-                                                                .get(index)
-                                                                .status(
-                                                                        led.groupId(),
-                                                                        led.partition()))
-                                                .filter(Objects::nonNull)
-                                                .forEach(statuses::add),
-                                shards.all().get(index)::executeQuery));
+                Supplier<List<SharePartitionStatus>> describeSome =
+                        () ->
+                                some.stream()
+                                        .map(led ->
+                                                shareShard.status(led.groupId(), led.partition()))
+                                        .filter(Objects::nonNull)
+                                        .toList();
+                parts.add(shards.all().get(index).query(describeSome, List.of()));
             }
         });
-        return CompletableFuture.allOf(tasks.toArray(CompletableFuture[]::new))
-                .thenApply(_ -> List.copyOf(statuses));
+        return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
+                .thenApply(_ -> parts.stream().flatMap(part -> part.join().stream()).toList());
     }
 
     /// Fails the pending requests. Must be called before the shards are closed.

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,10 @@ public final class AssignedReplicas implements AutoCloseable {
     /// Changes within this time share one write.
     private static final long WRITE_DELAY_MS = 20;
 
+    /// A virtual thread that waits for a disk would block a carrier thread, which others need.
+    private static final ThreadFactory WRITER =
+            Thread.ofPlatform().name("assigned-replicas").daemon(true).factory();
+
     /// Identifies a partition by topic id, independently of the topic name.
     record Id(Uuid topicId, int partition) {}
 
@@ -47,7 +52,9 @@ public final class AssignedReplicas implements AutoCloseable {
     private final CoalescedWrite writes =
             new CoalescedWrite(
                     CompletableFuture.delayedExecutor(
-                            WRITE_DELAY_MS, TimeUnit.MILLISECONDS, Thread::startVirtualThread),
+                            WRITE_DELAY_MS,
+                            TimeUnit.MILLISECONDS,
+                            task -> WRITER.newThread(task).start()),
                     this::write);
     private volatile long metadataIndex;
     private volatile boolean dirty;

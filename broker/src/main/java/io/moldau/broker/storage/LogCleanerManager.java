@@ -72,7 +72,7 @@ public final class LogCleanerManager implements AutoCloseable {
     }
 
     public void start() {
-        shards.all()
+        shards.ofSockets()
                 .getLast()
                 .repeat(
                         () -> isStopped() ? -1 : Math.max(1, limits.get().backoffMs()),
@@ -83,22 +83,30 @@ public final class LogCleanerManager implements AutoCloseable {
         return stopped;
     }
 
-    /// Collects candidates from every shard. The last shard to finish starts the compactions.
+    /// Collects candidates from every shard that is not blocked, and starts the compactions.
     private void scanLogs() {
         var candidates = new ConcurrentLinkedQueue<Candidate>();
         var maxDirtyRatio = new DoubleAccumulator(Math::max, 0);
         var remainingShards = new AtomicInteger(shards.all().size());
+        Runnable onScanned =
+                () -> {
+                    if (remainingShards.decrementAndGet() == 0) {
+                        stats.onScan(maxDirtyRatio.get(), clock.monotonicNanos());
+                        startCompactions(candidates);
+                    }
+                };
         for (var shard : shards.all()) {
+            if (shard.isBlocked()) {
+                onScanned.run();
+                continue;
+            }
             shard.offer(() -> {
                 for (var managed : logs) {
                     if (managed.shard().equals(shard)) {
                         collectIfDue(managed, candidates, maxDirtyRatio);
                     }
                 }
-                if (remainingShards.decrementAndGet() == 0) {
-                    stats.onScan(maxDirtyRatio.get(), clock.monotonicNanos());
-                    startCompactions(candidates);
-                }
+                onScanned.run();
             });
         }
     }
@@ -127,12 +135,13 @@ public final class LogCleanerManager implements AutoCloseable {
     private synchronized void startCompactions(Queue<Candidate> candidates) {
         failedUntilMs.values().removeIf(until -> until < clock.wallMs());
         updateUncleanable();
+        long running = inProgress.keySet().stream().filter(log -> !log.shard().isBlocked()).count();
         candidates.stream()
                 .filter(candidate ->
                         !inProgress.containsKey(candidate.managed())
                                 && !failedUntilMs.containsKey(candidate.managed()))
                 .sorted(Comparator.comparingDouble(Candidate::dirtyRatio).reversed())
-                .limit(Math.max(0, limits.get().threads() - inProgress.size()))
+                .limit(Math.max(0, limits.get().threads() - running))
                 .filter(_ -> !stopped)
                 .forEach(candidate -> {
                     var managed = candidate.managed();

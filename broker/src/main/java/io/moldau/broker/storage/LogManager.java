@@ -151,7 +151,7 @@ public final class LogManager implements LogProvider, AutoCloseable {
         return managed == null ? null : managed.dir;
     }
 
-    List<TopicPartition> partitionsIn(DataDir directory) {
+    public List<TopicPartition> partitionsIn(DataDir directory) {
         return directoryByPartition.entrySet().stream()
                 .filter(entry -> entry.getValue().dir.equals(directory))
                 .map(Map.Entry::getKey)
@@ -190,17 +190,11 @@ public final class LogManager implements LogProvider, AutoCloseable {
             BooleanSupplier isAssigned,
             Runnable done) {
         assigned.add(new AssignedReplicas.Id(topicId, name.partition()));
-        ManagedDirectory managed;
-        try {
-            managed = directoryByPartition.computeIfAbsent(name, _ -> directoryFor(name, topicId));
-        } catch (UncheckedIOException error) {
-            LOGGER.atDebug()
-                    .addKeyValue("partition", name)
-                    .setCause(error)
-                    .log("failed to select a data directory for the log");
+        if (assignDirectory(name, topicId) == null) {
             done.run();
             return;
         }
+        var managed = directoryByPartition.get(name);
         managed.openExecutor.execute(() -> {
             if (!unresolvedMoves.contains(name)) {
                 preload(managed, name, topicId, config, isAssigned);
@@ -226,8 +220,22 @@ public final class LogManager implements LogProvider, AutoCloseable {
         }
     }
 
+    /// Returns the directory of a replica, and selects one if it has none yet. Returns null if no
+    /// directory is online. Does not use a disk.
+    public @Nullable DataDir assignDirectory(TopicPartition name, Uuid topicId) {
+        try {
+            return directoryByPartition.computeIfAbsent(name, _ -> directoryFor(name, topicId)).dir;
+        } catch (UncheckedIOException error) {
+            LOGGER.atDebug()
+                    .addKeyValue("partition", name)
+                    .setCause(error)
+                    .log("failed to select a data directory for the log");
+            return null;
+        }
+    }
+
     /// Selects the directory for a replica that does not exist yet.
-    synchronized void prefer(TopicPartition name, DataDir directory) {
+    public synchronized void prefer(TopicPartition name, DataDir directory) {
         preferred.putLast(name, directory);
         if (preferred.size() > PREFERRED_DIRECTORIES_MAX) {
             preferred.pollFirstEntry();
@@ -383,9 +391,9 @@ public final class LogManager implements LogProvider, AutoCloseable {
     }
 
     /// Deletes the logs of the topics that were purged from the trash. May block on the disk.
-    public void deletePurgedLogs() {
-        for (var managed : managedDirectories) {
-            runIfOnline(managed.dir, _ -> trash.deletePurged(managed.dir));
+    public void deletePurgedLogs(DataDir directory) {
+        if (directory.logs() != null) {
+            runIfOnline(directory, _ -> trash.deletePurged(directory));
         }
     }
 

@@ -10,8 +10,10 @@ import io.moldau.log.segment.LogCorruption;
 import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -21,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Periodically reads all flushed segments at a limited rate, to detect silent corruption. The
-/// reads run on a separate thread; the shards only select what to read and apply the result.
+/// reads run on one thread per directory; the shards only select what to read and apply the result.
 ///
 /// The progress is saved in each data directory, so that scrubbing resumes after a restart.
 public final class ScrubScheduler implements AutoCloseable {
@@ -36,7 +38,7 @@ public final class ScrubScheduler implements AutoCloseable {
     private final long intervalMs;
     private final long bytesPerSecond;
     private final CountDownLatch closing = new CountDownLatch(1);
-    private long lastSaveNanos;
+    private final Map<LogDirectory, Long> lastSaveNanos = new ConcurrentHashMap<>();
 
     ScrubScheduler(
             Collection<? extends ManagedLog> managedLogs,
@@ -48,14 +50,13 @@ public final class ScrubScheduler implements AutoCloseable {
         this.logManager = logManager;
         this.clock = clock;
         this.intervalMs = intervalMs;
-        this.bytesPerSecond = bytesPerSecond;
-        this.lastSaveNanos = clock.monotonicNanos();
+        this.bytesPerSecond = Math.max(1, bytesPerSecond / logManager.directories().size());
     }
 
     /// @param managedLogs a live view of this node's logs
     /// @param intervalMs `log.scrub.interval.ms`: the delay between the end of one round and the
     ///   next; negative disables scrubbing
-    /// @param bytesPerSecond `log.scrub.bytes.per.second`
+    /// @param bytesPerSecond `log.scrub.bytes.per.second`, which the directories share equally
     public static ScrubScheduler start(
             Collection<? extends ManagedLog> managedLogs,
             LogManager logManager,
@@ -65,20 +66,26 @@ public final class ScrubScheduler implements AutoCloseable {
         var scrubber =
                 new ScrubScheduler(managedLogs, logManager, clock, intervalMs, bytesPerSecond);
         if (intervalMs >= 0) {
-            Thread.ofVirtual().name("scrub").start(scrubber::run);
+            for (var directory : logManager.directories()) {
+                scrubber.schedule(directory, Math.min(intervalMs, INITIAL_DELAY_MS_MAX));
+            }
         }
         return scrubber;
     }
 
-    private void run() {
+    /// Uses a platform thread, because a virtual one that waits for a disk blocks its carrier.
+    private void schedule(DataDir directory, long delayMs) {
+        CompletableFuture.delayedExecutor(
+                        delayMs,
+                        TimeUnit.MILLISECONDS,
+                        Thread.ofPlatform().name("scrub").daemon(true)::start)
+                .execute(() -> run(directory));
+    }
+
+    private void run(DataDir directory) {
         try {
-            long delayMs = Math.min(intervalMs, INITIAL_DELAY_MS_MAX);
-            while (!isClosedAfter(delayMs)) {
-                long nextMs = intervalMs;
-                for (var directory : logManager.directories()) {
-                    nextMs = Math.min(nextMs, scrubIfDue(directory));
-                }
-                delayMs = Math.max(1, nextMs);
+            if (!isClosedAfter(0)) {
+                schedule(directory, Math.max(1, scrubIfDue(directory)));
             }
         } catch (RejectedExecutionException | InterruptedException stopping) {
             LOGGER.atDebug().setCause(stopping).log("log scrubbing stopped");
@@ -147,10 +154,12 @@ public final class ScrubScheduler implements AutoCloseable {
     ///   seconds
     private void savePosition(LogDirectory logs, ScrubPosition position, boolean force) {
         long nowNanos = clock.monotonicNanos();
-        if (!force && nowNanos - lastSaveNanos < SAVE_INTERVAL_NANOS) {
+        if (!force
+                && nowNanos - lastSaveNanos.computeIfAbsent(logs, _ -> nowNanos)
+                        < SAVE_INTERVAL_NANOS) {
             return;
         }
-        lastSaveNanos = nowNanos;
+        lastSaveNanos.put(logs, nowNanos);
         try {
             logs.saveScrubPosition(position);
         } catch (UncheckedIOException error) {

@@ -4,8 +4,10 @@ import io.moldau.broker.app.BrokerNode;
 import io.moldau.cli.common.ExitStatus;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 
-/// Shuts the node down cleanly on SIGTERM or Ctrl-C, and exits with status 0.
+/// Shuts the node down cleanly on SIGTERM or Ctrl-C, and exits with status 0. The status is 1 if a
+/// disk does not respond.
 ///
 /// Once the node accepts requests it has state to preserve, so it is shut down cleanly even if
 /// startup has not finished. Before that the process exits immediately, because a node may wait for
@@ -45,10 +47,14 @@ public final class ShutdownOnSignal {
         if (!acceptingRequests) {
             Runtime.getRuntime().halt(ExitStatus.OK);
         }
-        var closing = Thread.ofPlatform().name("stop-node").start(() -> node.join().close());
+        var isClean = new AtomicBoolean();
+        var closing =
+                Thread.ofPlatform()
+                        .name("stop-node")
+                        .start(() -> isClean.set(node.join().shutDown()));
         try {
             boolean inTime = closing.join(Duration.ofMillis(STOP_TIMEOUT_MS));
-            Runtime.getRuntime().halt(inTime ? ExitStatus.OK : ExitStatus.FAILURE);
+            Runtime.getRuntime().halt(inTime && isClean.get() ? ExitStatus.OK : ExitStatus.FAILURE);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

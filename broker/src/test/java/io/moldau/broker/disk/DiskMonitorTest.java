@@ -45,7 +45,7 @@ final class DiskMonitorTest {
                         new ManualClock(),
                         () -> isSingleNode,
                         _ -> {},
-                        () -> checked.complete(true))) {
+                        _ -> checked.complete(true))) {
             checked.orTimeout(20, TimeUnit.SECONDS).join();
         }
     }

@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Carries the stream of one follower shard on a [FrameConnection] of its own.
 ///
-/// The connection runs on that shard's thread, and at the leader on the shard with the same index.
-/// If both nodes have the same number of shards, those two own the stream's partitions.
+/// The connection runs on that shard's thread, and at the leader on the socket shard with the same
+/// index. If both nodes have one data directory and the same number of shards, those two own the
+/// stream's partitions.
 record PlainTransport(PeerServer server, PeerChannels channels, Shards shards)
         implements ReplicationTransport {
     @Override
@@ -36,7 +37,8 @@ record PlainTransport(PeerServer server, PeerChannels channels, Shards shards)
 
                     @Override
                     public EventLoop loopFor(int clientLoopIndex) {
-                        return loopOf(clientLoopIndex);
+                        var candidates = shards.ofSockets();
+                        return candidates.get(clientLoopIndex % candidates.size()).eventLoop();
                     }
 
                     @Override
@@ -50,12 +52,9 @@ record PlainTransport(PeerServer server, PeerChannels channels, Shards shards)
     public StreamConnection<FollowerFrame> connect(
             HostPort leader, Hello hello, StreamListener<IncomingFrame> listener) {
         var end = new FollowerEnd(hello, listener);
-        channels.connectFrames(leader, loopOf(hello.getShard()), hello.getShard(), end);
+        var loop = shards.all().get(hello.getShard()).eventLoop();
+        channels.connectFrames(leader, loop, hello.getShard(), end);
         return end;
-    }
-
-    private EventLoop loopOf(int shardIndex) {
-        return shards.all().get(shardIndex % shards.all().size()).eventLoop();
     }
 
     private static final class LeaderEnd implements FrameListener, StreamConnection<OutgoingFrame> {

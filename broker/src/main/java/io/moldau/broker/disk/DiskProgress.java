@@ -1,0 +1,52 @@
+package io.moldau.broker.disk;
+
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Measures for how long the operations on one directory have been waiting. Thread-safe.
+///
+/// Only operations that normally finish at once, or that a client waits for, are measured. The sync
+/// of a whole segment in the background can take many seconds on a working disk.
+public final class DiskProgress {
+    private final Set<Operation> running = ConcurrentHashMap.newKeySet();
+    private volatile long stalledMs;
+
+    /// An operation that has begun.
+    public final class Operation {
+        /// Negative until [#advance] has seen the operation.
+        private long waitedMs = -1;
+
+        private Operation() {}
+
+        public void end() {
+            running.remove(this);
+        }
+
+        public boolean isRunning() {
+            return running.contains(this);
+        }
+    }
+
+    /// Begins an operation, which any thread may end.
+    public Operation begin() {
+        var operation = new Operation();
+        running.add(operation);
+        return operation;
+    }
+
+    /// Adds time to the operations that were already running at the previous call. A single thread
+    /// calls this method.
+    public void advance(long elapsedMs) {
+        long longestMs = 0;
+        for (var operation : running) {
+            operation.waitedMs = operation.waitedMs < 0 ? 0 : operation.waitedMs + elapsedMs;
+            longestMs = Math.max(longestMs, operation.waitedMs);
+        }
+        stalledMs = longestMs;
+    }
+
+    /// Returns the age of the oldest operation at the last [#advance], or 0 if there was none.
+    public long stalledMs() {
+        return stalledMs;
+    }
+}

@@ -1,0 +1,126 @@
+package io.moldau.broker.storage;
+
+import io.moldau.broker.disk.DataDir;
+import io.moldau.broker.disk.DiskProgress;
+import io.moldau.broker.shard.Shard;
+import io.moldau.env.Tasks;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Measures [DataDir#stalledMs()] for each directory, on a thread that never uses a disk.
+///
+/// It sends an empty task to each shard that serves the directory, and a small write to the
+/// directory itself. Time is counted in intervals of this thread, so a pause of the whole process
+/// is not attributed to a disk.
+public final class DiskWatchdog implements AutoCloseable {
+    private static final Logger LOGGER = LoggerFactory.getLogger(DiskWatchdog.class);
+    private static final long INTERVAL_MS = 200;
+    private static final long INTERVALS_PER_WRITE = 3;
+
+    private final List<DataDir> directories;
+    private final BooleanSupplier writesProbes;
+    private final List<Probe> shardProbes = new ArrayList<>();
+    private final List<Probe> writeProbes = new ArrayList<>();
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(
+                    Thread.ofPlatform().name("disk-watchdog").daemon(true).factory());
+    private final ExecutorService writers =
+            Executors.newCachedThreadPool(
+                    Thread.ofPlatform().name("disk-probe").daemon(true).factory());
+    private long intervals;
+
+    /// A task of which at most one instance is running.
+    private static final class Probe {
+        private final DiskProgress progress;
+        private final Executor executor;
+        private final Runnable task;
+        private DiskProgress.Operation last;
+
+        Probe(DataDir directory, Executor executor, Runnable task) {
+            this.progress = directory.progress();
+            this.executor = executor;
+            this.task = task;
+        }
+
+        void send() {
+            if (last != null && last.isRunning()) {
+                return;
+            }
+            var operation = progress.begin();
+            last = operation;
+            try {
+                executor.execute(() -> {
+                    try {
+                        task.run();
+                    } finally {
+                        operation.end();
+                    }
+                });
+            } catch (RejectedExecutionException _) {
+                operation.end(); // The node is shutting down.
+            }
+        }
+    }
+
+    private DiskWatchdog(
+            List<DataDir> directories,
+            Function<DataDir, List<Shard>> shardsOf,
+            BooleanSupplier writesProbes) {
+        this.directories = directories;
+        this.writesProbes = writesProbes;
+        for (var directory : directories) {
+            writeProbes.add(new Probe(directory, writers, directory::touch));
+            for (var shard : shardsOf.apply(directory)) {
+                shardProbes.add(new Probe(directory, shard::executeQuery, () -> {}));
+            }
+        }
+    }
+
+    /// @param shardsOf returns the shards that own a directory's partitions
+    /// @param writesProbes returns false while an idle disk should not be written
+    public static DiskWatchdog start(
+            List<DataDir> directories,
+            Function<DataDir, List<Shard>> shardsOf,
+            BooleanSupplier writesProbes) {
+        var watchdog = new DiskWatchdog(directories, shardsOf, writesProbes);
+        var _ =
+                watchdog.timer.scheduleWithFixedDelay(
+                        () -> Tasks.runSafely(watchdog::measure, LOGGER, "disk watchdog failed"),
+                        INTERVAL_MS,
+                        INTERVAL_MS,
+                        TimeUnit.MILLISECONDS);
+        return watchdog;
+    }
+
+    /// Calls `listener` after each measurement. It must not block.
+    public void onMeasured(Runnable listener) {
+        listeners.add(listener);
+    }
+
+    private void measure() {
+        shardProbes.forEach(Probe::send);
+        if (intervals++ % INTERVALS_PER_WRITE == 0 && writesProbes.getAsBoolean()) {
+            writeProbes.forEach(Probe::send);
+        }
+        directories.forEach(directory -> directory.progress().advance(INTERVAL_MS));
+        listeners.forEach(Runnable::run);
+    }
+
+    @Override
+    public void close() {
+        timer.shutdown();
+        writers.shutdown();
+    }
+}
