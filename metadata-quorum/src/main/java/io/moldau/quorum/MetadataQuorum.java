@@ -1,5 +1,6 @@
 package io.moldau.quorum;
 
+import io.moldau.env.DurableFiles;
 import io.moldau.env.HostPort;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
@@ -83,7 +84,7 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
 
     /// @param onOpened receives the quorum before the wait, when its members can be read
     public static MetadataQuorum start(QuorumConfig config, Consumer<MetadataQuorum> onOpened) {
-        return QuorumStartup.start(config, onOpened);
+        return QuorumStartup.start(config, DurableFiles::sync, onOpened);
     }
 
     /// Starts Ratis, after which this node participates in the quorum.

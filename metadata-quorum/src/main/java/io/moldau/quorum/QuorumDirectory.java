@@ -2,6 +2,8 @@ package io.moldau.quorum;
 
 import io.moldau.env.DurableFiles;
 import io.moldau.quorum.SnapshotFiles.SnapshotContent;
+import io.moldau.quorum.durability.RaftStorageSync;
+import io.moldau.quorum.durability.Syncer;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.channels.FileChannel;
@@ -50,17 +52,21 @@ final class QuorumDirectory implements AutoCloseable {
     private final RaftStorageSync storageSync;
 
     private QuorumDirectory(
-            Path group, QuorumIdentity identity, FileChannel lockFile, FileLock lock) {
+            Path group,
+            QuorumIdentity identity,
+            FileChannel lockFile,
+            FileLock lock,
+            Syncer syncer) {
         this.group = group;
         this.identity = identity;
         this.lockFile = lockFile;
         this.lock = lock;
-        this.storageSync = new RaftStorageSync(current());
+        this.storageSync = new RaftStorageSync(current(), syncer);
     }
 
     /// @throws QuorumStartException if the directory is in use, belongs to another cluster or is
     ///   corrupt
-    static QuorumDirectory open(QuorumConfig config) throws IOException {
+    static QuorumDirectory open(QuorumConfig config, Syncer syncer) throws IOException {
         DurableFiles.createDirectories(config.dir());
         var lockFile =
                 FileChannel.open(
@@ -78,7 +84,7 @@ final class QuorumDirectory implements AutoCloseable {
         try {
             var identity = QuorumIdentity.of(config);
             var group = config.dir().resolve(identity.groupId().toString());
-            var directory = new QuorumDirectory(group, identity, lockFile, lock);
+            var directory = new QuorumDirectory(group, identity, lockFile, lock, syncer);
             directory.repair();
             return directory;
         } catch (IOException | RuntimeException failure) {

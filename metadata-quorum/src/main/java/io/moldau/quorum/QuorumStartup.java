@@ -2,6 +2,7 @@ package io.moldau.quorum;
 
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.decision.FeatureLevelException;
+import io.moldau.quorum.durability.Syncer;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.ExecutionException;
@@ -16,12 +17,13 @@ final class QuorumStartup {
 
     private QuorumStartup() {}
 
-    static MetadataQuorum start(QuorumConfig config, Consumer<MetadataQuorum> onOpened) {
+    static MetadataQuorum start(
+            QuorumConfig config, Syncer syncer, Consumer<MetadataQuorum> onOpened) {
         warmUp();
         disableRatisExit();
         QuorumDirectory directory;
         try {
-            directory = QuorumDirectory.open(config);
+            directory = QuorumDirectory.open(config, syncer);
         } catch (IOException failed) {
             throw startFailure(config, failed);
         }

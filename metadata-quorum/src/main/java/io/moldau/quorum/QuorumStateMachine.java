@@ -9,6 +9,7 @@ import io.moldau.quorum.QuorumDirectory.Restored;
 import io.moldau.quorum.QuorumDirectory.SnapshotFile;
 import io.moldau.quorum.SnapshotFiles.CapturedState;
 import io.moldau.quorum.SubmissionBatch.Part;
+import io.moldau.quorum.durability.RaftStorageSync;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -102,7 +103,7 @@ final class QuorumStateMachine extends BaseStateMachine {
     @Override
     public CompletableFuture<Void> flush(long logIndex) {
         try {
-            storageSync.syncIfChanged();
+            storageSync.beforeLogSync();
             return CompletableFuture.completedFuture(null);
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
@@ -287,7 +288,7 @@ final class QuorumStateMachine extends BaseStateMachine {
         if (latest == null) {
             throw new IOException("the snapshot received from the leader is missing");
         }
-        var content = SnapshotFiles.syncAndRead(latest.getFile().getPath());
+        var content = SnapshotFiles.syncAndRead(latest.getFile().getPath(), storageSync.syncer());
         storageSync.sync();
         state = content.state();
         appliedBatches = content.appliedBatches();

@@ -24,6 +24,7 @@ import io.moldau.env.HostPort;
 import io.moldau.peer.PeerChannels;
 import io.moldau.quorum.RaftLink.AppendReplies;
 import io.moldau.quorum.RaftLink.AppendStream;
+import io.moldau.quorum.durability.SyncedAppends;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.concurrent.ExecutionException;

@@ -1,5 +1,7 @@
 package io.moldau.quorum;
 
+import io.moldau.quorum.durability.RaftStorageSync;
+import io.moldau.quorum.durability.SyncedAppends;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Map;

@@ -5,6 +5,7 @@ import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.OffsetCapture;
 import io.moldau.metadata.codec.SnapshotCodec;
 import io.moldau.metadata.decision.MetadataState;
+import io.moldau.quorum.durability.Syncer;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -69,19 +70,25 @@ final class SnapshotFiles {
             CapturedState content,
             TermIndex lastApplied,
             SimpleStateMachineStorage storage,
+            Syncer syncer,
             BooleanSupplier cancelled)
             throws IOException {
         var target =
                 storage.getSnapshotFile(lastApplied.getTerm(), lastApplied.getIndex()).toPath();
-        return write(content, lastApplied, target, cancelled);
+        return write(content, lastApplied, target, syncer, cancelled);
     }
 
     static SingleFileSnapshotInfo write(
-            CapturedState content, TermIndex lastApplied, Path target, BooleanSupplier cancelled)
+            CapturedState content,
+            TermIndex lastApplied,
+            Path target,
+            Syncer syncer,
+            BooleanSupplier cancelled)
             throws IOException {
         var temporary = target.resolveSibling(target.getFileName() + ".tmp");
         try {
             var md5 = writeTemporary(content, temporary, cancelled);
+            syncer.sync(temporary);
             MD5FileUtil.saveMD5File(target.toFile(), md5);
             DurableFiles.rename(temporary, target);
             return new SingleFileSnapshotInfo(new FileInfo(target, md5), lastApplied);
@@ -108,7 +115,6 @@ final class SnapshotFiles {
             data.flush();
             SnapshotCodec.write(content.image(), content.offsets(), out);
             out.flush();
-            channel.force(true);
         }
         return MD5Hash.newInstance(digest.digest());
     }
@@ -166,13 +172,11 @@ final class SnapshotFiles {
 
     /// Syncs and reads a snapshot that Ratis received from the leader. Ratis does not sync it,
     /// although it discards the log before it.
-    static SnapshotContent syncAndRead(Path file) throws IOException {
-        try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            channel.force(true);
-        }
+    static SnapshotContent syncAndRead(Path file, Syncer syncer) throws IOException {
+        syncer.sync(file);
         var directory = file.toAbsolutePath().getParent();
-        DurableFiles.sync(directory);
-        DurableFiles.sync(directory.getParent());
+        syncer.sync(directory);
+        syncer.sync(directory.getParent());
         return read(file);
     }
 }

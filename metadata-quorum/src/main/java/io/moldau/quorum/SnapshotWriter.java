@@ -1,6 +1,7 @@
 package io.moldau.quorum;
 
 import io.moldau.quorum.SnapshotFiles.CapturedState;
+import io.moldau.quorum.durability.RaftStorageSync;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -50,7 +51,9 @@ final class SnapshotWriter {
                 return;
             }
             storageSync.sync(); // Once the log is purged, only raft-meta.conf has the membership.
-            var snapshot = SnapshotFiles.write(state, lastApplied, storage, () -> cancelled);
+            var snapshot =
+                    SnapshotFiles.write(
+                            state, lastApplied, storage, storageSync.syncer(), () -> cancelled);
             written = snapshot;
             storage.deleteOldSnapshots();
             LOGGER.atDebug()

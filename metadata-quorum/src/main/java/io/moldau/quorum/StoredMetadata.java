@@ -153,7 +153,7 @@ public final class StoredMetadata {
                         image.at(last.getIndex()),
                         content.state().offsetTable().capture(),
                         new AppliedBatches())) {
-            SnapshotFiles.write(state, last, file, () -> false);
+            SnapshotFiles.write(state, last, file, DurableFiles::sync, () -> false);
         }
         DurableFiles.write(
                 group.resolve("current").resolve("raft-meta"),

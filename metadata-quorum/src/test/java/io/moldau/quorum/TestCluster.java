@@ -46,6 +46,7 @@ final class TestCluster implements AutoCloseable {
     final class Node {
         final int id;
         final Path dir;
+        final TestDisk disk;
         private int port;
         private PeerServer server;
         private PeerChannels channels;
@@ -54,6 +55,7 @@ final class TestCluster implements AutoCloseable {
         private Node(int id) {
             this.id = id;
             this.dir = temp.resolve("node-" + id);
+            this.disk = new TestDisk(dir);
             openPort();
         }
 
@@ -94,12 +96,14 @@ final class TestCluster implements AutoCloseable {
 
         void start(Group group) {
             quorum =
-                    MetadataQuorum.start(
+                    QuorumStartup.start(
                             QuorumConfig.of(dir, id)
                                     .withGroup(group)
                                     .withPeers(server, channels)
                                     .withAddress(new HostPort("127.0.0.1", port))
-                                    .withSnapshotThreshold(snapshotThreshold));
+                                    .withSnapshotThreshold(snapshotThreshold),
+                            disk,
+                            _ -> {});
         }
 
         void startStandalone() {
@@ -117,8 +121,19 @@ final class TestCluster implements AutoCloseable {
         void kill() {
             server.close();
             channels.close();
+            disk.release();
             quorum().close();
             quorum = null;
+        }
+
+        /// Simulates a power failure: a kill that also discards what was not synced.
+        void losePower() {
+            server.close();
+            channels.close();
+            var durable = disk.powerOff();
+            quorum().close();
+            quorum = null;
+            disk.powerOn(durable);
         }
 
         /// Restarts on a new port that the other nodes do not know.
@@ -228,6 +243,7 @@ final class TestCluster implements AutoCloseable {
 
     @Override
     public void close() {
+        nodes.values().forEach(node -> node.disk.release());
         forEachConcurrently(
                 running(),
                 node -> {

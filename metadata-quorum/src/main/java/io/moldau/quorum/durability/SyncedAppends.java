@@ -1,4 +1,4 @@
-package io.moldau.quorum;
+package io.moldau.quorum.durability;
 
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// Responses leave in the order of the requests, because the log's flush index is valid only after
 /// the truncations of all earlier appends. Normally a response leaves at once, on the thread on
 /// which Ratis completes it. Thread-safe.
-final class SyncedAppends {
+public final class SyncedAppends {
     private static final class Append {
         final long term;
         final long lastIndex;
@@ -48,11 +48,11 @@ final class SyncedAppends {
     /// Guarded by itself.
     private final Queue<Append> pending = new ArrayDeque<>();
 
-    SyncedAppends(RaftServer.Division division) {
+    public SyncedAppends(RaftServer.Division division) {
         this.division = division;
     }
 
-    CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
+    public CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
             throws IOException {
         if (request.getEntriesCount() == 0) {
             // No append completes when Ratis syncs entries that this node wrote as the leader.

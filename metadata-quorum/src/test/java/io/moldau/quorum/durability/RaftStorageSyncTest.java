@@ -1,9 +1,11 @@
-package io.moldau.quorum;
+package io.moldau.quorum.durability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.env.DurableFiles;
+import io.moldau.quorum.MetadataQuorum;
+import io.moldau.quorum.QuorumConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

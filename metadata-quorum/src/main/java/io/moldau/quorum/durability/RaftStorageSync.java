@@ -1,6 +1,5 @@
-package io.moldau.quorum;
+package io.moldau.quorum.durability;
 
-import io.moldau.env.DurableFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -18,15 +17,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Ratis does not report these changes. They are detected by comparing inodes, which costs two
 /// `stat` calls when nothing has changed. Thread-safe.
-final class RaftStorageSync implements AutoCloseable {
+public final class RaftStorageSync implements AutoCloseable {
     private static final String VOTE = "raft-meta";
     private static final String SEGMENT = "log_";
     private static final String OPEN_SEGMENT = "log_inprogress_";
-
-    /// Syncs one file or directory.
-    interface Syncer {
-        void sync(Path path) throws IOException;
-    }
 
     /// A file whose name is durable. It is held open so that its inode is not reused.
     private record SyncedFile(Path path, @Nullable Object inode, @Nullable FileChannel channel) {
@@ -43,17 +37,23 @@ final class RaftStorageSync implements AutoCloseable {
     private boolean closed;
 
     /// @param directory Ratis's `<group id>/current`
-    RaftStorageSync(Path directory) {
-        this(directory, DurableFiles::sync);
-    }
-
-    RaftStorageSync(Path directory, Syncer syncer) {
+    public RaftStorageSync(Path directory, Syncer syncer) {
         this.directory = directory;
         this.syncer = syncer;
     }
 
+    public Syncer syncer() {
+        return syncer;
+    }
+
+    /// Called on Ratis's log writer thread before each sync of the log.
+    public void beforeLogSync() throws IOException {
+        syncer.beforeLogSync();
+        syncIfChanged();
+    }
+
     /// Makes the current term, vote and log segment durable, if they are not yet.
-    synchronized void syncIfChanged() throws IOException {
+    public synchronized void syncIfChanged() throws IOException {
         boolean unchanged = hasOpenSegment;
         for (var file : synced) {
             unchanged = unchanged && file.isUnchanged();
@@ -64,7 +64,7 @@ final class RaftStorageSync implements AutoCloseable {
     }
 
     /// Makes all current names in the directory durable.
-    synchronized void sync() throws IOException {
+    public synchronized void sync() throws IOException {
         if (closed) {
             throw new IOException("the metadata log in %s is closed".formatted(directory));
         }
