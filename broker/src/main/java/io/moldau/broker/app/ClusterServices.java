@@ -14,6 +14,7 @@ import io.moldau.metadata.decision.LeadershipCounts;
 import io.moldau.peer.PeerChannels;
 import io.moldau.quorum.MetadataQuorum;
 import io.moldau.quorum.controller.ControllerSettings;
+import io.moldau.quorum.controller.HealthSettings;
 import io.moldau.quorum.session.NodeRegistration;
 import io.moldau.quorum.session.NodeSession;
 import io.moldau.quorum.session.QuorumController;
@@ -88,7 +89,11 @@ final class ClusterServices implements AutoCloseable {
                 config.getLong("leader.imbalance.check.interval.seconds") * 1_000,
                 config.getShort("offsets.topic.replication.factor"),
                 config.getShort("transaction.state.log.replication.factor"),
-                config.getLong("cluster.upgrade.finalize.after.ms"));
+                config.getLong("cluster.upgrade.finalize.after.ms"),
+                new HealthSettings(
+                        config.getLong("broker.stall.timeout.ms"),
+                        config.getLong("broker.slow.threshold.ms"),
+                        config.getLong("broker.recovery.time.ms")));
     }
 
     /// Enables replication with other nodes, and serves their sessions while this node is the

@@ -1,7 +1,10 @@
 package io.moldau.metadata.decision;
 
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
+import java.util.HashSet;
+import java.util.Set;
 
 /// Counts the partitions that a node leads.
 public final class LeadershipCounts {
@@ -19,6 +22,19 @@ public final class LeadershipCounts {
             }
         }
         return count;
+    }
+
+    /// Returns the partitions that the node leads.
+    public static Set<PartitionId> ledBy(int nodeId, ClusterImage image) {
+        var led = new HashSet<PartitionId>();
+        for (var topic : image.topics()) {
+            for (int i = 0; i < topic.partitions().size(); i++) {
+                if (topic.partitions().get(i).leader() == nodeId) {
+                    led.add(new PartitionId(topic.id(), i));
+                }
+            }
+        }
+        return led;
     }
 
     private static boolean hasOtherEligible(

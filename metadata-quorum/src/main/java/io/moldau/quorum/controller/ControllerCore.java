@@ -18,13 +18,14 @@ import java.util.List;
 /// effects.
 ///
 /// An instance starts with [Elected] and is discarded when another node becomes the leader. Its
-/// only state beyond the image is node liveness. The next controller repeats any operation that was
-/// in flight, which is safe because the commands are idempotent.
+/// only state beyond the image is node liveness and progress. The next controller repeats any
+/// operation that was in flight, which is safe because the commands are idempotent.
 ///
 /// Not thread-safe.
 public final class ControllerCore {
     private final ControllerRequestTracker requests = new ControllerRequestTracker();
     private final NodeLivenessTracker liveness;
+    private final NodeHealthTracker health;
     private final PreferredLeaderBalancer balance;
     private final VoterSetManager voters;
     private final InternalTopicExpander internalTopics;
@@ -34,6 +35,7 @@ public final class ControllerCore {
     /// @param nodeId the controller's own node id; it never fences itself
     public ControllerCore(int nodeId, ControllerSettings settings) {
         liveness = new NodeLivenessTracker(nodeId, settings, requests);
+        health = new NodeHealthTracker(nodeId, settings.health(), requests);
         balance = new PreferredLeaderBalancer(nodeId, settings, requests);
         voters = new VoterSetManager(nodeId, settings, liveness);
         internalTopics = new InternalTopicExpander(settings, requests);
@@ -49,6 +51,7 @@ public final class ControllerCore {
                 voters.onMembershipChanged(membership, image, nowMs);
                 features.onMembershipChanged(membership);
                 balance.onElected(image, nowMs);
+                health.onElected(image, nowMs);
                 liveness.onElected(image, nowMs, effects);
             }
             case ImageChanged(var newer) -> {
@@ -57,7 +60,13 @@ public final class ControllerCore {
             }
             case SessionOpened opened -> liveness.onSessionOpened(opened, nowMs, effects);
             case SessionBroken(long session) -> liveness.onSessionBroken(session, nowMs, effects);
-            case Heartbeat heartbeat -> liveness.onHeartbeat(heartbeat, nowMs, effects);
+            case Heartbeat heartbeat -> {
+                liveness.onHeartbeat(heartbeat, nowMs, effects);
+                var node = liveness.nodeOf(heartbeat.session());
+                if (node != null) {
+                    health.onHeartbeat(node, heartbeat, nowMs);
+                }
+            }
             case ProbeCompleted(long id, var result) ->
                     liveness.onProbeCompleted(id, result, nowMs, effects);
             case CommandCompleted(long id, var outcome) ->
@@ -69,6 +78,7 @@ public final class ControllerCore {
             case SettingsChanged(var settings) -> internalTopics.onSettingsChanged(settings);
             case Tick() -> {
                 liveness.tick(nowMs, effects);
+                health.tick(image, nowMs, effects);
                 balance.tick(image, liveness::hasSession, nowMs, effects);
                 voters.tick(image, nowMs, effects);
                 internalTopics.tick(image, nowMs, effects);
@@ -79,10 +89,17 @@ public final class ControllerCore {
     }
 
     /// Returns the highest index that is visible to the clients of every live node. Nodes that are
-    /// fenced or have no session are ignored, because they do not direct clients to partition
-    /// leaders.
+    /// fenced, have no session or have stale metadata are ignored, because they do not direct
+    /// clients to partition leaders.
     public long visibleIndex() {
-        return liveness.visibleIndex();
+        return liveness.visibleIndex(health::hasStaleMetadata);
+    }
+
+    /// Returns true if the node's roles have moved but it cannot apply the metadata that says so.
+    /// Its session must tell it, so that it sends its clients to other nodes.
+    public boolean hasStaleMetadata(int nodeId) {
+        var node = image.node(nodeId);
+        return node != null && health.hasStaleMetadata(node);
     }
 
     /// Returns true if the node has a session for the incarnation that is registered in the image.

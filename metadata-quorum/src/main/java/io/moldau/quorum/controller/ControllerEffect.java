@@ -33,6 +33,9 @@ public sealed interface ControllerEffect {
     /// Remove a member, and report [ControllerEvent.MembershipChanged] when the change ends.
     record Remove(Member member) implements ControllerEffect {}
 
+    /// Transfer the quorum's leadership to another voter, because this node is impaired.
+    record TransferLeadership() implements ControllerEffect {}
+
     enum Reason {
         /// This incarnation of the node is not registered.
         UNKNOWN_NODE,

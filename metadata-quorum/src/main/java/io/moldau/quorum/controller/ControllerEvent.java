@@ -31,8 +31,19 @@ public sealed interface ControllerEvent {
     /// @param appliedIndex the index up to which the node has applied the log
     /// @param visibleIndex the index up to which the node's clients see the metadata; it equals
     ///   `appliedIndex` once the node's partitions have applied all changes
-    record Heartbeat(long session, long appliedIndex, long visibleIndex, boolean wantsShutdown)
-            implements ControllerEvent {}
+    record Heartbeat(
+            long session,
+            long appliedIndex,
+            long visibleIndex,
+            boolean wantsShutdown,
+            ProgressReport progress)
+            implements ControllerEvent {
+        /// Creates a heartbeat without a progress report.
+        public Heartbeat(
+                long session, long appliedIndex, long visibleIndex, boolean wantsShutdown) {
+            this(session, appliedIndex, visibleIndex, wantsShutdown, ProgressReport.NONE);
+        }
+    }
 
     /// The result of a [ControllerEffect.Probe].
     record ProbeCompleted(long id, Reachability result) implements ControllerEvent {}

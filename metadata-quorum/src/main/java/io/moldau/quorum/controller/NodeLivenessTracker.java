@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Tracks node sessions and fences and unfences nodes, like Kafka's `BrokerHeartbeatManager`. Every
@@ -346,11 +347,17 @@ final class NodeLivenessTracker {
         return live == null ? -1 : live.appliedIndex;
     }
 
-    long visibleIndex() {
+    /// Returns the registration to which the session belongs, or `null` if the image has none.
+    @Nullable NodeImage nodeOf(long session) {
+        var live = bySession.get(session);
+        return live != null && hasSession(live.nodeId()) ? image.node(live.nodeId()) : null;
+    }
+
+    long visibleIndex(Predicate<NodeImage> isIgnored) {
         long visible = Long.MAX_VALUE;
         for (var live : byNode.values()) {
             var node = image.node(live.nodeId());
-            if (node != null && !node.fenced() && hasSession(node.id())) {
+            if (node != null && !node.fenced() && hasSession(node.id()) && !isIgnored.test(node)) {
                 visible = Math.min(visible, live.visibleIndex);
             }
         }

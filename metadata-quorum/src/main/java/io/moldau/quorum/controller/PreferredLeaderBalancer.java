@@ -5,7 +5,9 @@ import io.moldau.metadata.MetadataCommand.ElectLeaders;
 import io.moldau.metadata.MetadataCommand.ElectionType;
 import io.moldau.metadata.MetadataCommand.TopicPartitions;
 import io.moldau.metadata.NodeImage;
-import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.PartitionId;
+import io.moldau.metadata.ReplicaHealth;
+import io.moldau.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -117,7 +119,7 @@ final class PreferredLeaderBalancer {
         for (var topic : image.topics()) {
             var partitionIndexes = new ArrayList<Integer>();
             for (int i = 0; i < topic.partitions().size(); i++) {
-                if (canElectPreferred(topic.partitions().get(i), image)) {
+                if (canElectPreferred(topic, i, image)) {
                     partitionIndexes.add(i);
                 }
             }
@@ -128,10 +130,13 @@ final class PreferredLeaderBalancer {
         return List.copyOf(imbalanced);
     }
 
-    private static boolean canElectPreferred(PartitionImage partition, ClusterImage image) {
+    private static boolean canElectPreferred(TopicImage topic, int index, ClusterImage image) {
+        var partition = topic.partitions().get(index);
         int preferred = partition.replicas().getFirst();
+        var health = new ReplicaHealth(image.nodes(), new PartitionId(topic.id(), index));
         return partition.leader() != preferred
                 && partition.isr().contains(preferred)
-                && isEligible(preferred, image);
+                && isEligible(preferred, image)
+                && health.severity(preferred) <= health.severity(partition.leader());
     }
 }

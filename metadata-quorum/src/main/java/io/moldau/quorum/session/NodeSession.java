@@ -6,6 +6,7 @@ import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.Outcome;
 import io.moldau.peer.PeerChannels;
 import io.moldau.quorum.MetadataQuorum;
+import io.moldau.quorum.controller.ProgressReport;
 import io.moldau.quorum.session.SessionHost.Handle;
 import io.moldau.quorum.session.SessionHost.Heartbeat;
 import io.moldau.quorum.session.SessionHost.HeartbeatResponse;
@@ -13,6 +14,7 @@ import io.moldau.quorum.session.SessionHost.Hello;
 import io.moldau.quorum.session.SessionHost.SessionClient;
 import io.moldau.quorum.session.SessionHost.SessionEnd;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -91,7 +93,13 @@ public final class NodeSession implements AutoCloseable {
             if (handle != null) {
                 handle.heartbeat(
                         new Heartbeat(
-                                quorum.appliedIndex(), visibleIndex.getAsLong(), wantsShutdown));
+                                quorum.appliedIndex(),
+                                visibleIndex.getAsLong(),
+                                wantsShutdown,
+                                new ProgressReport(
+                                        TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
+                                        quorum.stalledMs(),
+                                        List.of())));
             }
         }
 

@@ -2,6 +2,7 @@ package io.moldau.quorum.session;
 
 import io.moldau.env.Tasks;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.decision.LeadershipCounts;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.ProbeResult;
 import io.moldau.quorum.MetadataQuorum;
@@ -41,6 +42,7 @@ public final class QuorumController implements SessionHost, AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(QuorumController.class);
     private static final long PROBE_TIMEOUT_MS = 500;
     private static final int TICKS_PER_SESSION_TIMEOUT = 10;
+    private static final long TICK_MS_MAX = 200;
     private static final int SHUTDOWN_NOT_STARTED = -1;
 
     private final MetadataQuorum quorum;
@@ -84,10 +86,20 @@ public final class QuorumController implements SessionHost, AutoCloseable {
                                     sessionId,
                                     heartbeat.appliedIndex(),
                                     heartbeat.visibleIndex(),
-                                    heartbeat.wantsShutdown()));
-                    client.onResponse(new HeartbeatResponse(quorum.committedIndex(), waiting));
+                                    heartbeat.wantsShutdown(),
+                                    heartbeat.progress()));
+                    respond();
                 }
             });
+        }
+
+        private void respond() {
+            boolean isStale = core != null && core.hasStaleMetadata(sessionNodeId);
+            client.onResponse(
+                    new HeartbeatResponse(
+                            quorum.committedIndex(),
+                            waiting,
+                            isStale ? LeadershipCounts.ledBy(sessionNodeId, image()) : null));
         }
 
         @Override
@@ -213,7 +225,11 @@ public final class QuorumController implements SessionHost, AutoCloseable {
         membership = members();
         lastImage = image();
         step(new ControllerEvent.Elected(lastImage, membership));
-        long tickMs = Math.max(1, currentSettings.sessionTimeoutMs() / TICKS_PER_SESSION_TIMEOUT);
+        long tickMs =
+                Math.clamp(
+                        currentSettings.sessionTimeoutMs() / TICKS_PER_SESSION_TIMEOUT,
+                        1,
+                        TICK_MS_MAX);
         tickTask =
                 thread.scheduleWithFixedDelay(
                         () -> runSafely(this::tick), tickMs, tickMs, TimeUnit.MILLISECONDS);
@@ -294,9 +310,14 @@ public final class QuorumController implements SessionHost, AutoCloseable {
                 var hosted = sessions.get(session);
                 if (hosted != null) {
                     hosted.waiting = waiting;
-                    hosted.client.onResponse(
-                            new HeartbeatResponse(quorum.committedIndex(), waiting));
+                    hosted.respond();
                 }
+            }
+            case ControllerEffect.TransferLeadership() -> {
+                LOGGER.atWarn()
+                        .log(
+                                "this node is too slow to be the controller; transferring the quorum's leadership");
+                var _ = quorum.transferLeadership();
             }
             case Promote(var member) ->
                     awaitMembershipChange(

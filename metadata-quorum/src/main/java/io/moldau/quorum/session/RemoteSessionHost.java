@@ -49,14 +49,7 @@ final class RemoteSessionHost implements SessionHost {
     private record RequestStream(StreamObserver<FromNode> requests) implements Handle {
         @Override
         public void heartbeat(Heartbeat heartbeat) {
-            requests.onNext(
-                    FromNode.newBuilder()
-                            .setBeat(
-                                    io.moldau.proto.cluster.Beat.newBuilder()
-                                            .setAppliedIndex(heartbeat.appliedIndex())
-                                            .setVisibleIndex(heartbeat.visibleIndex())
-                                            .setWantsShutdown(heartbeat.wantsShutdown()))
-                            .build());
+            requests.onNext(FromNode.newBuilder().setBeat(SessionCodec.encode(heartbeat)).build());
         }
 
         @Override
@@ -69,9 +62,7 @@ final class RemoteSessionHost implements SessionHost {
             implements StreamObserver<FromController> {
         @Override
         public void onNext(FromController message) {
-            client.onResponse(
-                    new HeartbeatResponse(
-                            message.getCommittedIndex(), message.getShutdownWaiting()));
+            client.onResponse(SessionCodec.decode(message));
         }
 
         @Override

@@ -1,7 +1,11 @@
 package io.moldau.quorum.session;
 
+import io.moldau.metadata.PartitionId;
+import io.moldau.quorum.controller.ProgressReport;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 
 /// The controller's side of the node sessions. Every method may be called from any thread and does
 /// not block.
@@ -12,11 +16,17 @@ public interface SessionHost {
     /// @param appliedIndex the index up to which the node has applied the log
     /// @param visibleIndex the index up to which its clients see the metadata
     /// @param wantsShutdown the node requests a controlled shutdown
-    record Heartbeat(long appliedIndex, long visibleIndex, boolean wantsShutdown) {}
+    record Heartbeat(
+            long appliedIndex, long visibleIndex, boolean wantsShutdown, ProgressReport progress) {}
 
     /// @param shutdownWaiting the number of partitions that still need another leader; -1 until the
     ///   controlled shutdown has started
-    record HeartbeatResponse(long committedIndex, int shutdownWaiting) {}
+    /// @param remainingLeaderships the partitions that the node still leads if its metadata is too
+    ///   stale to show that, and otherwise `null`
+    record HeartbeatResponse(
+            long committedIndex,
+            int shutdownWaiting,
+            @Nullable Set<PartitionId> remainingLeaderships) {}
 
     /// The node's side of a session.
     interface SessionClient {

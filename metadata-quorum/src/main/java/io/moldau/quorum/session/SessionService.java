@@ -9,7 +9,6 @@ import io.moldau.proto.cluster.FromController;
 import io.moldau.proto.cluster.FromNode;
 import io.moldau.proto.cluster.SessionsGrpc.SessionsImplBase;
 import io.moldau.quorum.session.SessionHost.Handle;
-import io.moldau.quorum.session.SessionHost.Heartbeat;
 import io.moldau.quorum.session.SessionHost.HeartbeatResponse;
 import io.moldau.quorum.session.SessionHost.Hello;
 import io.moldau.quorum.session.SessionHost.SessionClient;
@@ -81,11 +80,7 @@ public final class SessionService extends SessionsImplBase {
                         Status.INVALID_ARGUMENT.withDescription("heartbeat received before hello"));
                 return;
             }
-            handle.heartbeat(
-                    new Heartbeat(
-                            heartbeat.getAppliedIndex(),
-                            heartbeat.getVisibleIndex(),
-                            heartbeat.getWantsShutdown()));
+            handle.heartbeat(SessionCodec.decode(heartbeat));
         }
 
         @Override
@@ -108,11 +103,7 @@ public final class SessionService extends SessionsImplBase {
         @Override
         public synchronized void onResponse(HeartbeatResponse response) {
             if (!ended) {
-                responses.onNext(
-                        FromController.newBuilder()
-                                .setCommittedIndex(response.committedIndex())
-                                .setShutdownWaiting(response.shutdownWaiting())
-                                .build());
+                responses.onNext(SessionCodec.encode(response));
             }
         }
 

@@ -175,6 +175,7 @@ final class ControllerSimulation {
                                 .filter(process -> process.session == session)
                                 .forEach(process -> process.session = -1);
                 case ControllerEffect.ShutdownProgress _,
+                        ControllerEffect.TransferLeadership _,
                         ControllerEffect.Promote _,
                         ControllerEffect.Demote _,
                         ControllerEffect.Remove _ -> {}

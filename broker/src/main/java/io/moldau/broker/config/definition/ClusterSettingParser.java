@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.config.ConfigDef.LambdaValidator;
+import org.apache.kafka.common.config.ConfigDef.Range;
 import org.apache.kafka.common.config.ConfigDef.Validator;
 import org.apache.kafka.common.config.ConfigException;
 
@@ -28,6 +29,16 @@ public final class ClusterSettingParser {
     /// Settings are stricter than [HostPort#parse]: an IPv6 address requires brackets.
     private static final Pattern SYNTAX =
             Pattern.compile("(?:\\[[:.%\\w]+\\]|[^:\\[\\]\\s/,]*)(?::\\d+)?");
+
+    /// A shorter timeout spans too few heartbeats to tell a stall from a late heartbeat.
+    static final Validator STALL_TIMEOUT =
+            LambdaValidator.with(
+                    (name, value) -> {
+                        if ((long) value != -1) {
+                            Range.between(1_000, Integer.MAX_VALUE).ensureValid(name, value);
+                        }
+                    },
+                    () -> "-1, or at least 1000");
 
     static final Validator ADDRESS =
             LambdaValidator.with(

@@ -102,6 +102,28 @@ public final class ClusterSettings {
                                             + " node whose process has exited is fenced immediately.")
                             .withValidator(Range.atLeast(100)),
                     ofLong(
+                                    "broker.stall.timeout.ms",
+                                    2_500,
+                                    "How long a node may make no progress on the metadata log or a data"
+                                            + " directory, while most other nodes do, before the controller"
+                                            + " marks it as impaired and moves its leaderships. With -1, no"
+                                            + " node or directory is marked as impaired, for any cause.")
+                            .withValidator(ClusterSettingParser.STALL_TIMEOUT),
+                    ofLong(
+                                    "broker.slow.threshold.ms",
+                                    400,
+                                    "The shortest interval between heartbeats, or wait for a disk, that"
+                                            + " counts as a delay. A node or data directory is impaired if"
+                                            + " delays fill 60 % of three times broker.stall.timeout.ms.")
+                            .withValidator(Range.atLeast(300)),
+                    ofLong(
+                                    "broker.recovery.time.ms",
+                                    10_000,
+                                    "How long an impaired node or data directory must work without"
+                                            + " delays before its replicas rejoin the ISR and may lead again."
+                                            + " The time doubles with each repetition, up to 32 times this value.")
+                            .withValidator(Range.atLeast(1_000)),
+                    ofLong(
                                     ClusterSettingParser.REPLACE_AFTER,
                                     600_000,
                                     "How long a voter of the metadata quorum may be offline before"

@@ -229,6 +229,14 @@ public final class SimController {
             case ControllerEffect.Promote _,
                     ControllerEffect.Demote _,
                     ControllerEffect.Remove _ -> {} // All are voters.
+            case ControllerEffect.TransferLeadership() ->
+                    scheduler.schedule(
+                            network.delayMs(),
+                            () -> {
+                                if (sourceCore.equals(core)) {
+                                    failOver();
+                                }
+                            });
         }
     }
 

@@ -1,0 +1,83 @@
+package io.moldau.quorum.session;
+
+import io.moldau.metadata.codec.ImpairmentCodec;
+import io.moldau.proto.cluster.Beat;
+import io.moldau.proto.cluster.DirectoryProgress;
+import io.moldau.proto.cluster.FromController;
+import io.moldau.proto.cluster.Progress;
+import io.moldau.quorum.controller.ProgressReport;
+import io.moldau.quorum.controller.ProgressReport.Directory;
+import io.moldau.quorum.session.SessionHost.Heartbeat;
+import io.moldau.quorum.session.SessionHost.HeartbeatResponse;
+
+/// Converts heartbeats and their responses to and from their protobuf messages.
+final class SessionCodec {
+    private SessionCodec() {}
+
+    static Beat encode(Heartbeat heartbeat) {
+        var report = heartbeat.progress();
+        var progress =
+                Progress.newBuilder()
+                        .setSentAtMs(report.sentAtMs())
+                        .setMetadataStalledMs(report.metadataStalledMs());
+        for (var directory : report.directories()) {
+            var proto =
+                    progress.addDirectoriesBuilder()
+                            .setPath(directory.path())
+                            .setStalledMs(directory.stalledMs())
+                            .setLow(directory.isLow());
+            if (directory.partitions() != null) {
+                proto.setPartitions(ImpairmentCodec.encode(directory.partitions()));
+            }
+        }
+        return Beat.newBuilder()
+                .setAppliedIndex(heartbeat.appliedIndex())
+                .setVisibleIndex(heartbeat.visibleIndex())
+                .setWantsShutdown(heartbeat.wantsShutdown())
+                .setProgress(progress)
+                .build();
+    }
+
+    static Heartbeat decode(Beat proto) {
+        return new Heartbeat(
+                proto.getAppliedIndex(),
+                proto.getVisibleIndex(),
+                proto.getWantsShutdown(),
+                proto.hasProgress() ? decode(proto.getProgress()) : ProgressReport.NONE);
+    }
+
+    private static ProgressReport decode(Progress proto) {
+        return new ProgressReport(
+                proto.getSentAtMs(),
+                proto.getMetadataStalledMs(),
+                proto.getDirectoriesList().stream().map(SessionCodec::decode).toList());
+    }
+
+    private static Directory decode(DirectoryProgress proto) {
+        return new Directory(
+                proto.getPath(),
+                proto.getStalledMs(),
+                proto.getLow(),
+                proto.hasPartitions() ? ImpairmentCodec.decode(proto.getPartitions()) : null);
+    }
+
+    static FromController encode(HeartbeatResponse response) {
+        var proto =
+                FromController.newBuilder()
+                        .setCommittedIndex(response.committedIndex())
+                        .setShutdownWaiting(response.shutdownWaiting());
+        if (response.remainingLeaderships() != null) {
+            proto.setRemainingLeaderships(ImpairmentCodec.encode(response.remainingLeaderships()));
+        }
+        return proto.build();
+    }
+
+    static HeartbeatResponse decode(FromController proto) {
+        return new HeartbeatResponse(
+                proto.getCommittedIndex(),
+                proto.getShutdownWaiting(),
+                proto.hasRemainingLeaderships()
+                        ? ImpairmentCodec.decode(proto.getRemainingLeaderships())
+                        : null);
+    }
+}
