@@ -15,11 +15,13 @@ import io.netty.channel.ServerChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +33,10 @@ public final class PeerServer implements AutoCloseable {
     private static final long CLOSE_TIMEOUT_MS = 500;
 
     private final MutableHandlerRegistry services = new MutableHandlerRegistry();
-    private final Set<String> eventLoopServices = ConcurrentHashMap.newKeySet();
+    private final Map<String, Executor> serviceExecutors = new ConcurrentHashMap<>();
+    private final ExecutorService platformThreads =
+            Executors.newCachedThreadPool(
+                    Thread.ofPlatform().name("peer-disk-handler").daemon(true).factory());
     private final EventLoopGroup eventLoop = PeerTransport.eventLoop("peer-server");
     private final AcceptedConnections connections = new AcceptedConnections();
     private final PeerProtection protection;
@@ -47,7 +52,7 @@ public final class PeerServer implements AutoCloseable {
                         .bossEventLoopGroup(eventLoop)
                         .workerEventLoopGroup(eventLoop)
                         .executor(PeerTransport.handlers("peer-handler"))
-                        .callExecutor(new EventLoopExecutorSupplier())
+                        .callExecutor(new ServiceExecutorSupplier())
                         .fallbackHandlerRegistry(services)
                         .maxInboundMessageSize(PeerTransport.MAX_MESSAGE_BYTES)
                         .flowControlWindow(PeerTransport.WINDOW_BYTES)
@@ -120,7 +125,8 @@ public final class PeerServer implements AutoCloseable {
         return root.getMessage();
     }
 
-    /// Adds a service, or replaces the one of the same name. Its handlers may block.
+    /// Adds a service, or replaces the one of the same name. Its handlers may wait, but not for a
+    /// disk.
     public void serve(ServerServiceDefinition service) {
         boolean isProtected = protection.isProtected(service.getServiceDescriptor().getName());
         services.addService(
@@ -130,7 +136,14 @@ public final class PeerServer implements AutoCloseable {
     /// Adds a service whose handlers run on the event loop and must never block. This is for
     /// streams that only pass their messages on.
     public void serveOnEventLoop(ServerServiceDefinition service) {
-        eventLoopServices.add(service.getServiceDescriptor().getName());
+        serviceExecutors.put(service.getServiceDescriptor().getName(), Runnable::run);
+        serve(service);
+    }
+
+    /// Adds a service whose handlers write files. A virtual thread that waits for a disk keeps its
+    /// carrier, so a few of them would stop all virtual threads of the process.
+    public void serveOnPlatformThreads(ServerServiceDefinition service) {
+        serviceExecutors.put(service.getServiceDescriptor().getName(), platformThreads);
         serve(service);
     }
 
@@ -148,11 +161,11 @@ public final class PeerServer implements AutoCloseable {
         return Objects.requireNonNull(address, "the port was never opened");
     }
 
-    private final class EventLoopExecutorSupplier implements ServerCallExecutorSupplier {
+    private final class ServiceExecutorSupplier implements ServerCallExecutorSupplier {
         @Override
         public <Q, A> @Nullable Executor getExecutor(ServerCall<Q, A> call, Metadata headers) {
             var service = call.getMethodDescriptor().getServiceName();
-            return service != null && eventLoopServices.contains(service) ? Runnable::run : null;
+            return service == null ? null : serviceExecutors.get(service);
         }
     }
 

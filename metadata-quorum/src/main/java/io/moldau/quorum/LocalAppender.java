@@ -1,5 +1,6 @@
 package io.moldau.quorum;
 
+import io.moldau.quorum.progress.RaftCallGate;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Queue;
@@ -17,21 +18,32 @@ import org.jspecify.annotations.Nullable;
 /// Appends to this node's Raft log while it is the leader. It calls Ratis directly, without a
 /// thread switch.
 final class LocalAppender implements EntryAppender {
+    /// A leader that has been stalled for this long accepts no further entries. Otherwise they
+    /// would fill the queue of Ratis's log writer, which then blocks the appending thread.
+    private static final long STALLED_MS_MAX = 5_000;
+
     private final RaftServer.Division division;
+    private final RaftLink link;
     private final ClientId clientId = ClientId.randomId();
     private final Queue<Long> replied = new ConcurrentLinkedQueue<>();
     private final AtomicLong lastCallId = new AtomicLong();
 
-    LocalAppender(RaftServer.Division division) {
+    LocalAppender(RaftServer.Division division, RaftLink link) {
         this.division = division;
+        this.link = link;
     }
 
     @Override
     public CompletableFuture<Long> append(Message entry) {
         long callId = lastCallId.incrementAndGet();
         try {
-            return ((RaftClientAsynchronousProtocol) division)
-                    .submitClientRequestAsync(request(entry, callId))
+            if (link.stalledMs() >= STALLED_MS_MAX) {
+                throw new RaftCallGate.BlockedException();
+            }
+            var server = (RaftClientAsynchronousProtocol) division;
+            return link.gate()
+                    .callWithoutWaiting(
+                            () -> server.submitClientRequestAsync(request(entry, callId)))
                     .whenComplete((_, _) -> replied.add(callId))
                     .thenApply(LocalAppender::index);
         } catch (IOException | RuntimeException failure) {

@@ -11,8 +11,12 @@ import io.moldau.metadata.Outcome;
 import io.moldau.metadata.decision.BrokerOnlyPlacement;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerServer;
+import io.moldau.quorum.progress.ProgressMonitor;
+import io.moldau.quorum.progress.ProgressTracker.Sample;
+import io.moldau.quorum.progress.StalledLeaderReplacer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -42,7 +46,7 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
     private final QuorumFailure failure = new QuorumFailure();
     private final AppliedIndex applied = new AppliedIndex();
     private final LeadershipNotifier leadership = new LeadershipNotifier();
-    private final RaftLink link = new RaftLink();
+    private final RaftLink link;
     private final CommandSubmitter submitter =
             new CommandSubmitter(this::leaderAppender, () -> image().featureLevel());
     private final PeerAddressRegistry addresses =
@@ -55,13 +59,13 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
     MetadataQuorum(QuorumConfig config, QuorumDirectory directory) {
         this.config = config;
         this.directory = directory;
+        this.link = new RaftLink(config.timeouts(), this::stalledMs, leadership);
         this.runtime = new QuorumRuntime(config, directory, link, failure, addresses);
         this.membership = new QuorumMembership(runtime, addresses);
-        this.progress =
-                new ProgressMonitor(runtime::current, applied, submitter::hasPendingBatches);
+        this.progress = new ProgressMonitor(config.nodeId(), config.dir(), this::sample);
         failure.listen(submitter::stop);
         failure.listen(applied::stop);
-        leadership.listen((_, _, _) -> submitter.pump());
+        leadership.listen((_, leaderId, _) -> onLeader(leaderId));
         directory
                 .identity()
                 .voters()
@@ -97,7 +101,45 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
         }
         addresses.onReplaying();
         runtime.start(context);
-        progress.start();
+        var replacer =
+                new StalledLeaderReplacer(
+                        config.timeouts().stallMs(),
+                        this::votersToPoll,
+                        successor -> QuorumElections.replace(runtime.node(), successor));
+        progress.start(replacer::onProgress);
+    }
+
+    private Sample sample() {
+        var node = runtime.current();
+        return node == null
+                ? Sample.NOT_RUNNING
+                : node.sample(applied.finished(), submitter.hasPendingBatches());
+    }
+
+    private List<StalledLeaderReplacer.Voter> votersToPoll() {
+        var node = runtime.node();
+        var services = peers;
+        var voters =
+                node.division().getRaftConf().getCurrentPeers().stream()
+                        .map(RaftPeer::getId)
+                        .toList();
+        if (services == null || !voters.contains(node.id())) {
+            return List.of();
+        }
+        return voters.stream()
+                .<StalledLeaderReplacer.Voter>map(voter ->
+                        voter.equals(node.id())
+                                ? progress::report
+                                : () -> services.fetchProgress(voter))
+                .toList();
+    }
+
+    private void onLeader(int leaderId) {
+        var services = peers;
+        if (services != null && leaderId == config.nodeId()) {
+            services.stopForwarding();
+        }
+        submitter.pump();
     }
 
     void onCaughtUp() {
@@ -128,7 +170,8 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
                         directory.identity().cluster(),
                         config.address(),
                         runtime::localLog,
-                        this::statusIfRunning);
+                        this::statusIfRunning,
+                        progress);
     }
 
     private @Nullable EntryAppender leaderAppender() {
@@ -263,8 +306,8 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
 
     /// Starts an election immediately. A voter calls this when a refused connection shows that the
     /// process of the given leader has terminated. The election needs a majority as usual, but it
-    /// deposes the leader if that is still alive. Does nothing if this node is not a voter or
-    /// already follows another leader.
+    /// deposes the leader if that is still alive. Does nothing if this node is not a voter, is
+    /// stalled or already follows another leader. Does not block.
     public void forceElection(int failedLeaderId) {
         QuorumElections.force(runtime.node(), failedLeaderId);
     }

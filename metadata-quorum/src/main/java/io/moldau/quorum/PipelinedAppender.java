@@ -30,6 +30,8 @@ final class PipelinedAppender extends LogAppenderBase {
     /// retried.
     private static final long RESPONSE_TIMEOUT_MS = 10_000;
 
+    private static final long HEARTBEAT_INTERVAL_MS = 250;
+
     private static final int FAILURES_PER_WARNING = 20;
 
     /// The backoff after a stream has ended: the follower may be down or not running Ratis.
@@ -83,6 +85,19 @@ final class PipelinedAppender extends LogAppenderBase {
     public void triggerHeartbeat() {
         super.triggerHeartbeat();
         getEventAwaitForSignal().signal();
+    }
+
+    /// A long election timeout does not make heartbeats less frequent, because they also show which
+    /// followers are alive.
+    @Override
+    public long getHeartbeatWaitTimeMs() {
+        var follower = getFollower();
+        long waitMs =
+                Math.max(
+                        HEARTBEAT_INTERVAL_MS - follower.getLastRpcResponseTime().elapsedTimeMs(),
+                        HEARTBEAT_INTERVAL_MS / 2
+                                - follower.getLastHeartbeatSendTime().elapsedTimeMs());
+        return Math.min(super.getHeartbeatWaitTimeMs(), waitMs);
     }
 
     /// Indicates to Ratis that a heartbeat may overtake appends that are in flight.

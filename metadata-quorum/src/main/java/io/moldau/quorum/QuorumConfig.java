@@ -24,8 +24,24 @@ public record QuorumConfig(
         @Nullable PeerServer server,
         @Nullable PeerChannels channels,
         @Nullable HostPort address,
-        int snapshotThreshold) {
+        int snapshotThreshold,
+        Timeouts timeouts) {
     private static final int SNAPSHOT_THRESHOLD = 20_000;
+
+    /// When a leader is replaced. Values below [#MIN_MS] are raised to it.
+    ///
+    /// @param electionMs a voter that receives no heartbeat starts an election after a random time
+    ///   between half of this and this
+    /// @param stallMs for how long a leader that sends heartbeats may commit or apply nothing
+    public record Timeouts(long electionMs, long stallMs) {
+        public static final long MIN_MS = 500;
+        public static final Timeouts DEFAULTS = new Timeouts(1_000, 1_000);
+
+        public Timeouts {
+            electionMs = Math.max(electionMs, MIN_MS);
+            stallMs = Math.max(stallMs, MIN_MS);
+        }
+    }
 
     /// The quorum that a node creates or joins at its first start.
     public sealed interface Group {
@@ -59,7 +75,14 @@ public record QuorumConfig(
     /// A single-node quorum that uses the stored cluster id or generates one.
     public static QuorumConfig of(Path dir, int nodeId) {
         return new QuorumConfig(
-                dir, nodeId, new Group.Standalone(null), null, null, null, SNAPSHOT_THRESHOLD);
+                dir,
+                nodeId,
+                new Group.Standalone(null),
+                null,
+                null,
+                null,
+                SNAPSHOT_THRESHOLD,
+                Timeouts.DEFAULTS);
     }
 
     public QuorumConfig withClusterId(@Nullable String id) {
@@ -68,24 +91,29 @@ public record QuorumConfig(
 
     public QuorumConfig withGroup(Group newGroup) {
         return new QuorumConfig(
-                dir, nodeId, newGroup, server, channels, address, snapshotThreshold);
+                dir, nodeId, newGroup, server, channels, address, snapshotThreshold, timeouts);
     }
 
     /// Adds the inter-node port. The caller owns the server and the channels and closes them after
     /// the quorum.
     public QuorumConfig withPeers(PeerServer newServer, PeerChannels newChannels) {
         return new QuorumConfig(
-                dir, nodeId, group, newServer, newChannels, address, snapshotThreshold);
+                dir, nodeId, group, newServer, newChannels, address, snapshotThreshold, timeouts);
     }
 
     /// Adds the advertised address, so that other nodes find this one after it restarts at a new
     /// address.
     public QuorumConfig withAddress(HostPort newAddress) {
         return new QuorumConfig(
-                dir, nodeId, group, server, channels, newAddress, snapshotThreshold);
+                dir, nodeId, group, server, channels, newAddress, snapshotThreshold, timeouts);
     }
 
     public QuorumConfig withSnapshotThreshold(int entries) {
-        return new QuorumConfig(dir, nodeId, group, server, channels, address, entries);
+        return new QuorumConfig(dir, nodeId, group, server, channels, address, entries, timeouts);
+    }
+
+    public QuorumConfig withTimeouts(Timeouts newTimeouts) {
+        return new QuorumConfig(
+                dir, nodeId, group, server, channels, address, snapshotThreshold, newTimeouts);
     }
 }

@@ -1,19 +1,21 @@
 package io.moldau.quorum;
 
+import io.moldau.quorum.progress.VoterProgress;
 import java.io.IOException;
 import java.util.Comparator;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
-import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.rpc.CallId;
-import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,7 +25,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// To transfer leadership, a Ratis leader sends a StartLeaderElection request (Raft's TimeoutNow)
 /// to its successor, which starts an election immediately. That election skips the pre-vote and is
-/// otherwise normal. If the leader has failed, a node sends the same request to itself on the
+/// otherwise normal. If the leader has failed or is stalled, a node sends the same request on the
 /// leader's behalf.
 final class QuorumElections {
     private static final Logger LOGGER = LoggerFactory.getLogger(QuorumElections.class);
@@ -37,7 +39,7 @@ final class QuorumElections {
     ///
     /// @return a future that completes when the transfer has succeeded, failed or timed out
     static CompletableFuture<Void> transferLeadership(RaftNode node) {
-        var successor = node.isReadyLeader() ? successor(node.division()) : null;
+        var successor = node.isReadyLeader() ? successor(node) : null;
         if (successor == null) {
             return CompletableFuture.completedFuture(null);
         }
@@ -66,15 +68,18 @@ final class QuorumElections {
         }
     }
 
-    /// Returns the live voter that responded most recently.
-    private static @Nullable RaftPeerId successor(RaftServer.Division division) {
-        var leaderInfo = division.getInfo().getRoleInfoProto().getLeaderInfo();
-        return leaderInfo.getFollowerInfoList().stream()
-                .filter(follower -> follower.getLastRpcElapsedTimeMs() < ALIVE_MS)
-                .sorted(Comparator.comparingLong(ServerRpcProto::getLastRpcElapsedTimeMs))
-                .map(follower -> RaftPeerId.valueOf(follower.getId().getId()))
-                .filter(id -> division.getRaftConf().getPeer(id, RaftPeerRole.FOLLOWER) != null)
-                .findFirst()
+    /// Returns the live voter that has synced the most entries. A voter whose disk hangs still
+    /// responds to heartbeats.
+    private static @Nullable RaftPeerId successor(RaftNode node) {
+        return node.division().getRaftConf().getCurrentPeers().stream()
+                .filter(voter -> !voter.getId().equals(node.id()))
+                .map(voter -> node.link().follower(voter.getId()))
+                .filter(Objects::nonNull)
+                .filter(follower -> follower.getLastRpcResponseTime().elapsedTimeMs() < ALIVE_MS)
+                .max(
+                        Comparator.comparingLong(FollowerInfo::getMatchIndex)
+                                .thenComparing(FollowerInfo::getLastRpcResponseTime))
+                .map(FollowerInfo::getId)
                 .orElse(null);
     }
 
@@ -83,35 +88,71 @@ final class QuorumElections {
     static void force(RaftNode node, int failedLeaderId) {
         var division = node.division();
         var info = division.getInfo();
+        long term = info.getCurrentTerm();
         var leader = info.getLeaderId();
         if (!info.isFollower() || leader == null || PeerIds.nodeId(leader) != failedLeaderId) {
             // This node is an observer, the leader or a candidate, or follows another leader.
             return;
         }
-        var last =
-                TermIndexProto.newBuilder()
-                        .setTerm(info.getCurrentTerm())
-                        .setIndex(division.getRaftLog().getNextIndex() - 1);
+        start(node, leader, node.id(), term, division.getRaftLog().getNextIndex() - 1);
+    }
+
+    /// Asks `successor` to replace the stalled leader that it has reported.
+    static void replace(RaftNode node, VoterProgress successor) {
+        var leader = node.leader();
+        if (leader == null || PeerIds.nodeId(leader) != successor.leaderId()) {
+            return;
+        }
+        node.division().getRaftConf().getCurrentPeers().stream()
+                .map(RaftPeer::getId)
+                .filter(voter -> PeerIds.nodeId(voter) == successor.nodeId())
+                .forEach(voter ->
+                        start(node, leader, voter, successor.term(), successor.lastIndex()));
+    }
+
+    /// Does not wait, because the candidate writes its vote to disk. The candidate ignores the
+    /// request if `term` has ended.
+    private static void start(
+            RaftNode node, RaftPeerId leader, RaftPeerId candidate, long term, long lastIndex) {
         var header =
                 RaftRpcRequestProto.newBuilder()
                         .setRequestorId(leader.toByteString())
-                        .setReplyId(node.id().toByteString())
+                        .setReplyId(candidate.toByteString())
                         .setRaftGroupId(
                                 ProtoUtils.toRaftGroupIdProtoBuilder(
-                                        division.getMemberId().getGroupId()));
+                                        node.division().getMemberId().getGroupId()));
         var request =
                 StartLeaderElectionRequestProto.newBuilder()
                         .setServerRequest(header)
-                        .setLeaderLastEntry(last)
+                        .setLeaderLastEntry(
+                                TermIndexProto.newBuilder().setTerm(term).setIndex(lastIndex))
                         .build();
-        try {
-            var reply = node.server().startLeaderElection(request);
-            LOGGER.atInfo()
-                    .addKeyValue("leader", leader)
-                    .addKeyValue("started", reply.getServerReply().getSuccess())
-                    .log("forced an election");
-        } catch (IOException rejected) {
-            LOGGER.atInfo().setCause(rejected).log("failed to force an election");
+        Thread.ofPlatform()
+                .name("quorum-election")
+                .daemon(true)
+                .start(() -> {
+                    try {
+                        var reply = send(node, candidate, request);
+                        LOGGER.atInfo()
+                                .addKeyValue("leader", leader)
+                                .addKeyValue("started", reply.getServerReply().getSuccess())
+                                .log("forced an election");
+                    } catch (IOException | IllegalStateException rejected) {
+                        LOGGER.atInfo()
+                                .addKeyValue("reason", rejected.getMessage())
+                                .log("failed to force an election");
+                    }
+                });
+    }
+
+    private static StartLeaderElectionReplyProto send(
+            RaftNode node, RaftPeerId candidate, StartLeaderElectionRequestProto request)
+            throws IOException {
+        var link = node.link();
+        if (!candidate.equals(node.id())) {
+            return link.calls().startLeaderElection(request);
         }
+        link.checkMayBeCandidate();
+        return link.gate().callExclusively(() -> node.server().startLeaderElection(request));
     }
 }

@@ -7,6 +7,10 @@ import io.moldau.peer.PeerServer;
 import io.moldau.proto.quorum.AppendReply;
 import io.moldau.proto.quorum.AppendRequest;
 import io.moldau.proto.quorum.ForwardGrpc;
+import io.moldau.quorum.progress.ProgressMonitor;
+import io.moldau.quorum.progress.ProgressService;
+import io.moldau.quorum.progress.VoterProgress;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -35,21 +39,44 @@ final class QuorumPeerServices {
             String clusterId,
             @Nullable HostPort ownAddress,
             Supplier<EntryAppender> local,
-            Supplier<Optional<QuorumStatus>> status) {
+            Supplier<Optional<QuorumStatus>> status,
+            ProgressMonitor progress) {
         this.channels = channels;
         this.addresses = addresses;
         this.clusterId = clusterId;
         this.local = local;
         var calls = new RaftCalls(channels, addresses, link, ownAddress);
         link.open(calls);
-        server.serve(calls.service());
+        server.serveOnPlatformThreads(calls.service());
         server.serveOnEventLoop(calls.streams());
         server.serveOnEventLoop(new ForwardService().bindService());
         server.serve(new QuorumStatusService(clusterId, status).bindService());
+        server.serve(new ProgressService(clusterId, progress).bindService());
     }
 
     CompletableFuture<QuorumStatus> fetchStatus(RaftPeerId leader) {
         return QuorumStatusService.fetch(channels.to(addresses.of(leader)), clusterId);
+    }
+
+    CompletableFuture<VoterProgress> fetchProgress(RaftPeerId voter) {
+        try {
+            return ProgressService.fetch(channels.to(addresses.of(voter)), clusterId);
+        } catch (NoSuchElementException | IllegalStateException unreachable) {
+            return CompletableFuture.failedFuture(unreachable);
+        }
+    }
+
+    /// Fails the entries in flight to another node, so that they are resent. That node may never
+    /// respond.
+    void stopForwarding() {
+        ForwardingAppender existing;
+        synchronized (this) {
+            existing = remote;
+            remote = null;
+        }
+        if (existing != null) {
+            existing.close();
+        }
     }
 
     /// Returns an appender that forwards to `leader`, and closes the one for a previous leader.

@@ -81,8 +81,9 @@ final class QuorumRuntime implements StateMachineContext.LifecycleListener {
     @Override
     public void onMembershipChanged() {
         if (checking.compareAndSet(false, true)) {
-            Thread.ofVirtual()
+            Thread.ofPlatform() // It writes a file, which would block a virtual thread's carrier.
                     .name("quorum-membership")
+                    .daemon(true)
                     .start(() -> {
                         checking.set(false);
                         checkMembership();

@@ -24,9 +24,10 @@ import io.moldau.env.HostPort;
 import io.moldau.peer.PeerChannels;
 import io.moldau.quorum.RaftLink.AppendReplies;
 import io.moldau.quorum.RaftLink.AppendStream;
-import io.moldau.quorum.durability.SyncedAppends;
+import io.moldau.quorum.progress.RaftCallGate;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -55,8 +56,6 @@ final class RaftCalls implements RaftLink.Calls {
     private static final Context.Key<String> SENDER_ADDRESS = Context.key("moldau-address");
     private static final String SERVICE = "moldau.quorum.Raft";
     static final String STREAMS = "moldau.quorum.RaftStreams";
-    private static final long VOTE_TIMEOUT_MS = 1_000;
-    private static final long HEARTBEAT_TIMEOUT_MS = 1_000;
     private static final long APPEND_TIMEOUT_MS = 10_000;
     private static final long SNAPSHOT_TIMEOUT_MS = 30_000;
 
@@ -103,6 +102,9 @@ final class RaftCalls implements RaftLink.Calls {
     private final RaftLink link;
     private final ClientInterceptor addressHeader;
 
+    /// The timeout of votes and heartbeats.
+    private final long electionTimeoutMs;
+
     /// @param ownAddress this node's advertised address. It is sent with every call, so that the
     ///   others learn the new address of a restarted node from its vote requests: the node cannot
     ///   register until the leader reaches it
@@ -114,6 +116,7 @@ final class RaftCalls implements RaftLink.Calls {
         this.channels = channels;
         this.addresses = addresses;
         this.link = link;
+        this.electionTimeoutMs = link.timeouts().electionMs();
         var headers = new Metadata();
         if (ownAddress != null) {
             headers.put(SENDER, ownAddress.toString());
@@ -132,13 +135,13 @@ final class RaftCalls implements RaftLink.Calls {
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-        return await(start(VOTE, request, request.getServerRequest(), VOTE_TIMEOUT_MS));
+        return await(start(VOTE, request, request.getServerRequest(), electionTimeoutMs));
     }
 
     @Override
     public StartLeaderElectionReplyProto startLeaderElection(
             StartLeaderElectionRequestProto request) throws IOException {
-        return await(start(ELECT, request, request.getServerRequest(), VOTE_TIMEOUT_MS));
+        return await(start(ELECT, request, request.getServerRequest(), electionTimeoutMs));
     }
 
     @Override
@@ -153,7 +156,7 @@ final class RaftCalls implements RaftLink.Calls {
     public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request)
             throws IOException {
         if (request.getEntriesCount() == 0) {
-            return await(append(request, HEARTBEAT_TIMEOUT_MS));
+            return await(append(request, electionTimeoutMs));
         }
         var reply = append(request, APPEND_TIMEOUT_MS);
         var heartbeatInFlight = new AtomicBoolean();
@@ -178,7 +181,7 @@ final class RaftCalls implements RaftLink.Calls {
     private void sendHeartbeat(AppendEntriesRequestProto request, AtomicBoolean heartbeatInFlight)
             throws IOException {
         var heartbeat = request.toBuilder().clearEntries().build();
-        var reply = append(heartbeat, HEARTBEAT_TIMEOUT_MS);
+        var reply = append(heartbeat, electionTimeoutMs);
         reply.addListener(
                 () -> {
                     heartbeatInFlight.set(false);
@@ -193,7 +196,7 @@ final class RaftCalls implements RaftLink.Calls {
     @Override
     public void sendCommitNotification(AppendEntriesRequestProto notification) {
         try {
-            var _ = append(notification, HEARTBEAT_TIMEOUT_MS);
+            var _ = append(notification, electionTimeoutMs);
         } catch (IOException unreachable) {
             // The next heartbeat, or the next leader, sends the commit index.
             return;
@@ -260,7 +263,11 @@ final class RaftCalls implements RaftLink.Calls {
             throws IOException {
         try {
             var peerChannel = channels.to(addresses.of(target(header)));
-            var channel = ClientInterceptors.intercept(peerChannel, addressHeader);
+            // An election may be requested on the leader's behalf, whose address this is not.
+            var channel =
+                    method.equals(ELECT)
+                            ? peerChannel
+                            : ClientInterceptors.intercept(peerChannel, addressHeader);
             var options =
                     CallOptions.DEFAULT
                             .withExecutor(MoreExecutors.directExecutor())
@@ -326,7 +333,7 @@ final class RaftCalls implements RaftLink.Calls {
 
     private final class ServerAppendStream implements StreamObserver<AppendEntriesRequestProto> {
         private final StreamObserver<AppendEntriesReplyProto> replies;
-        private @Nullable SyncedAppends appends;
+        private RaftLink.@Nullable Serving target;
         private boolean ended;
 
         private ServerAppendStream(StreamObserver<AppendEntriesReplyProto> replies) {
@@ -336,11 +343,11 @@ final class RaftCalls implements RaftLink.Calls {
         @Override
         public void onNext(AppendEntriesRequestProto append) {
             try {
-                if (appends == null) { // All requests of a stream have the same sender and target.
-                    appends = targetServer(append.getServerRequest()).appends();
+                if (target == null) { // All requests of a stream have the same sender and target.
+                    target = targetServer(append.getServerRequest());
                 }
                 var _ =
-                        appends.append(append)
+                        appendWithoutWaiting(target, append)
                                 .whenComplete((reply, failure) -> respond(append, reply, failure));
             } catch (IOException | RuntimeException error) {
                 respond(append, null, error);
@@ -381,6 +388,31 @@ final class RaftCalls implements RaftLink.Calls {
         }
     }
 
+    /// A rejection ends the stream, and the leader continues with calls that may wait.
+    private CompletableFuture<AppendEntriesReplyProto> appendWithoutWaiting(
+            RaftLink.Serving target, AppendEntriesRequestProto append) throws IOException {
+        if (target.info().isCandidate() || startsTerm(target, append)) {
+            throw new RaftCallGate.BlockedException();
+        }
+        return link.gate().callWithoutWaiting(() -> target.appends().append(append));
+    }
+
+    private CompletableFuture<AppendEntriesReplyProto> appendWhenPossible(
+            RaftLink.Serving target, AppendEntriesRequestProto append) throws IOException {
+        try {
+            return startsTerm(target, append)
+                    ? link.gate().callExclusively(() -> target.appends().append(append))
+                    : link.gate().call(() -> target.appends().append(append));
+        } catch (RaftCallGate.BlockedException blocked) {
+            link.onAppendBlocked(append);
+            throw blocked;
+        }
+    }
+
+    private static boolean startsTerm(RaftLink.Serving target, AppendEntriesRequestProto append) {
+        return append.getLeaderTerm() > target.info().getCurrentTerm();
+    }
+
     private ServerServiceDefinition methods() {
         return ServerServiceDefinition.builder(SERVICE)
                 .addMethod(
@@ -396,23 +428,35 @@ final class RaftCalls implements RaftLink.Calls {
                                 respond(
                                         request.getServerRequest(),
                                         reply,
-                                        server -> server.startLeaderElection(request))))
+                                        server -> elect(server, request))))
                 .addMethod(
                         SNAPSHOT,
                         ServerCalls.asyncUnaryCall((request, reply) ->
                                 respond(
                                         request.getServerRequest(),
                                         reply,
-                                        server -> server.installSnapshot(request))))
+                                        server ->
+                                                link.gate()
+                                                        .callExclusively(() ->
+                                                                server.installSnapshot(request)))))
                 .addMethod(APPEND, ServerCalls.asyncUnaryCall(this::handleAppend))
                 .build();
     }
 
     private RequestVoteReplyProto vote(RaftServerProtocol server, RequestVoteRequestProto request)
             throws IOException {
-        var response = server.requestVote(request);
+        var response =
+                request.getPreVote()
+                        ? link.gate().call(() -> server.requestVote(request))
+                        : link.gate().callExclusively(() -> server.requestVote(request));
         link.syncVote(request);
         return response;
+    }
+
+    private StartLeaderElectionReplyProto elect(
+            RaftServerProtocol server, StartLeaderElectionRequestProto request) throws IOException {
+        link.checkMayBeCandidate();
+        return link.gate().callExclusively(() -> server.startLeaderElection(request));
     }
 
     private interface Handler<A> {
@@ -437,9 +481,7 @@ final class RaftCalls implements RaftLink.Calls {
             AppendEntriesRequestProto request, StreamObserver<AppendEntriesReplyProto> reply) {
         try {
             var _ =
-                    targetServer(request.getServerRequest())
-                            .appends()
-                            .append(request)
+                    appendWhenPossible(targetServer(request.getServerRequest()), request)
                             .whenComplete((response, failure) -> {
                                 if (failure == null) {
                                     reply.onNext(response);

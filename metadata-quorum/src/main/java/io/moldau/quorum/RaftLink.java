@@ -2,16 +2,19 @@ package io.moldau.quorum;
 
 import io.moldau.quorum.durability.RaftStorageSync;
 import io.moldau.quorum.durability.SyncedAppends;
+import io.moldau.quorum.progress.RaftCallGate;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
@@ -24,13 +27,17 @@ import org.jspecify.annotations.Nullable;
 final class RaftLink {
     private final Map<RaftPeerId, CommitIndexNotifier> followers = new ConcurrentHashMap<>();
     private final Set<RaftPeerId> followersWithAppender = new HashSet<>();
+    private final RaftCallGate gate = new RaftCallGate();
+    private final QuorumConfig.Timeouts timeouts;
+    private final LongSupplier stalledMs;
+    private final LeadershipNotifier leadership;
     private @Nullable LeaderState leaderState;
     private volatile @Nullable Calls calls;
     private volatile @Nullable Serving serving;
     private volatile @Nullable RaftStorageSync storageSync;
 
     /// A running instance of Ratis. Appends must go through `appends`.
-    record Serving(RaftServer server, SyncedAppends appends) {}
+    record Serving(RaftServer server, DivisionInfo info, SyncedAppends appends) {}
 
     /// The calls to other nodes.
     interface Calls extends RaftServerProtocol {
@@ -57,6 +64,42 @@ final class RaftLink {
         ///
         /// @param unimplemented true if the follower does not implement the stream
         void onClosed(boolean unimplemented);
+    }
+
+    /// @param stalledMs see [MetadataQuorum#stalledMs()]
+    RaftLink(
+            QuorumConfig.Timeouts timeouts, LongSupplier stalledMs, LeadershipNotifier leadership) {
+        this.timeouts = timeouts;
+        this.stalledMs = stalledMs;
+        this.leadership = leadership;
+    }
+
+    QuorumConfig.Timeouts timeouts() {
+        return timeouts;
+    }
+
+    /// Calls into Ratis that take its lock must pass this gate.
+    RaftCallGate gate() {
+        return gate;
+    }
+
+    long stalledMs() {
+        return stalledMs.getAsLong();
+    }
+
+    /// Keeps a stalled node out of elections: it would win with its log in memory, and then commit
+    /// nothing.
+    void checkMayBeCandidate() throws IOException {
+        if (stalledMs() >= timeouts.stallMs() / 2) {
+            throw new IOException("this node's metadata log or state machine is stalled");
+        }
+    }
+
+    /// Called if Ratis cannot take an append. Ratis learns of a leader only after it has written
+    /// the term, but the node needs its session with the controller most when its disk hangs.
+    void onAppendBlocked(AppendEntriesRequestProto append) {
+        var leader = RaftPeerId.valueOf(append.getServerRequest().getRequestorId());
+        leadership.update(append.getLeaderTerm(), PeerIds.nodeId(leader), false);
     }
 
     /// Attaches the port: from now on, peers are reached through `opened`.
@@ -88,7 +131,8 @@ final class RaftLink {
 
     void serve(RaftServer started) throws IOException {
         var onlyGroup = started.getGroupIds().iterator().next();
-        serving = new Serving(started, new SyncedAppends(started.getDivision(onlyGroup)));
+        var division = started.getDivision(onlyGroup);
+        serving = new Serving(started, division.getInfo(), new SyncedAppends(division));
     }
 
     void stopServing(RaftServer stopped) {

@@ -1,5 +1,6 @@
 package io.moldau.quorum;
 
+import io.moldau.quorum.progress.ProgressTracker.Sample;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -28,7 +29,7 @@ final class RaftNode {
         this.division = division;
         this.log =
                 new BatchingAppender(
-                        new LocalAppender(division),
+                        new LocalAppender(division, link),
                         () -> division.getRaftLog().getLastCommittedIndex(),
                         link::broadcastCommitIndex);
     }
@@ -88,6 +89,10 @@ final class RaftNode {
         return division;
     }
 
+    RaftLink link() {
+        return link;
+    }
+
     EntryAppender log() {
         return log;
     }
@@ -104,6 +109,30 @@ final class RaftNode {
     /// committed.
     boolean isReadyLeader() {
         return division.getInfo().isLeader() && division.getInfo().isLeaderReady();
+    }
+
+    /// Blocks while Ratis holds its lock, as it does to write the term, a vote or a snapshot.
+    Sample sample(long appliedIndex, boolean hasCommands) {
+        long term;
+        RaftPeerId leader;
+        synchronized (division) {
+            term = division.getInfo().getCurrentTerm();
+            leader = leader();
+        }
+        var raftLog = division.getRaftLog();
+        try {
+            return new Sample(
+                    term,
+                    leader == null ? LeadershipNotifier.NO_LEADER : PeerIds.nodeId(leader),
+                    leader != null && !leader.equals(id()),
+                    raftLog.getNextIndex() - 1,
+                    raftLog.getFlushIndex(),
+                    raftLog.getLastCommittedIndex(),
+                    appliedIndex,
+                    hasCommands);
+        } catch (IllegalStateException logClosed) {
+            return Sample.NOT_RUNNING;
+        }
     }
 
     /// Makes the leader treat a member as caught up. Ratis does that only for a node that was added

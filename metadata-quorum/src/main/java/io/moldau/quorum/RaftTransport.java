@@ -105,6 +105,7 @@ public final class RaftTransport implements RpcType {
         @Override
         public RequestVoteReplyProto requestVote(RequestVoteRequestProto request)
                 throws IOException {
+            link.checkMayBeCandidate();
             link.syncVote(request);
             return link.calls().requestVote(request);
         }

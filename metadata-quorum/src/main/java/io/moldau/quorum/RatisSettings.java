@@ -36,7 +36,7 @@ final class RatisSettings {
         var properties = new RaftProperties();
         RaftServerConfigKeys.setStorageDir(properties, List.of(config.dir().toFile()));
         storage(properties);
-        timing(properties, alone);
+        timing(properties, config.timeouts().electionMs(), alone);
         threads(properties);
         properties.set(RaftConfigKeys.Rpc.TYPE_KEY, RaftTransport.class.getName());
         return properties;
@@ -86,9 +86,9 @@ final class RatisSettings {
                 properties, TimeDuration.valueOf(10, TimeUnit.SECONDS));
     }
 
-    private static void timing(RaftProperties properties, boolean alone) {
-        Rpc.setTimeoutMin(properties, TimeDuration.valueOf(500, TimeUnit.MILLISECONDS));
-        Rpc.setTimeoutMax(properties, TimeDuration.valueOf(1, TimeUnit.SECONDS));
+    private static void timing(RaftProperties properties, long electionMs, boolean alone) {
+        Rpc.setTimeoutMin(properties, TimeDuration.valueOf(electionMs / 2, TimeUnit.MILLISECONDS));
+        Rpc.setTimeoutMax(properties, TimeDuration.valueOf(electionMs, TimeUnit.MILLISECONDS));
         Rpc.setFirstElectionTimeoutMin(
                 properties, TimeDuration.valueOf(alone ? 1 : 150, TimeUnit.MILLISECONDS));
         Rpc.setFirstElectionTimeoutMax(
@@ -97,7 +97,9 @@ final class RatisSettings {
         // minute. A single node has no other voter to step down for.
         RaftServerConfigKeys.setCloseThreshold(properties, ONE_DAY);
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
-                properties, TimeDuration.valueOf(alone ? 10 : 1, TimeUnit.SECONDS));
+                properties,
+                TimeDuration.valueOf(
+                        alone ? Math.max(10_000, electionMs) : electionMs, TimeUnit.MILLISECONDS));
     }
 
     private static void threads(RaftProperties properties) {

@@ -50,7 +50,8 @@ class RatisThreadsTest {
 
     private RaftServer startObserver() throws IOException {
         var parameters = new Parameters();
-        parameters.put(RaftTransport.LINK, new RaftLink(), RaftLink.class);
+        var link = new RaftLink(QuorumConfig.Timeouts.DEFAULTS, () -> 0, new LeadershipNotifier());
+        parameters.put(RaftTransport.LINK, link, RaftLink.class);
         var server =
                 RaftServer.newBuilder()
                         .setServerId(observer.getId())

@@ -351,7 +351,11 @@ final class ClusterMembership implements AutoCloseable {
 
     private QuorumConfig quorumConfig() {
         var membership = stored.membership();
-        var base = QuorumConfig.of(directory, self.nodeId());
+        var timeouts =
+                new QuorumConfig.Timeouts(
+                        config.getLong("controller.quorum.election.timeout.ms"),
+                        config.getLong("controller.quorum.fetch.timeout.ms"));
+        var base = QuorumConfig.of(directory, self.nodeId()).withTimeouts(timeouts);
         var group =
                 membership
                         .map(this::groupOf)

@@ -17,18 +17,22 @@ public final class ProgressTracker {
     /// disk or the leader.
     private static final long SAMPLE_GAP_MS_MAX = 3 * SAMPLE_INTERVAL_MS;
 
-    /// @param isFollowing true if another node is the leader of `term`
+    /// @param leaderId the leader of `term`, or -1
+    /// @param isFollowing true if another node is the leader
     /// @param lastIndex the last entry that was passed to the log
     /// @param appliedIndex the last entry whose application has returned
     /// @param hasCommands true if commands of this node wait to be committed
     public record Sample(
             long term,
+            int leaderId,
             boolean isFollowing,
             long lastIndex,
             long syncedIndex,
             long commitIndex,
             long appliedIndex,
-            boolean hasCommands) {}
+            boolean hasCommands) {
+        public static final Sample NOT_RUNNING = new Sample(0, -1, false, -1, -1, -1, -1, false);
+    }
 
     private record Stall(long atMs, long durationMs) {}
 

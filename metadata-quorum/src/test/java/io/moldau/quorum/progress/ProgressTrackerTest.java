@@ -6,10 +6,10 @@ import io.moldau.quorum.progress.ProgressTracker.Sample;
 import org.junit.jupiter.api.Test;
 
 class ProgressTrackerTest {
-    private static final Sample IDLE = new Sample(1, true, 5, 5, 5, 5, false);
-    private static final Sample UNSYNCED = new Sample(1, true, 6, 5, 5, 5, false);
-    private static final Sample UNCOMMITTED = new Sample(1, true, 6, 6, 5, 5, false);
-    private static final Sample UNAPPLIED = new Sample(1, true, 6, 6, 6, 5, false);
+    private static final Sample IDLE = new Sample(1, 3, true, 5, 5, 5, 5, false);
+    private static final Sample UNSYNCED = new Sample(1, 3, true, 6, 5, 5, 5, false);
+    private static final Sample UNCOMMITTED = new Sample(1, 3, true, 6, 6, 5, 5, false);
+    private static final Sample UNAPPLIED = new Sample(1, 3, true, 6, 6, 6, 5, false);
 
     private final ProgressTracker tracker = new ProgressTracker();
     private long nowMs = -50_000;
@@ -40,7 +40,7 @@ class ProgressTrackerTest {
     @Test
     void backlogThatAdvancesIsNotAStall() {
         for (long index = 0; index < 50; index++) {
-            hold(new Sample(1, true, 100, index + 2, index + 1, index, true), 0);
+            hold(new Sample(1, 3, true, 100, index + 2, index + 1, index, true), 0);
         }
 
         assertThat(tracker.longestStallMs()).isZero();
@@ -68,7 +68,7 @@ class ProgressTrackerTest {
     @Test
     void newLeaderDoesNotInheritTheWait() {
         hold(UNCOMMITTED, 5_000);
-        hold(new Sample(2, true, 6, 6, 5, 5, false), 0);
+        hold(new Sample(2, 3, true, 6, 6, 5, 5, false), 0);
 
         assertThat(tracker.leaderWaitMs()).isZero();
     }
