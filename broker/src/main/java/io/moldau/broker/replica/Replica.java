@@ -49,6 +49,12 @@ public final class Replica {
         return roleManager.role().isLeader();
     }
 
+    /// Returns true if this replica has had no role but the leader's since `epoch`, so that its log
+    /// has not been truncated. Another node may have led in an epoch that this replica has skipped.
+    public boolean hasLedSince(int epoch) {
+        return roleManager.hasLedSince(epoch);
+    }
+
     /// Returns true if this replica is an active follower.
     public boolean isFollower() {
         return roleManager.role() instanceof FollowerRole;

@@ -27,6 +27,7 @@ final class RoleManager implements RoleOwner {
     private @Nullable PartitionView transitionView;
     private boolean stopped;
     private long restartOffset = -1;
+    private int leaderSinceEpoch;
 
     RoleManager(
             ReplicaContext context,
@@ -64,6 +65,11 @@ final class RoleManager implements RoleOwner {
 
     ReplicaRole role() {
         return role;
+    }
+
+    /// See [Replica#hasLedSince].
+    boolean hasLedSince(int epoch) {
+        return role.isLeader() && leaderSinceEpoch <= epoch;
     }
 
     FollowerRequestDispatcher followerRequests() {
@@ -107,6 +113,9 @@ final class RoleManager implements RoleOwner {
                 role = createRole(next.image());
             } finally {
                 transitionView = null;
+            }
+            if (!previous.isLeader()) {
+                leaderSinceEpoch = role.leaderEpoch();
             }
             if (!(role instanceof ReplicaRole.Offline)) {
                 failureHandler.onUsable();

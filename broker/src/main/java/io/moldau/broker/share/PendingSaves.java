@@ -49,6 +49,13 @@ final class PendingSaves {
         completed.forEach(callback -> callback.accept(error));
     }
 
+    /// Makes the callbacks of the save in flight wait for the next one.
+    void onSaveDeferred() {
+        isSaving = false;
+        awaitingNext.addAll(0, awaitingCurrent);
+        awaitingCurrent.clear();
+    }
+
     void failAll(ShareError error) {
         awaitingCurrent.addAll(awaitingNext);
         awaitingNext.clear();

@@ -9,6 +9,7 @@ import io.moldau.broker.share.core.ShareError;
 import io.moldau.broker.share.core.SharePartition;
 import io.moldau.log.ScannedBatches;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.share.SharePartitionImage;
 import io.moldau.metadata.share.SharePartitionKey;
 import io.moldau.metadata.share.SharePartitionUpdate;
 import io.moldau.proto.share.SharePartitionStatus;
@@ -18,9 +19,9 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Runs one [SharePartition] during one leader epoch and state epoch: it reads the log, serves the
-/// parked fetches, and schedules the timer, the saves and the dead letters. Confined to the
-/// partition's shard thread.
+/// Runs one [SharePartition] during one state epoch, for as long as this node leads without
+/// interruption: it reads the log, serves the parked fetches, and schedules the timer, the saves
+/// and the dead letters. Confined to the partition's shard thread.
 final class SharePartitionDriver {
     /// The most log scans for one fetch. Each scan that finds no records skips at least one batch,
     /// and other tasks of the shard run before a long series of them continues.
@@ -31,7 +32,6 @@ final class SharePartitionDriver {
     private final SharePartitionKey key;
     private final Partition partition;
     private final long stateEpoch;
-    private final int leaderEpoch;
     private final SharePartition state;
     private final ShareContext context;
     private final ShareStateWriter writer;
@@ -41,6 +41,8 @@ final class SharePartitionDriver {
     private final DeadLetterWriter deadLetters;
     private final Runnable observer = this::serveWaitersLater;
 
+    private int leaderEpoch;
+    private int lastSaveLeaderEpoch;
     private Map<String, String> configs = Map.of();
     private @Nullable ShardTimer timer;
     private long timerAtMs = Long.MAX_VALUE;
@@ -92,7 +94,8 @@ final class SharePartitionDriver {
         return key;
     }
 
-    /// Applies changed group settings, and closes this driver if its epochs have ended.
+    /// Applies changed group settings, and closes this driver if its leadership or state epoch has
+    /// ended.
     ///
     /// @return false if this driver is closed
     @SuppressWarnings("ReferenceEquality") // Images share their unchanged parts.
@@ -102,14 +105,11 @@ final class SharePartitionDriver {
         }
         var image = context.store().image();
         var saved = image.shareGroups().partition(key);
-        var replica = partition.replica();
-        if (!replica.isLeader()
-                || replica.leaderEpoch() != leaderEpoch
-                || saved == null
-                || saved.stateEpoch() != stateEpoch) {
+        if (saved == null || saved.stateEpoch() != stateEpoch || !isStillLeader(saved)) {
             close();
             return false;
         }
+        leaderEpoch = partition.replica().leaderEpoch();
         var current = ShareContext.configsOf(key.groupId(), image);
         if (current != configs) {
             configs = current;
@@ -117,6 +117,16 @@ final class SharePartitionDriver {
             afterChange();
         }
         return true;
+    }
+
+    /// A new leader epoch alone does not invalidate the state: removing a replica starts one under
+    /// the same leader. If this node has skipped an epoch, another leader may have saved in it.
+    private boolean isStillLeader(SharePartitionImage saved) {
+        var replica = partition.replica();
+        return replica.isLeader()
+                && (replica.leaderEpoch() == leaderEpoch
+                        || (replica.hasLedSince(leaderEpoch)
+                                && saved.leaderEpoch() <= leaderEpoch));
     }
 
     // ---- fetches ----
@@ -355,6 +365,7 @@ final class SharePartitionDriver {
 
     SharePartitionUpdate beginSave() {
         saves.onSaveStarted();
+        lastSaveLeaderEpoch = leaderEpoch;
         return new SharePartitionUpdate(key, state.image(stateEpoch, leaderEpoch));
     }
 
@@ -372,7 +383,17 @@ final class SharePartitionDriver {
                                 "The delivery state could not be saved in the metadata quorum."));
             }
             case Outcome.Accepted _ -> saves.onSaveCompleted(null);
-            case Outcome.Rejected _ -> close();
+            case Outcome.Rejected _ -> onSaveRejected();
+        }
+    }
+
+    /// Repeats a save that was fenced by a new leader epoch of this same leader.
+    private void onSaveRejected() {
+        if (refresh() && leaderEpoch > lastSaveLeaderEpoch) {
+            saves.onSaveDeferred();
+            markUnsaved();
+        } else {
+            close();
         }
     }
 
@@ -415,7 +436,7 @@ final class SharePartitionDriver {
         var reason =
                 new ShareError(
                         Errors.NOT_LEADER_OR_FOLLOWER,
-                        "The partition's leader epoch has changed, or the group's offsets were reset.");
+                        "The partition's leader has changed, or the group's offsets were reset.");
         closeReason = reason;
         partition.removeObserver(observer);
         writer.remove(this);
