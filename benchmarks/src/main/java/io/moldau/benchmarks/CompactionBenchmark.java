@@ -110,7 +110,9 @@ public class CompactionBenchmark {
     public Object moldau() {
         moldauLog = MoldauLog.open(directory, config());
         var log = moldauLog.log();
-        var job = log.cleaning().begin(System.currentTimeMillis(), log.logEndOffset());
+        var job =
+                log.cleaning()
+                        .begin(System.currentTimeMillis(), log.logEndOffset(), Long.MAX_VALUE);
         return new LogCleaner(
                         job,
                         new LogCleaner.Memory(MAP_BYTES, IO_BYTES, LOAD_FACTOR),

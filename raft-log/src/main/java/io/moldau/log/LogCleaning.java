@@ -5,7 +5,9 @@ import static io.moldau.env.Invariant.check;
 import io.moldau.log.clean.CleanJob;
 import io.moldau.log.clean.CleanPlan;
 import io.moldau.log.clean.CleanSource;
+import io.moldau.log.clean.Expiration;
 import io.moldau.log.clean.ProducerLastBatches;
+import io.moldau.log.layout.ExpiredOffsetFile;
 import io.moldau.log.segment.Segment;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Confined to the partition's shard thread, unless a method states otherwise.
 public final class LogCleaning {
+    private static final long UNKNOWN = -1;
+
     private final LogContext context;
     private final LoadedLog loaded;
     private final LogSegments segments;
@@ -23,6 +27,7 @@ public final class LogCleaning {
     private final FlushState flushes;
     private final RecentPositions positions;
     private volatile long cleanedUpTo;
+    private long expiredUpTo;
     private LogConfig config;
     private int generation;
     private boolean logClosed;
@@ -39,6 +44,8 @@ public final class LogCleaning {
         this.bounds = bounds;
         this.flushes = flushes;
         this.positions = positions;
+        this.expiredUpTo =
+                ExpiredOffsetFile.read(context.disk(), loaded.directory()).orElse(UNKNOWN);
     }
 
     void reconfigure(LogConfig newConfig) {
@@ -58,6 +65,28 @@ public final class LogCleaning {
     /// Returns the offset below which the log is compacted. Thread-safe.
     public long cleanedUpTo() {
         return cleanedUpTo;
+    }
+
+    /// Returns the offset below which this log may lack tombstones and transaction markers, because
+    /// compaction has removed them here or in the log from which this one was copied. All records
+    /// below it were committed.
+    public long expiredUpTo() {
+        return expiredUpTo == UNKNOWN ? cleanedUpTo : expiredUpTo;
+    }
+
+    /// Durably sets [#expiredUpTo()].
+    ///
+    /// @throws java.io.UncheckedIOException on a disk error
+    public void storeExpiredUpTo(long offset) {
+        setExpiredUpTo(offset);
+        segments.deferredOps().runPending();
+    }
+
+    /// The offset becomes durable before any segment swap that follows.
+    private void setExpiredUpTo(long offset) {
+        expiredUpTo = offset;
+        segments.deferredOps()
+                .add(() -> ExpiredOffsetFile.write(context.disk(), loaded.directory(), offset));
     }
 
     /// Restores the compaction progress from the cleaner checkpoint.
@@ -110,7 +139,13 @@ public final class LogCleaning {
     }
 
     /// Returns the job for a cleaner, or null if there is nothing to compact.
-    public @Nullable CleanJob begin(long nowMs, long stableEnd) {
+    ///
+    /// Tombstones and markers expire only in the part that is already compacted. A replica that
+    /// starts to copy the log during the job therefore receives no record that needs one of them.
+    ///
+    /// @param replicatedEnd the offset from which another replica may still need the tombstones and
+    ///   markers of this log
+    public @Nullable CleanJob begin(long nowMs, long stableEnd, long replicatedEnd) {
         var plan = plan(nowMs, stableEnd);
         if (plan.segments() == 0) {
             return null;
@@ -137,6 +172,7 @@ public final class LogCleaning {
                         config.segmentBytes(),
                         config.indexIntervalBytes(),
                         config.deleteRetentionMs()),
+                new Expiration(Math.min(replicatedEnd, plan.firstDirty())),
                 generation,
                 context.checkpoint(),
                 segments.deferredOps()::runPending,
@@ -156,13 +192,18 @@ public final class LogCleaning {
         return sources;
     }
 
+    /// Returns false if the log was truncated after the job began, so that its reads may fail.
+    public boolean isCurrent(CleanJob job) {
+        return job.generation() == generation;
+    }
+
     /// Replaces the source segments with the cleaned segment. Reads in progress continue on the old
     /// files. Returns false and changes nothing if the log was modified while the cleaner ran.
     public boolean replace(CleanJob job, List<CleanSource> group, Segment cleaned) {
         int first = segments.all().indexOf(group.getFirst().segment());
         boolean unchanged =
                 !logClosed
-                        && job.generation() == generation
+                        && isCurrent(job)
                         && first >= 0
                         && first + group.size() < segments.count();
         for (int i = 0; unchanged && i < group.size(); i++) {
@@ -170,6 +211,9 @@ public final class LogCleaning {
         }
         if (!unchanged) {
             return false;
+        }
+        if (job.expiration().expiredUpTo() > expiredUpTo()) {
+            setExpiredUpTo(job.expiration().expiredUpTo());
         }
         long dueMs = context.clock().wallMs() + config.fileDeleteDelayMs();
         SegmentSwap.replace(
@@ -181,7 +225,7 @@ public final class LogCleaning {
 
     /// Completes a job. The next one starts at `offset`.
     public void finish(CleanJob job, long offset) {
-        if (job.generation() == generation) {
+        if (isCurrent(job)) {
             check(
                     offset <= flushes.recoveryPoint(),
                     "compacted up to offset %s, beyond the recovery point %s",

@@ -2,6 +2,7 @@ package io.moldau.log;
 
 import io.moldau.env.Disk;
 import io.moldau.log.clean.IoThrottler;
+import io.moldau.log.layout.ExpiredOffsetFile;
 import io.moldau.log.layout.PartitionMetadata;
 import io.moldau.log.segment.Segment;
 import io.moldau.log.segment.SegmentNames;
@@ -176,6 +177,7 @@ public final class LogCopier {
             }
         }
         copyWhole(EpochCache.FILE);
+        copyWhole(ExpiredOffsetFile.FILE);
         if (!copies.containsKey(log.logEndOffset())) {
             copyWhole(SegmentNames.of(log.logEndOffset(), SegmentNames.SNAPSHOT));
         }

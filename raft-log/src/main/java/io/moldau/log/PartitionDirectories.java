@@ -26,7 +26,7 @@ final class PartitionDirectories {
     /// The files of a log that hold no records.
     private static final Pattern AUXILIARY_FILE =
             Pattern.compile(
-                    "(partition\\.metadata|leader-epoch-checkpoint|sync-failed"
+                    "(partition\\.metadata|(leader-epoch|expired-offset)-checkpoint|sync-failed"
                             + "|[0-9]{20}\\.(index|timeindex|txnindex|snapshot))(\\.tmp|\\.deleted)?");
 
     private final Path root;

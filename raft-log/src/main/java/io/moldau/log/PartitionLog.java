@@ -252,6 +252,9 @@ public final class PartitionLog {
     /// Starts a new leader epoch at the log end offset, before any record is appended in it.
     public void startEpoch(int epoch) {
         epochs.rebuildIfCorrupt(segments).assign(epoch, bounds.endOffset());
+        if (cleaning.expiredUpTo() > bounds.endOffset()) { // After an unclean election.
+            cleaning.storeExpiredUpTo(bounds.endOffset());
+        }
     }
 
     /// Removes leader epochs later than `newest`, the partition's current epoch, so that the log

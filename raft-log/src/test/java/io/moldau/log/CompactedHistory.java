@@ -165,7 +165,7 @@ final class CompactedHistory {
         stableEnd = Math.max(stableEnd, end - random.nextInt(4));
         stableEnd = Math.min(stableEnd, end);
         addTrace("clean up to stable offset " + stableEnd);
-        var job = log.cleaning().begin(clock.wallMs(), stableEnd);
+        var job = log.cleaning().begin(clock.wallMs(), stableEnd, Long.MAX_VALUE);
         if (job == null) {
             return;
         }

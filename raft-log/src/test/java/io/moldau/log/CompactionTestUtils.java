@@ -30,9 +30,14 @@ final class CompactionTestUtils {
     /// Flushes the log, compacts its closed segments and writes the cleaner checkpoint. Returns
     /// null if there was nothing to compact.
     static LogCleaner.Result clean(LogFixture fixture, LogCleaner.Memory memory) {
+        return clean(fixture, memory, Long.MAX_VALUE);
+    }
+
+    static LogCleaner.Result clean(
+            LogFixture fixture, LogCleaner.Memory memory, long replicatedEnd) {
         fixture.log.flush();
         var cleaning = fixture.log.cleaning();
-        var job = cleaning.begin(fixture.clock.wallMs(), fixture.log.logEndOffset());
+        var job = cleaning.begin(fixture.clock.wallMs(), fixture.log.logEndOffset(), replicatedEnd);
         if (job == null) {
             return null;
         }

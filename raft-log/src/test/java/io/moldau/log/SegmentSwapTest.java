@@ -84,7 +84,7 @@ class SegmentSwapTest {
         // given
         var fixture = new LogFixture(Path.of("/sim/log"), new SimDisk(1), CONFIG);
         fill(fixture);
-        var job = fixture.log.cleaning().begin(fixture.clock.wallMs(), 50);
+        var job = fixture.log.cleaning().begin(fixture.clock.wallMs(), 50, Long.MAX_VALUE);
         fixture.log.truncateTo(20);
         var before = CompactionTestUtils.texts(fixture.log);
 

@@ -152,6 +152,11 @@ public final class Partition implements MovableLog {
         return replica.highWatermark();
     }
 
+    @Override
+    public long replicatedEndOffset() {
+        return replica.replicatedEndOffset();
+    }
+
     /// Returns true if the high watermark may be reported to consumers. A new leader must first
     /// catch up with what earlier leaders committed. Must run on the shard thread.
     public boolean isHighWatermarkCurrent() {

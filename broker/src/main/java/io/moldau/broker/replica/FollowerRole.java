@@ -146,6 +146,7 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
                         update.getHighWatermark(),
                         update.getLogStartOffset(),
                         update.getLogEndOffset(),
+                        update.getExpiredUpTo(),
                         records));
     }
 
@@ -254,6 +255,9 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
             }
             case FollowerEffect.TruncateFullyAndStartAt(var offset) ->
                     logHandle.truncateFullyAndStartAt(offset);
+            case FollowerEffect.CopyAgainFrom(var offset) -> copyAgainFrom(offset);
+            case FollowerEffect.ExpiredUpTo(var offset) ->
+                    logHandle.log().cleaning().storeExpiredUpTo(offset);
             case FollowerEffect.Acknowledge(var session, var logEndOffset) -> {
                 if (stream != null && session == stream.session() && handle != NO_HANDLE) {
                     acknowledgedOffset = logEndOffset;
@@ -264,6 +268,17 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
             case FollowerEffect.HighWatermark(var offset) -> highWatermark.updateAsFollower(offset);
             case FollowerEffect.LogStart(var offset) -> logHandle.log().advanceLogStart(offset);
         }
+    }
+
+    private void copyAgainFrom(long offset) {
+        LOGGER.atInfo()
+                .addKeyValue("partition", context)
+                .addKeyValue("leader", leaderId)
+                .addKeyValue("logEndOffset", logHandle.log().logEndOffset())
+                .log(
+                        "copying the log again: the leader has removed tombstones or transaction markers"
+                                + " that this replica lacks");
+        logHandle.truncateFullyAndStartAt(offset);
     }
 
     private boolean hasCommittedFrom(long offset) {

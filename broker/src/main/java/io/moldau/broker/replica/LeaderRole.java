@@ -191,6 +191,11 @@ final class LeaderRole implements ReplicaRole {
         return stateMachine.canServeOffset(node, offset);
     }
 
+    /// See [Replica#replicatedEndOffset].
+    long replicatedEndOffset() {
+        return stateMachine.replicatedEndOffset();
+    }
+
     /// See [Replica#lowWatermark].
     long lowWatermark() {
         long minimum = logHandle.durableStartOffset();
@@ -335,7 +340,7 @@ final class LeaderRole implements ReplicaRole {
             }
         }
         if (follower.hasUpdate(stateMachine.highWatermark(), start)) {
-            frame.add(follower.nextUpdate(leaderEpoch(), stateMachine.highWatermark(), start, end));
+            frame.add(nextUpdate(follower, log));
         }
     }
 
@@ -358,13 +363,17 @@ final class LeaderRole implements ReplicaRole {
     }
 
     private Update.Builder updateWithRecords(FollowerCursor follower, PartitionLog log, long to) {
+        return nextUpdate(follower, log).setRecordsFrom(follower.nextOffset()).setRecordsTo(to);
+    }
+
+    /// A corrupt leader makes no follower discard its log, which may have the only intact copy.
+    private Update.Builder nextUpdate(FollowerCursor follower, PartitionLog log) {
         return follower.nextUpdate(
                         leaderEpoch(),
                         stateMachine.highWatermark(),
                         log.logStartOffset(),
                         log.logEndOffset())
-                .setRecordsFrom(follower.nextOffset())
-                .setRecordsTo(to);
+                .setExpiredUpTo(logHandle.corruption() == null ? log.cleaning().expiredUpTo() : 0);
     }
 
     private void onFilled(FollowerCursor follower, PartitionLog log, long nextOffset, int bytes) {

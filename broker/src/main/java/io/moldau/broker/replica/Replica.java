@@ -83,6 +83,16 @@ public final class Replica {
         return highWatermark.offset();
     }
 
+    /// Returns the offset from which another replica may still have to copy this log. No replica
+    /// copies from a follower, but an offline replica may resume its leadership in the same epoch.
+    public long replicatedEndOffset() {
+        return switch (roleManager.role()) {
+            case LeaderRole leader -> leader.replicatedEndOffset();
+            case FollowerRole _, ReplicaRole.SoleReplica _ -> Long.MAX_VALUE;
+            case ReplicaRole.Offline _ -> 0;
+        };
+    }
+
     /// Returns true if the high watermark may be reported to consumers. A new leader must first
     /// catch up with what earlier leaders committed.
     public boolean isHighWatermarkCurrent() {

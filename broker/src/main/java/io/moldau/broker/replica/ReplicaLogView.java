@@ -32,6 +32,11 @@ record ReplicaLogView(ReplicaLogHandle logHandle) implements ReplicaLog {
     }
 
     @Override
+    public long expiredUpTo() {
+        return logHandle.log().cleaning().expiredUpTo();
+    }
+
+    @Override
     public int latestEpoch() {
         return logHandle.log().latestEpoch();
     }

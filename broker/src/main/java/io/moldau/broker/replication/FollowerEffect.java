@@ -19,6 +19,13 @@ public sealed interface FollowerEffect {
     /// Removes all records and restarts the log at `offset`.
     record TruncateFullyAndStartAt(long offset) implements FollowerEffect {}
 
+    /// Removes all records, because the leader no longer has the tombstones and markers that follow
+    /// them, and restarts the log at `offset`.
+    record CopyAgainFrom(long offset) implements FollowerEffect {}
+
+    /// Durably sets [ReplicaLog#expiredUpTo()].
+    record ExpiredUpTo(long offset) implements FollowerEffect {}
+
     /// Reports to the leader the offset below which records are as durable as the topic requires.
     record Acknowledge(long session, long logEndOffset) implements FollowerEffect {}
 

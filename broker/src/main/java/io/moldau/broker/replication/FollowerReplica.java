@@ -4,6 +4,8 @@ import static io.moldau.env.Invariant.check;
 
 import io.moldau.broker.replication.FollowerEffect.Acknowledge;
 import io.moldau.broker.replication.FollowerEffect.Append;
+import io.moldau.broker.replication.FollowerEffect.CopyAgainFrom;
+import io.moldau.broker.replication.FollowerEffect.ExpiredUpTo;
 import io.moldau.broker.replication.FollowerEffect.HighWatermark;
 import io.moldau.broker.replication.FollowerEffect.LogStart;
 import io.moldau.broker.replication.FollowerEffect.Open;
@@ -21,14 +23,18 @@ import io.moldau.broker.replication.FollowerEvent.Tick;
 import io.moldau.metadata.PartitionImage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The state machine of a follower of one partition. It persists across leader epochs.
 ///
 /// The follower sends the leader an open request with its log end offset and the epoch of its last
 /// record. If that position is not in the leader's log, the leader responds with the end offset of
 /// its latest epoch that is not newer than the follower's. The follower truncates there and opens
-/// again, until the leader accepts. It truncates for no other reason, and never to a high
-/// watermark.
+/// again, until the leader accepts. It never truncates to a high watermark.
+///
+/// If compaction has removed tombstones or transaction markers from the part of the leader's log
+/// that the follower lacks, the follower would keep deleted keys and aborted records. It then
+/// copies the whole log again.
 ///
 /// See KIP-101, KIP-279 and KIP-320.
 public class FollowerReplica {
@@ -59,6 +65,9 @@ public class FollowerReplica {
     private long acknowledgedOffset;
     private long highWatermark;
 
+    /// The leader epoch in which this log was last empty, or -1.
+    private int emptyInEpoch = -1;
+
     public FollowerReplica(
             PartitionImage image, ReplicaLog log, ReplicationSettings settings, long nowMs) {
         this.log = log;
@@ -72,7 +81,7 @@ public class FollowerReplica {
     /// Handles one event. The caller performs the effects in order.
     public List<FollowerEffect> step(FollowerEvent event, long nowMs) {
         return switch (event) {
-            case Received received -> onReceived(received);
+            case Received received -> onReceived(received, nowMs);
             case Appended() -> advanceOffsets(log.logEndOffset());
             case MetadataChanged(var image) -> onMetadata(image, nowMs);
             case Connected(var newSession) -> onConnected(newSession, nowMs);
@@ -137,6 +146,9 @@ public class FollowerReplica {
         // Offsets from a previous leader do not apply to a log that may have been truncated since.
         leaderHighWatermark = 0;
         leaderLogStart = 0;
+        if (log.logEndOffset() == 0 || fromOffset > log.logEndOffset()) {
+            emptyInEpoch = leaderEpoch;
+        }
         if (fromOffset <= log.logEndOffset()) {
             acknowledgedOffset = ackableEndOffset();
             return List.of(new Acknowledge(session, acknowledgedOffset));
@@ -152,12 +164,8 @@ public class FollowerReplica {
 
     private List<FollowerEffect> onDiverged(Diverged event, long nowMs) {
         if (event.epoch() < 0) {
-            highWatermark = event.endOffset();
-            transitionTo(State.OPENING, nowMs);
-            return List.of(
-                    new TruncateFullyAndStartAt(event.endOffset()),
-                    new HighWatermark(event.endOffset()),
-                    new Open(session, leaderEpoch, event.endOffset(), -1));
+            return restartAt(
+                    event.endOffset(), new TruncateFullyAndStartAt(event.endOffset()), nowMs);
         }
         long end = log.logEndOffset();
         // Truncate whole batches only. An epoch can end inside a batch if the log start offset was
@@ -178,6 +186,15 @@ public class FollowerReplica {
         return effects;
     }
 
+    /// @param truncation the effect that empties the log
+    private List<FollowerEffect> restartAt(long offset, FollowerEffect truncation, long nowMs) {
+        highWatermark = offset;
+        emptyInEpoch = leaderEpoch;
+        transitionTo(State.OPENING, nowMs);
+        return List.of(
+                truncation, new HighWatermark(offset), new Open(session, leaderEpoch, offset, -1));
+    }
+
     Open reopenAfterTruncation(long target, long nowMs) {
         return openAt(target, nowMs);
     }
@@ -190,7 +207,7 @@ public class FollowerReplica {
         return localEnd.endOffset() < 0 ? endOffset : Math.min(endOffset, localEnd.endOffset());
     }
 
-    private List<FollowerEffect> onReceived(Received event) {
+    private List<FollowerEffect> onReceived(Received event, long nowMs) {
         if (state != State.FOLLOWING
                 || !isCurrent(event.session())
                 || event.leaderEpoch() != leaderEpoch) {
@@ -198,9 +215,28 @@ public class FollowerReplica {
         }
         leaderHighWatermark = event.highWatermark();
         leaderLogStart = event.logStartOffset();
-        return event.records().hasRemaining()
-                ? List.of(new Append(event.records()))
-                : advanceOffsets(log.logEndOffset());
+        if (lacksExpiredRecords(event)) {
+            return restartAt(leaderLogStart, new CopyAgainFrom(leaderLogStart), nowMs);
+        }
+        List<FollowerEffect> effects =
+                event.records().hasRemaining()
+                        ? List.of(new Append(event.records()))
+                        : advanceOffsets(log.logEndOffset());
+        // The rest of this log will lack what the leader's log lacks, and nothing else.
+        long end = log.logEndOffset();
+        long expiredUpTo =
+                event.expiredUpTo() > end ? event.expiredUpTo() : Math.min(log.expiredUpTo(), end);
+        return expiredUpTo == log.expiredUpTo()
+                ? effects
+                : Stream.concat(Stream.of(new ExpiredUpTo(expiredUpTo)), effects.stream()).toList();
+    }
+
+    /// Returns true if this log may have records whose tombstones or markers the leader no longer
+    /// has. That cannot happen to a log that was copied entirely in this epoch, because a leader
+    /// removes them only below [LeaderReplica#replicatedEndOffset()]. An electable follower has all
+    /// committed records, so its log never ends below the leader's expired offset.
+    boolean lacksExpiredRecords(Received event) {
+        return event.expiredUpTo() > log.logEndOffset() && emptyInEpoch != leaderEpoch;
     }
 
     /// Returns the effects for offsets that have advanced since the last call. Most calls without

@@ -379,6 +379,16 @@ public class LeaderReplica {
                 && offset <= follower.logEndOffset();
     }
 
+    /// Returns the offset below which every assigned follower has acknowledged all records since it
+    /// last opened the partition, whether it is in sync or not.
+    public long replicatedEndOffset() {
+        long minimum = Long.MAX_VALUE;
+        for (var follower : followers) {
+            minimum = Math.min(minimum, Math.max(0, follower.logEndOffset()));
+        }
+        return minimum;
+    }
+
     /// Returns true if the node could be the next leader, because it is in the maximal ISR or the
     /// ELR.
     public boolean mayBeElected(int node) {

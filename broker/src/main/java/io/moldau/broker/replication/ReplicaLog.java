@@ -21,6 +21,9 @@ public interface ReplicaLog {
     /// exceeds the log end offset.
     long highWatermark();
 
+    /// Returns the offset below which the log may lack tombstones and transaction markers.
+    long expiredUpTo();
+
     /// Returns the epoch of the last append, or the leader's own epoch once that has started.
     int latestEpoch();
 

@@ -212,7 +212,8 @@ public final class LogCleanerManager implements AutoCloseable {
                                 : log.cleaning()
                                         .begin(
                                                 clock.wallMs(),
-                                                log.lastStableOffset(managed.highWatermark()));
+                                                log.lastStableOffset(managed.highWatermark()),
+                                                managed.replicatedEndOffset());
                     });
             if (job == null) {
                 return false;
@@ -230,10 +231,11 @@ public final class LogCleanerManager implements AutoCloseable {
                 finish(job, cleaner.clean(), startNanos);
                 return true;
             } catch (UncheckedIOException e) {
-                if (callOnShard(() -> isStillOpen() && reportError(e))) {
+                if (callOnShard(
+                        () -> isStillOpen() && log.cleaning().isCurrent(job) && reportError(e))) {
                     throw e;
                 }
-                throw new CleaningStoppedException("the log was closed: " + e);
+                throw new CleaningStoppedException("the log was closed or truncated: " + e);
             }
         }
 

@@ -27,6 +27,10 @@ public interface ManagedLog {
     /// Returns the high watermark. Valid only while the log is open.
     long highWatermark();
 
+    /// Returns the offset from which compaction must retain tombstones and transaction markers,
+    /// because another replica may still have to copy them from this log.
+    long replicatedEndOffset();
+
     /// Rolls, flushes and deletes segments that are due. Returns true if segments were deleted.
     boolean maintain();
 

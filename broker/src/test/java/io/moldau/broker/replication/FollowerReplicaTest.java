@@ -43,6 +43,72 @@ class FollowerReplicaTest {
     }
 
     @Test
+    void copiesTheLogAgainIfTheLeaderHasExpiredRecordsAfterItsEnd() {
+        new FollowerTranscript(ListLog.of("1 1"))
+                .check(
+                        """
+                        > connected 7
+                          open 7 in 5 at 2 after 1
+                        > accepted 7 2
+                          ack 2
+                        > received 7 5 expired 3 records 1
+                          copy again from 0
+                          committed 0
+                          open 7 in 5 at 0 after -1
+                        > accepted 7 0
+                          ack 0
+                        > received 7 5 expired 3 records 1
+                          expired up to 3
+                          append 1
+                          ack 1
+                        """);
+    }
+
+    @Test
+    void resumesACopyOfExpiredRecordsOnlyInTheSameLeaderEpoch() {
+        new FollowerTranscript(ListLog.of(""))
+                .check(
+                        """
+                        > connected 7
+                          open 7 in 5 at 0 after -1
+                        > accepted 7 0
+                          ack 0
+                        > received 7 5 expired 3 records 1
+                          expired up to 3
+                          append 1
+                          ack 1
+                        > connected 8
+                          open 8 in 5 at 1 after 1
+                        > accepted 8 1
+                          ack 1
+                        > received 8 5 expired 3
+                        > leader 1 6
+                          open 8 in 6 at 1 after 1
+                        > accepted 8 1
+                          ack 1
+                        > received 8 6 expired 3
+                          copy again from 0
+                          committed 0
+                          open 8 in 6 at 0 after -1
+                        """);
+    }
+
+    @Test
+    void keepsALogThatHasAllRecordsThatTheLeaderHasExpired() {
+        new FollowerTranscript(ListLog.of("1 1"))
+                .check(
+                        """
+                        > connected 7
+                          open 7 in 5 at 2 after 1
+                        > accepted 7 2
+                          ack 2
+                        > received 7 5 expired 2 records 1
+                          append 1
+                          ack 3
+                        """);
+    }
+
+    @Test
     void truncatesOnlyAtBatchBoundaries() {
         new FollowerTranscript(ListLog.of("1 1 1 1 1 1").inBatchesOf(3))
                 .check(

@@ -58,17 +58,19 @@ final class FollowerTranscript extends Transcript {
         long committed = 0;
         long start = 0;
         long end = 0;
+        long expired = 0;
         var records = ByteBuffer.allocate(0);
         while (arguments.hasNext()) {
             switch (arguments.next()) {
                 case "committed" -> committed = arguments.nextLong();
                 case "start" -> start = arguments.nextLong();
                 case "end" -> end = arguments.nextLong();
+                case "expired" -> expired = arguments.nextLong();
                 case "records" -> records = records(arguments);
                 default -> throw new IllegalArgumentException();
             }
         }
-        return new FollowerEvent.Received(session, epoch, committed, start, end, records);
+        return new FollowerEvent.Received(session, epoch, committed, start, end, expired, records);
     }
 
     private static ByteBuffer records(Scanner arguments) {
@@ -108,6 +110,14 @@ final class FollowerTranscript extends Transcript {
             case FollowerEffect.TruncateFullyAndStartAt(var offset) -> {
                 log.startFreshAt(offset);
                 yield "restart log at " + offset;
+            }
+            case FollowerEffect.CopyAgainFrom(var offset) -> {
+                log.startFreshAt(offset);
+                yield "copy again from " + offset;
+            }
+            case FollowerEffect.ExpiredUpTo(var offset) -> {
+                log.expireUpTo(offset);
+                yield "expired up to " + offset;
             }
             case FollowerEffect.Acknowledge(_, var offset) -> "ack " + offset;
             case FollowerEffect.HighWatermark(var offset) -> {

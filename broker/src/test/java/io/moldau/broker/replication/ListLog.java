@@ -7,6 +7,7 @@ import java.util.List;
 /// A simple model of a log that stores only the epoch of each record.
 final class ListLog implements ReplicaLog {
     private final List<Integer> epochs = new ArrayList<>();
+    private long expiredUpTo;
     private long start;
     private long ackableEnd;
     private long highWatermark;
@@ -112,6 +113,15 @@ final class ListLog implements ReplicaLog {
     @Override
     public long highWatermark() {
         return Math.min(highWatermark, logEndOffset());
+    }
+
+    void expireUpTo(long offset) {
+        expiredUpTo = offset;
+    }
+
+    @Override
+    public long expiredUpTo() {
+        return expiredUpTo;
     }
 
     @Override

@@ -104,6 +104,11 @@ final class LogsFixture implements AutoCloseable {
         }
 
         @Override
+        public long replicatedEndOffset() {
+            return Long.MAX_VALUE;
+        }
+
+        @Override
         public Uuid topicId() {
             return TOPIC;
         }

@@ -428,6 +428,11 @@ public enum ReplicationMutant implements MutationHooks {
         }
 
         @Override
+        public long expiredUpTo() {
+            return log.expiredUpTo();
+        }
+
+        @Override
         public int latestEpoch() {
             return log.latestEpoch();
         }

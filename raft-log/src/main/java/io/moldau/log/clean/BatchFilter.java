@@ -16,7 +16,10 @@ import java.util.Set;
 /// records are removed immediately. A transaction marker gets a delete horizon once all batches of
 /// its transaction have been removed. A batch without remaining records is retained as an empty
 /// header if it is its producer's last batch, or the last batch of the segment, so that there is no
-/// offset gap between segments.
+/// offset gap between segments. An empty batch also remains at the start of each leader epoch, so
+/// that a replica that copies the log learns where the previous epoch ends.
+///
+/// Tombstones and markers are also retained as long as the job's [Expiration] requires.
 ///
 /// See KIP-534 (delete horizon) and KIP-98 (producers and markers). Not thread-safe.
 final class BatchFilter {
@@ -32,6 +35,7 @@ final class BatchFilter {
     private final OffsetMap map;
     private final KeyHashChunk keys;
     private final ProducerLastBatches lastBatches;
+    private final Expiration expiration;
     private final long nowMs;
     private final long deleteRetentionMs;
     private final Set<Long> producersWithTxnBatches = new HashSet<>();
@@ -40,6 +44,7 @@ final class BatchFilter {
     private final BitSet retained = new BitSet(); // By record index within the batch.
     private final BatchRewriter rewriter = new BatchRewriter();
     private ByteBuffer rewritten;
+    private int leaderEpoch; // Of the previous batch. Epoch 0 follows no other epoch.
     private long recordsRead;
     private long recordsKept;
 
@@ -47,11 +52,13 @@ final class BatchFilter {
             OffsetMap map,
             KeyHashChunk keys,
             ProducerLastBatches lastBatches,
+            Expiration expiration,
             long nowMs,
             long deleteRetentionMs) {
         this.map = map;
         this.keys = keys;
         this.lastBatches = lastBatches;
+        this.expiration = expiration;
         this.nowMs = nowMs;
         this.deleteRetentionMs = deleteRetentionMs;
     }
@@ -60,6 +67,30 @@ final class BatchFilter {
     /// @param endsSegment true if it is the last batch of the segment being written
     /// @param transactions used only if the batch is transactional
     Outcome filter(
+            ByteBuffer batch,
+            int at,
+            int size,
+            boolean endsSegment,
+            AbortedTransactionRanges transactions) {
+        int previousEpoch = leaderEpoch;
+        leaderEpoch = BatchLayout.leaderEpoch(batch, at);
+        var outcome = filterBatch(batch, at, size, endsSegment, transactions);
+        return outcome == Outcome.DROPPED && leaderEpoch > previousEpoch
+                ? markEpochStart(batch, at)
+                : outcome;
+    }
+
+    /// The empty batch has no producer, so that it keeps no marker and no producer state alive.
+    private Outcome markEpochStart(ByteBuffer batch, int at) {
+        if (BatchLayout.recordCount(batch, at) == 0 && BatchLayout.producerId(batch, at) < 0) {
+            return Outcome.KEPT;
+        }
+        long offset = BatchLayout.baseOffset(batch, at);
+        rewritten = BatchLayout.withoutRecords(offset, offset, leaderEpoch);
+        return Outcome.REWRITTEN;
+    }
+
+    private Outcome filterBatch(
             ByteBuffer batch,
             int at,
             int size,
@@ -95,8 +126,11 @@ final class BatchFilter {
     private Outcome filterMarker(ByteBuffer batch, int at, long producerId, boolean retainHeader) {
         boolean isTransactionEmpty = !producersWithTxnBatches.remove(producerId);
         boolean hasHorizon = BatchLayout.hasDeleteHorizon(batch, at);
-        if (BatchLayout.recordCount(batch, at) == 0
-                || (isTransactionEmpty && hasHorizon && isPastHorizon(batch, at))) {
+        if (BatchLayout.recordCount(batch, at) == 0) {
+            return discardRecords(batch, at, retainHeader);
+        }
+        if (isTransactionEmpty && isExpired(batch, at)) {
+            expiration.onExpired(BatchLayout.lastOffset(batch, at));
             return discardRecords(batch, at, retainHeader);
         }
         recordsKept += BatchLayout.recordCount(batch, at);
@@ -109,9 +143,10 @@ final class BatchFilter {
         return (int) BatchLayout.sizeBytes(batch, at);
     }
 
-    private boolean isPastHorizon(ByteBuffer batch, int at) {
+    private boolean isExpired(ByteBuffer batch, int at) {
         return BatchLayout.hasDeleteHorizon(batch, at)
-                && BatchLayout.baseTimestamp(batch, at) <= nowMs;
+                && BatchLayout.baseTimestamp(batch, at) <= nowMs
+                && expiration.allows(BatchLayout.lastOffset(batch, at));
     }
 
     private Outcome discardRecords(ByteBuffer batch, int at, boolean retainHeader) {
@@ -128,7 +163,7 @@ final class BatchFilter {
 
     private Outcome filterRecords(ByteBuffer batch, int at, int size, boolean retainHeader) {
         payload.open(batch, at, size);
-        boolean pastHorizon = isPastHorizon(batch, at);
+        boolean expired = isExpired(batch, at);
         int total = 0;
         boolean tombstone = false;
         retained.clear();
@@ -136,7 +171,12 @@ final class BatchFilter {
         while (keys.read(records, payload.bytes())) {
             map.prefetch(keys);
             for (int i = 0; i < keys.count(); i++, total++) {
-                if (isRetained(i, BatchLayout.baseOffset(batch, at), pastHorizon)) {
+                if (!isLatest(i, BatchLayout.baseOffset(batch, at))) {
+                    continue;
+                }
+                if (expired && !keys.hasValue(i)) {
+                    expiration.onExpired(BatchLayout.lastOffset(batch, at));
+                } else {
                     retained.set(total);
                     tombstone |= !keys.hasValue(i);
                 }
@@ -155,15 +195,13 @@ final class BatchFilter {
         return Outcome.REWRITTEN;
     }
 
-    /// Returns true if record `index` of the current chunk is retained.
-    private boolean isRetained(int index, long baseOffset, boolean pastHorizon) {
+    /// Returns true if no later record is known to replace record `index` of the current chunk.
+    private boolean isLatest(int index, long baseOffset) {
         long offset = baseOffset + keys.offsetDelta(index);
         if (offset > map.lastOffset()) {
             return true; // The offset map does not cover this offset yet.
         }
-        return keys.hasKey(index)
-                && (keys.hasValue(index) || !pastHorizon)
-                && offset >= map.get(keys.low(index), keys.high(index));
+        return keys.hasKey(index) && offset >= map.get(keys.low(index), keys.high(index));
     }
 
     private void rewrite(ByteBuffer batch, int at, long horizonMs) {

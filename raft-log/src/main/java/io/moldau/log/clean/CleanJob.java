@@ -27,6 +27,7 @@ public record CleanJob(
         long firstDirty,
         ProducerLastBatches lastBatches,
         Limits limits,
+        Expiration expiration,
         int generation,
         Runnable checkpointRecoveryPoint,
         Runnable awaitSwaps,

@@ -79,6 +79,7 @@ public final class LogCleaner {
                         map,
                         keys,
                         job.lastBatches(),
+                        job.expiration(),
                         job.nowMs(),
                         job.limits().deleteRetentionMs());
         int index = 0;
