@@ -2,6 +2,7 @@ package io.moldau.broker.app;
 
 import io.moldau.broker.api.HandlerDependencies;
 import io.moldau.broker.api.MetadataAccess;
+import io.moldau.broker.api.StaleMetadataGate;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ConfigService;
 import io.moldau.broker.kafkaimport.ImportException;
@@ -144,7 +145,10 @@ public final class BrokerNode implements AutoCloseable {
             quorum.submit(node.settings().bootstrapCommand()).join();
         }
 
-        var clientRouter = options.routerDecorator().apply(router, quorum::image);
+        var clientRouter =
+                StaleMetadataGate.wrap(
+                        options.routerDecorator().apply(router, quorum::image),
+                        storage.replicaManager()::hasStaleMetadata);
         options.beforeServing().run();
         var network =
                 NetworkSubsystem.bind(
@@ -276,7 +280,8 @@ public final class BrokerNode implements AutoCloseable {
                                 nodeId(),
                                 config.role(),
                                 membership.summary().isVoter(),
-                                quorum.image())));
+                                quorum.image())),
+                socketServer);
         finalizeIfNewAndAlone();
         reportSettings(node.settings());
         UncleanShutdownDetector.recordBootId(config.metadataDir());

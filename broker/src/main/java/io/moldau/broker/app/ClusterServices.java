@@ -3,6 +3,7 @@ package io.moldau.broker.app;
 import io.moldau.broker.api.MetadataPropagation;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ConfigService;
+import io.moldau.broker.net.SocketServer;
 import io.moldau.broker.partition.ClusterAccess;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.broker.partition.ReplicationService;
@@ -150,7 +151,7 @@ final class ClusterServices implements AutoCloseable {
     /// complete.
     ///
     /// @throws StartupException if the cluster rejects the node
-    void register(NodeRegistration registration) {
+    void register(NodeRegistration registration, SocketServer server) {
         var rejected = new CompletableFuture<Void>();
         session =
                 NodeSession.open(
@@ -158,7 +159,7 @@ final class ClusterServices implements AutoCloseable {
                         channels,
                         controller,
                         registration,
-                        () -> replicaManager.visibleIndex(quorum.image()),
+                        new LocalBroker(quorum::image, replicaManager, server),
                         config.getLong("broker.session.timeout.ms"),
                         reason -> {
                             rejected.completeExceptionally(

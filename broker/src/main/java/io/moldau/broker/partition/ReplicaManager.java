@@ -21,6 +21,7 @@ import io.moldau.metadata.decision.PartitionRules;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -53,6 +54,7 @@ public final class ReplicaManager {
     private final NodeTraffic traffic = new NodeTraffic();
     private volatile ReplicationPeers peers = ReplicationPeers.NONE;
     private volatile ReplicationQuotas quotas = ReplicationQuotas.NONE;
+    private volatile @Nullable Set<PartitionId> remainingLeaderships;
     private volatile ClusterImage image;
     private int recoveryThreads;
 
@@ -309,6 +311,19 @@ public final class ReplicaManager {
         return shards;
     }
 
+    /// Restricts clients to the partitions that this node still leads according to the controller,
+    /// while the node cannot apply metadata.
+    ///
+    /// @param remaining `null` when the metadata is current again
+    public void setRemainingLeaderships(@Nullable Set<PartitionId> remaining) {
+        remainingLeaderships = remaining;
+    }
+
+    /// Returns true if the controller has moved this node's roles, but the image does not show it.
+    public boolean hasStaleMetadata() {
+        return remainingLeaderships != null;
+    }
+
     /// Looks up a partition for a client request that requires the leader.
     ///
     /// @param currentLeaderEpoch the epoch in the request, or -1 if absent
@@ -327,6 +342,11 @@ public final class ReplicaManager {
                 || name.partition() < 0
                 || name.partition() >= topic.partitions().size()) {
             return PartitionLookup.Unavailable.withError(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        }
+        var remaining = remainingLeaderships;
+        if (remaining != null
+                && !remaining.contains(new PartitionId(topic.id(), name.partition()))) {
+            return PartitionLookup.Unavailable.withError(Errors.NOT_LEADER_OR_FOLLOWER);
         }
         var state = topic.partitions().get(name.partition());
         var partition = partitions.get(name);

@@ -22,7 +22,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -43,12 +42,13 @@ public final class NodeSession implements AutoCloseable {
     private static final long RETRY_MS = 50;
     private static final long SLOW_RETRY_MS = 400;
     private static final int QUICK_RETRIES = 10;
+    private static final long NOT_STALE = -1;
 
     private final MetadataQuorum quorum;
     private final Supplier<PeerChannels> channels;
     private final SessionHost localHost;
     private final NodeRegistration registration;
-    private final LongSupplier visibleIndex;
+    private final LocalNode node;
     private final long timeoutNanos;
     private final Consumer<String> onRejected;
     private final ScheduledExecutorService thread =
@@ -65,6 +65,12 @@ public final class NodeSession implements AutoCloseable {
     private boolean connectScheduled;
     private int retries;
     private boolean wantsShutdown;
+
+    /// Read once per interval, because heartbeats are more frequent while topics are created.
+    private List<ProgressReport.Directory> directories = List.of();
+
+    /// The index that this node must apply before its metadata is current again, or [#NOT_STALE].
+    private long staleUntilIndex = NOT_STALE;
 
     /// One session attempt. Events that arrive after it has ended are ignored.
     private final class SessionAttempt implements SessionClient {
@@ -94,12 +100,12 @@ public final class NodeSession implements AutoCloseable {
                 handle.heartbeat(
                         new Heartbeat(
                                 quorum.appliedIndex(),
-                                visibleIndex.getAsLong(),
+                                node.visibleIndex(),
                                 wantsShutdown,
                                 new ProgressReport(
                                         TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
                                         quorum.stalledMs(),
-                                        List.of())));
+                                        directories)));
             }
         }
 
@@ -111,6 +117,9 @@ public final class NodeSession implements AutoCloseable {
                     onFirstResponse();
                 }
                 responded = true;
+                if (attempt == this) {
+                    updateStaleness(response);
+                }
                 if (attempt == this && wantsShutdown && response.shutdownWaiting() == 0) {
                     shutdownCompleted.complete(null);
                 }
@@ -134,14 +143,14 @@ public final class NodeSession implements AutoCloseable {
             Supplier<PeerChannels> channels,
             SessionHost localHost,
             NodeRegistration registration,
-            LongSupplier visibleIndex,
+            LocalNode node,
             long timeoutMs,
             Consumer<String> onRejected) {
         this.quorum = quorum;
         this.channels = channels;
         this.localHost = localHost;
         this.registration = registration;
-        this.visibleIndex = visibleIndex;
+        this.node = node;
         this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         this.onRejected = onRejected;
         this.failureDetector =
@@ -152,7 +161,6 @@ public final class NodeSession implements AutoCloseable {
     ///
     /// @param channels called only when another node is the leader
     /// @param localHost hosts the session while this node is the leader
-    /// @param visibleIndex returns the index up to which this node's clients see the metadata
     /// @param timeoutMs how long to wait for a heartbeat response before opening a new session
     /// @param onRejected receives a one-sentence message if the cluster rejects or supersedes this
     ///   process
@@ -161,18 +169,12 @@ public final class NodeSession implements AutoCloseable {
             Supplier<PeerChannels> channels,
             SessionHost localHost,
             NodeRegistration registration,
-            LongSupplier visibleIndex,
+            LocalNode node,
             long timeoutMs,
             Consumer<String> onRejected) {
         var session =
                 new NodeSession(
-                        quorum,
-                        channels,
-                        localHost,
-                        registration,
-                        visibleIndex,
-                        timeoutMs,
-                        onRejected);
+                        quorum, channels, localHost, registration, node, timeoutMs, onRejected);
         session.run(session::register);
         quorum.onLeaderChanged((_, leader, _) -> session.run(() -> session.onLeader(leader)));
         var _ =
@@ -318,6 +320,24 @@ public final class NodeSession implements AutoCloseable {
         failureDetector.reset();
     }
 
+    private void updateStaleness(HeartbeatResponse response) {
+        if (response.remainingLeaderships() == null) {
+            endStalenessIfCaughtUp();
+        } else {
+            staleUntilIndex = response.committedIndex();
+            node.onMetadataStale(response.remainingLeaderships());
+        }
+    }
+
+    /// A new controller needs time to see that the node is behind, so its response alone is not
+    /// enough.
+    private void endStalenessIfCaughtUp() {
+        if (staleUntilIndex != NOT_STALE && quorum.appliedIndex() >= staleUntilIndex) {
+            staleUntilIndex = NOT_STALE;
+            node.onMetadataCurrent();
+        }
+    }
+
     private void closeAttempt() {
         var last = attempt;
         attempt = null;
@@ -395,7 +415,9 @@ public final class NodeSession implements AutoCloseable {
                             .formatted(registration.nodeId()));
             return;
         }
+        directories = node.directories();
         if (attempt == null) {
+            endStalenessIfCaughtUp();
             connect();
         } else if (System.nanoTime() - attempt.lastResponseNanos > timeoutNanos) {
             int host = attempt.host;

@@ -1,0 +1,108 @@
+package io.moldau.broker.app;
+
+import io.moldau.broker.disk.DataDir;
+import io.moldau.broker.disk.DiskSpaceLevel;
+import io.moldau.broker.net.SocketServer;
+import io.moldau.broker.partition.ReplicaManager;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.PartitionId;
+import io.moldau.quorum.controller.ProgressReport;
+import io.moldau.quorum.session.LocalNode;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Reports this node's data directories to the controller, and sends the node's clients elsewhere
+/// while it cannot apply metadata. Runs on the session's thread.
+///
+/// It logs nothing, because the log may be on the disk that hangs.
+final class LocalBroker implements LocalNode {
+    /// The lowest value of `broker.slow.threshold.ms`.
+    private static final long REPORTED_STALL_MS_MIN = 300;
+
+    /// After this stall of all data directories, the threads that serve the sockets are considered
+    /// blocked.
+    private static final long BLOCKED_MS = 1_000;
+
+    private final Supplier<ClusterImage> image;
+    private final ReplicaManager replicas;
+    private final SocketServer server;
+    private final List<DataDir> directories;
+    private @Nullable Set<PartitionId> remaining;
+    private boolean suspended;
+
+    LocalBroker(Supplier<ClusterImage> image, ReplicaManager replicas, SocketServer server) {
+        this.image = image;
+        this.replicas = replicas;
+        this.server = server;
+        this.directories = replicas.logManager().directories();
+    }
+
+    @Override
+    public long visibleIndex() {
+        return replicas.visibleIndex(image.get());
+    }
+
+    @Override
+    public List<ProgressReport.Directory> directories() {
+        return directories.stream()
+                .filter(directory ->
+                        isLow(directory) || directory.stalledMs() >= REPORTED_STALL_MS_MIN)
+                .map(directory ->
+                        new ProgressReport.Directory(
+                                directory.root().toString(),
+                                directory.stalledMs(),
+                                isLow(directory),
+                                directories.size() == 1 ? null : partitionsIn(directory)))
+                .toList();
+    }
+
+    private static boolean isLow(DataDir directory) {
+        return directory.isOnline() && directory.diskSpaceLevel() != DiskSpaceLevel.ENOUGH;
+    }
+
+    private Set<PartitionId> partitionsIn(DataDir directory) {
+        var current = image.get();
+        var partitions = new HashSet<PartitionId>();
+        for (var name : replicas.logManager().partitionsIn(directory)) {
+            var topic = current.topic(name.topic());
+            if (topic != null) {
+                partitions.add(new PartitionId(topic.id(), name.partition()));
+            }
+        }
+        return partitions;
+    }
+
+    /// Keeps serving the partitions that no other node could take over, if there are any.
+    @Override
+    public void onMetadataStale(Set<PartitionId> remainingLeaderships) {
+        boolean hasLostRoles = remaining == null || !remainingLeaderships.containsAll(remaining);
+        remaining = remainingLeaderships;
+        replicas.setRemainingLeaderships(remainingLeaderships);
+        setSuspended(
+                remainingLeaderships.isEmpty()
+                        || directories.stream()
+                                .allMatch(directory -> directory.stalledMs() >= BLOCKED_MS));
+        if (hasLostRoles && !suspended) {
+            server.disconnectClients(); // Their requests in progress would never complete.
+        }
+    }
+
+    @Override
+    public void onMetadataCurrent() {
+        remaining = null;
+        replicas.setRemainingLeaderships(null);
+        setSuspended(false);
+    }
+
+    private void setSuspended(boolean suspends) {
+        if (suspends && !suspended) {
+            server.suspend();
+        } else if (!suspends && suspended) {
+            server.resume();
+        }
+        suspended = suspends;
+    }
+}
