@@ -12,7 +12,9 @@ import io.moldau.chaos.sim.world.SimFault;
 import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.metadata.decision.PartitionRules;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongSupplier;
 
 /// Injects one fault into a cluster that has recovered, keeps it for longer than the deadline for a
@@ -20,8 +22,11 @@ import java.util.function.LongSupplier;
 ///
 /// Each data partition has a producer, and each partition of the offsets topic a committer. If the
 /// partition has `min.insync.replicas` in-sync replicas on healthy nodes, its client never waits
-/// longer than the deadline for an acknowledgement.
+/// longer than the deadline for an acknowledgement. After the deadline, a slow node is neither its
+/// leader nor in its ISR.
 final class LastingFaultPhase {
+    private static final Set<SimFault> SLOW_FAULTS =
+            EnumSet.of(SimFault.SLOW_NODE, SimFault.SLOW_WRITES);
     private static final long STEP_MS = 50;
     private static final int FIRST_PRODUCER_ID = 100;
 
@@ -32,6 +37,7 @@ final class LastingFaultPhase {
     private static final long OBSERVATION_MS = 1_000;
 
     private final SimCluster cluster;
+    private final ImpairmentChecker impairmentChecker;
     private final SimFault fault;
     private final SimRandom random;
     private final List<SimProducer> producers = new ArrayList<>();
@@ -41,7 +47,12 @@ final class LastingFaultPhase {
     private final List<LongSupplier> acknowledgedAtMs = new ArrayList<>();
 
     /// Starts the clients.
-    LastingFaultPhase(SimCluster cluster, SimGroups groups, SimFault fault) {
+    LastingFaultPhase(
+            SimCluster cluster,
+            SimGroups groups,
+            ImpairmentChecker impairmentChecker,
+            SimFault fault) {
+        this.impairmentChecker = impairmentChecker;
         this.cluster = cluster;
         this.fault = fault;
         random = new SimRandom(cluster.scenario().seed(), 4903);
@@ -66,7 +77,7 @@ final class LastingFaultPhase {
         var scheduler = cluster.scheduler();
         scheduler.runUntil(scheduler.nowMs() + random.between(50, 300));
         var node = chooseNode();
-        var available = availableLogs(node);
+        List<Integer> available = fault == SimFault.SLOW_CLUSTER ? List.of() : availableLogs(node);
         long startMs = scheduler.nowMs();
         long deadlineMs = deadlineMs();
         long durationMs = deadlineMs + OBSERVATION_MS;
@@ -77,25 +88,47 @@ final class LastingFaultPhase {
                 durationMs,
                 () -> "%s at node %s for %s ms".formatted(fault, node.id(), durationMs));
         cluster.onFaultInjected(fault);
+        impairmentChecker.onLastingFault(fault, node.id(), startMs + durationMs);
         new TimedFaults(cluster).inject(fault, node, durationMs, random);
         for (long ms = STEP_MS; ms < durationMs; ms += STEP_MS) {
             scheduler.runUntil(startMs + ms);
             for (int logIndex : available) {
-                long sinceMs = Math.max(startMs, acknowledgedAtMs.get(logIndex).getAsLong());
-                require(
-                        scheduler.nowMs() - sinceMs <= deadlineMs,
-                        "during %s at node %s, no %s of partition %s was acknowledged for %s ms: %s",
-                        fault,
-                        node.id(),
-                        isDataLog(logIndex) ? "write" : "offset commit",
-                        logIndex,
-                        deadlineMs,
-                        cluster.partition(logIndex));
+                checkAcknowledged(logIndex, node, startMs);
+                if (ms > deadlineMs && SLOW_FAULTS.contains(fault)) {
+                    checkDemoted(logIndex, node);
+                }
             }
         }
         scheduler.runUntil(startMs + durationMs);
         producers.forEach(SimProducer::stop);
         committers.forEach(SimStandaloneCommitter::stop);
+    }
+
+    private void checkAcknowledged(int logIndex, SimNode node, long startMs) {
+        long sinceMs = Math.max(startMs, acknowledgedAtMs.get(logIndex).getAsLong());
+        require(
+                cluster.scheduler().nowMs() - sinceMs <= deadlineMs(),
+                "during %s at node %s, no %s of partition %s was acknowledged for %s ms: %s",
+                fault,
+                node.id(),
+                isDataLog(logIndex) ? "write" : "offset commit",
+                logIndex,
+                deadlineMs(),
+                cluster.partition(logIndex));
+    }
+
+    /// A slow replica acknowledges in time, but delays every request that waits for it.
+    private void checkDemoted(int logIndex, SimNode node) {
+        var partition = cluster.partition(logIndex);
+        require(
+                partition.leader() != node.id()
+                        && !(isDataLog(logIndex) && partition.isr().contains(node.id())),
+                "after %s ms of %s, node %s still delays partition %s: %s",
+                deadlineMs(),
+                fault,
+                node.id(),
+                logIndex,
+                partition);
     }
 
     /// Prefers the nodes that have a role.
@@ -118,7 +151,7 @@ final class LastingFaultPhase {
         for (int logIndex = 0; logIndex < cluster.scenario().logCount(); logIndex++) {
             var partition = cluster.partition(logIndex);
             long healthy = partition.isr().stream().filter(id -> id != node.id()).count();
-            int needed = isDataLog(logIndex) ? Math.min(minIsr, partition.replicas().size()) : 1;
+            int needed = isDataLog(logIndex) ? ImpairmentChecker.effective(minIsr, partition) : 1;
             if (healthy >= needed) {
                 available.add(logIndex);
             }
@@ -133,6 +166,12 @@ final class LastingFaultPhase {
     /// The node may be the controller, whose successor then has to detect the fault.
     private long deadlineMs() {
         var controller = cluster.controller();
-        return controller.electionTimeoutMs() + 2 * controller.sessionTimeoutMs() + CLIENT_SLACK_MS;
+        long stallTimeoutMs = controller.healthSettings().stallTimeoutMs();
+        long detectionMs =
+                switch (fault) {
+                    case SLOW_NODE, SLOW_WRITES, SLOW_CLUSTER -> 4 * stallTimeoutMs;
+                    default -> Math.max(stallTimeoutMs, controller.sessionTimeoutMs());
+                };
+        return controller.electionTimeoutMs() + detectionMs + CLIENT_SLACK_MS;
     }
 }

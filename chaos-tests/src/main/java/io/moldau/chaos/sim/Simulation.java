@@ -39,6 +39,9 @@ public final class Simulation {
     /// this many times as long to read it.
     private static final long BACKLOG_FACTOR = 20;
 
+    /// The longest time after the fault injection phase at which one of its faults has an effect.
+    private static final long FAULT_REMAINDER_MS = 1_600;
+
     private static final long STEP_MS = 250;
     private static final int STACK_FRAMES = 6;
 
@@ -71,6 +74,7 @@ public final class Simulation {
     private final SimAdmin admin;
     private final SimBalancerOperator balancerOperator;
     private final BalancerChecker balancerChecker;
+    private final ImpairmentChecker impairmentChecker;
     private final List<SimProducer> producers = new ArrayList<>();
     private final List<SimStandaloneConsumer> consumers = new ArrayList<>();
     private final List<SimTransactionalProducer> transactionalProducers = new ArrayList<>();
@@ -86,6 +90,7 @@ public final class Simulation {
         cluster.replicationChecker().listen(nemesis::onImage);
         balancerOperator = new SimBalancerOperator(cluster);
         balancerChecker = new BalancerChecker(cluster);
+        impairmentChecker = new ImpairmentChecker(cluster);
         cluster.controller().start();
         for (int id = 0; id < scenario.producers(); id++) {
             producers.add(new SimProducer(id, cluster));
@@ -164,6 +169,11 @@ public final class Simulation {
         producers.forEach(SimProducer::stop);
         transactionalProducers.forEach(SimTransactionalProducer::stop);
         competingCommitter.stop();
+        if (cluster.scenario().lastingFault().isPresent()) {
+            // The controller must also have forgotten the delays that the earlier faults caused.
+            long windowMs = 3 * cluster.controller().healthSettings().stallTimeoutMs();
+            scheduler.runUntil(faultPhaseMs + FAULT_REMAINDER_MS + windowMs);
+        }
         awaitRecovery(loadEndMs - faultPhaseMs);
         cluster.scenario().lastingFault().ifPresent(this::runLastingFault);
         for (int logIndex = 0; logIndex < cluster.scenario().logCount(); logIndex++) {
@@ -180,7 +190,7 @@ public final class Simulation {
 
     private void runLastingFault(SimFault fault) {
         long startMs = cluster.scheduler().nowMs();
-        var phase = new LastingFaultPhase(cluster, groups, fault);
+        var phase = new LastingFaultPhase(cluster, groups, impairmentChecker, fault);
         producers.addAll(phase.producers());
         phase.run();
         groups.heal();
@@ -226,6 +236,10 @@ public final class Simulation {
     /// Describes the first liveness condition that is not met yet, or returns null if the cluster
     /// has recovered.
     private @Nullable String unmetCondition() {
+        var impairment = impairmentChecker.unmetCondition();
+        if (impairment != null) {
+            return impairment;
+        }
         for (int logIndex = 0; logIndex < cluster.scenario().logCount(); logIndex++) {
             var unmetCondition = unmetCondition(logIndex);
             if (unmetCondition != null) {

@@ -29,7 +29,7 @@ final class TimedFaults {
         switch (fault) {
             case HUNG_DISK -> node.hangDisk(durationMs);
             case HUNG_METADATA_DISK -> node.hangMetadataDisk(durationMs);
-            case SLOW_WRITES -> slowDown(node::hangDisk, stopMs(random), endMs);
+            case SLOW_WRITES -> slowDown(node::hangDisk, writeMs(random), endMs);
             case SLOW_NODE -> slowDown(node::pause, stopMs(random), endMs);
             case SLOW_CLUSTER -> slowDownAll(endMs, random);
             case LOW_DISK -> {
@@ -49,11 +49,20 @@ final class TimedFaults {
         }
     }
 
-    /// Draws how long a slow node stops at a time. Its session does not expire, even if the
-    /// controller is equally slow.
+    /// Draws how long a slow node stops at a time. It is long enough to count as a delay, and too
+    /// short for its session to expire.
     private long stopMs(SimRandom random) {
-        long sessionTimeoutMs = cluster.controller().sessionTimeoutMs();
-        return random.between(sessionTimeoutMs / 5, sessionTimeoutMs / 3);
+        var controller = cluster.controller();
+        return random.between(
+                controller.healthSettings().slowThresholdMs() * 5 / 4,
+                controller.sessionTimeoutMs() / 2);
+    }
+
+    /// Draws how long a write to a slow disk takes. Heartbeats only sample the wait, so it is
+    /// several times the shortest delay that counts.
+    private long writeMs(SimRandom random) {
+        var settings = cluster.controller().healthSettings();
+        return random.between(3 * settings.slowThresholdMs(), settings.stallTimeoutMs() * 5 / 4);
     }
 
     private void slowDown(LongConsumer stop, long stopMs, long endMs) {

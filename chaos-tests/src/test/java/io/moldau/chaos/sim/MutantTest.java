@@ -54,6 +54,12 @@ class MutantTest {
         assertDetected(mutant, OptionalWorkload.TRANSACTIONS::isIn);
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void detectsImpairmentMutant(ImpairmentMutant mutant) {
+        assertDetected(mutant, OptionalWorkload.LASTING_FAULT::isIn);
+    }
+
     /// @param canExpose selects the scenarios that can expose the bug; other seeds are skipped, but
     ///   count toward the budget
     private static void assertDetected(MutationHooks mutant, Predicate<Scenario> canExpose) {

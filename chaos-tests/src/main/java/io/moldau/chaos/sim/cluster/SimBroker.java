@@ -4,6 +4,7 @@ import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ConfigService;
 import io.moldau.broker.config.SettingSources;
 import io.moldau.broker.disk.DataDir;
+import io.moldau.broker.disk.DiskSpaceLevel;
 import io.moldau.broker.partition.AppendJob;
 import io.moldau.broker.partition.ClusterAccess;
 import io.moldau.broker.partition.Partition;
@@ -362,6 +363,11 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
     }
 
     // ---- disk ----
+
+    /// Returns whether the disk has too little free space for producers.
+    boolean rejectsProducers() {
+        return dataDir.diskSpaceLevel() != DiskSpaceLevel.ENOUGH;
+    }
 
     void onTick() {
         if (dataDir.check(node.nowMs())) {

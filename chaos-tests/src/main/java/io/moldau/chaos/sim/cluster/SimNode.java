@@ -4,6 +4,7 @@ import io.moldau.broker.replication.stream.ReplicationSender;
 import io.moldau.broker.storage.AssignedReplicas;
 import io.moldau.chaos.sim.controller.ControlledNode;
 import io.moldau.chaos.sim.controller.SimControllerSession;
+import io.moldau.chaos.sim.disk.DiskHang;
 import io.moldau.chaos.sim.disk.NodeDisk;
 import io.moldau.chaos.sim.invariant.ReplicaView;
 import io.moldau.chaos.sim.metadata.SimCommandSubmitter;
@@ -19,6 +20,7 @@ import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.RegisterNode;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.balancer.NodeLoad;
+import io.moldau.quorum.controller.ProgressReport;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,13 +42,13 @@ public final class SimNode implements BrokerHost, ControlledNode {
     private final List<ReplicaView> replicas = new ArrayList<>();
     private final double lagProbability;
     private final NodeDisk disk;
+    private final DiskHang dataDiskHang;
+    private final DiskHang metadataDiskHang;
 
     private long incarnation;
     private boolean alive;
     private long pausedUntilMs;
     private long slowDiskUntilMs;
-    private long hungDiskUntilMs;
-    private long hungMetadataDiskUntilMs;
     private boolean steadyDisk;
     private boolean isolated;
     private double clockRate = 1;
@@ -77,6 +79,8 @@ public final class SimNode implements BrokerHost, ControlledNode {
         random = new SimRandom(scenario.seed(), 100 + id);
         lagProbability = random.chance(0.3) ? 0.5 : 0.05;
         directoryId = new Uuid(id, 1);
+        dataDiskHang = new DiskHang(scheduler);
+        metadataDiskHang = new DiskHang(scheduler);
         disk = new NodeDisk(id, scenario, hooks);
         for (int partition = 0; partition < scenario.logCount(); partition++) {
             replicas.add(viewOf(partition));
@@ -231,28 +235,43 @@ public final class SimNode implements BrokerHost, ControlledNode {
     public void resume() {
         pausedUntilMs = 0;
         slowDiskUntilMs = 0;
-        hungDiskUntilMs = 0;
-        hungMetadataDiskUntilMs = 0;
+        dataDiskHang.end();
+        metadataDiskHang.end();
     }
 
     /// Blocks the shards and the disk's executors for the given duration, or until a restart.
     public void hangDisk(long ms) {
-        hungDiskUntilMs = Math.max(hungDiskUntilMs, scheduler.nowMs() + ms);
+        dataDiskHang.extend(ms);
     }
 
     @Override
     public long diskHungForMs() {
-        return Math.max(0, hungDiskUntilMs - scheduler.nowMs());
+        return dataDiskHang.remainingMs();
     }
 
     /// Stops the node from applying metadata for the given duration, or until a restart.
     public void hangMetadataDisk(long ms) {
-        hungMetadataDiskUntilMs = Math.max(hungMetadataDiskUntilMs, scheduler.nowMs() + ms);
+        metadataDiskHang.extend(ms);
     }
 
     @Override
     public boolean hasHungMetadataDisk() {
-        return hungMetadataDiskUntilMs > scheduler.nowMs();
+        return metadataDiskHang.remainingMs() > 0;
+    }
+
+    /// A metadata disk shows its hang only while entries wait for it.
+    @Override
+    public ProgressReport progress() {
+        long waitingMs = environment.metadata().waitingMs(applied);
+        long metadataStalledMs = Math.min(metadataDiskHang.elapsedMs(), waitingMs);
+        var directory =
+                new ProgressReport.Directory(
+                        "/logs",
+                        (long) (dataDiskHang.elapsedMs() * clockRate),
+                        broker != null && broker.rejectsProducers(),
+                        null);
+        return new ProgressReport(
+                nowMs(), (long) (metadataStalledMs * clockRate), List.of(directory));
     }
 
     /// Ends the occasional long syncs that every disk otherwise has.
@@ -315,8 +334,8 @@ public final class SimNode implements BrokerHost, ControlledNode {
         incarnation++;
         nodeEpoch = -1;
         pausedUntilMs = 0;
-        hungDiskUntilMs = 0;
-        hungMetadataDiskUntilMs = 0;
+        dataDiskHang.end();
+        metadataDiskHang.end();
         incarnationId = new Uuid(id, 1000 + incarnation);
         scheduler.recordEvent(2, id, incarnation, 0, () -> "node %s starts".formatted(id));
         commands = new SimCommandSubmitter(this, environment.metadata(), environment.context());

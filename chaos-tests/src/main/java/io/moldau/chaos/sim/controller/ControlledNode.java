@@ -3,6 +3,7 @@ package io.moldau.chaos.sim.controller;
 import io.moldau.chaos.sim.metadata.MetadataFollower;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.balancer.NodeLoad;
+import io.moldau.quorum.controller.ProgressReport;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,9 @@ public interface ControlledNode extends MetadataFollower {
     long nodeEpoch();
 
     boolean isShuttingDown();
+
+    /// Returns the report for the next heartbeat.
+    ProgressReport progress();
 
     /// Returns the node's report to the balancer, or null if its broker is not running.
     @Nullable NodeLoad load();

@@ -14,6 +14,7 @@ import io.moldau.quorum.controller.ControllerEvent;
 import io.moldau.quorum.controller.ControllerEvent.Membership;
 import io.moldau.quorum.controller.ControllerEvent.Reachability;
 import io.moldau.quorum.controller.ControllerSettings;
+import io.moldau.quorum.controller.HealthSettings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -34,6 +35,7 @@ public final class SimController {
     private final SimRandom random;
     private final ControllerSettings settings;
     private final long electionTimeoutMs;
+    private final long heartbeatIntervalMs;
     private final Map<Long, ControllerSession> sessions = new HashMap<>();
     private final Scenario scenario;
     private @Nullable SimBalancer balancer;
@@ -51,17 +53,33 @@ public final class SimController {
         this.network = network;
         this.metadata = metadata;
         random = new SimRandom(context.scenario().seed(), 5);
+        boolean isScaled = scenario.hasPartialFailures();
+        long sessionTimeoutMs = isScaled ? random.between(400, 600) : random.between(100, 800);
         settings =
                 new ControllerSettings(
-                        random.between(100, 800),
+                        sessionTimeoutMs,
                         random.between(30, 200),
                         Long.MAX_VALUE / 2,
                         random.chance(0.5),
                         random.between(300, 2000),
                         1,
                         1,
-                        random.between(0, 5000));
-        electionTimeoutMs = random.between(50, 300);
+                        random.between(0, 5000),
+                        hooks.healthSettings(
+                                isScaled ? scaledTo(sessionTimeoutMs) : HealthSettings.DEFAULTS));
+        electionTimeoutMs = isScaled ? random.between(150, 450) : random.between(50, 300);
+        heartbeatIntervalMs = Math.max(20, sessionTimeoutMs / (isScaled ? 8 : 6));
+    }
+
+    /// Returns deadlines that have the default ratios to the session timeout. Recovery takes half
+    /// as long, to keep the run short.
+    private static HealthSettings scaledTo(long sessionTimeoutMs) {
+        var defaults = HealthSettings.DEFAULTS;
+        long defaultMs = ControllerSettings.DEFAULTS.sessionTimeoutMs();
+        return new HealthSettings(
+                defaults.stallTimeoutMs() * sessionTimeoutMs / defaultMs,
+                defaults.slowThresholdMs() * sessionTimeoutMs / defaultMs,
+                defaults.recoveryMs() * sessionTimeoutMs / defaultMs / 2);
     }
 
     public void addNode(ControlledNode node) {
@@ -71,6 +89,14 @@ public final class SimController {
     public void start() {
         elect(nodes.getFirst());
         tick();
+    }
+
+    long heartbeatIntervalMs() {
+        return heartbeatIntervalMs;
+    }
+
+    public HealthSettings healthSettings() {
+        return settings.health();
     }
 
     public long electionTimeoutMs() {
@@ -211,7 +237,9 @@ public final class SimController {
         switch (effect) {
             case ControllerEffect.Submit(var id, var command) ->
                     metadata.submit(
-                            host, command, outcome -> onCommandCompleted(sourceCore, id, outcome));
+                            host,
+                            hooks.controllerCommand(command),
+                            outcome -> onCommandCompleted(sourceCore, id, outcome));
             case ControllerEffect.Probe(var id, var nodeId, _, var afterMs) ->
                     scheduler.schedule(afterMs, () -> probe(sourceCore, id, nodeId));
             case ControllerEffect.CloseSession(var session, var reason) -> {

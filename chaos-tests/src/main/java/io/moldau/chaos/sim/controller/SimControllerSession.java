@@ -36,7 +36,7 @@ public final class SimControllerSession implements ControllerSession {
         this.network = network;
         this.controller = controller;
         this.random = random;
-        heartbeatIntervalMs = Math.max(20, controller.sessionTimeoutMs() / 6);
+        heartbeatIntervalMs = controller.heartbeatIntervalMs();
     }
 
     /// Sends heartbeats for as long as the process runs.
@@ -60,7 +60,8 @@ public final class SimControllerSession implements ControllerSession {
                             session,
                             node.image().appliedIndex(),
                             node.image().appliedIndex(),
-                            node.isShuttingDown()));
+                            node.isShuttingDown(),
+                            node.progress()));
         }
     }
 

@@ -34,6 +34,7 @@ public final class SimMetadataQuorum {
     private final Scenario scenario;
     private final List<ClusterImage> images = new ArrayList<>();
     private final List<MetadataCommand> commands = new ArrayList<>();
+    private final List<Long> commitTimesMs = new ArrayList<>();
 
     /// For each index, the latest index at or before it whose command affects replicas.
     private final List<Integer> replicaChanges = new ArrayList<>();
@@ -88,6 +89,11 @@ public final class SimMetadataQuorum {
     /// Returns the command at `index`. The first command has index 1.
     public MetadataCommand command(int index) {
         return commands.get(index - 1);
+    }
+
+    /// Returns how long ago the command after `index` was committed, or 0 if there is none.
+    public long waitingMs(int index) {
+        return index < latestIndex() ? scheduler.nowMs() - commitTimesMs.get(index) : 0;
     }
 
     /// Returns whether a command after `before`, up to and including `index`, affects replicas.
@@ -198,6 +204,7 @@ public final class SimMetadataQuorum {
                         && decision.image().transactions().equals(before.transactions());
         if (affectsOnlyGroups || decision.image().differsFrom(before)) {
             commands.add(command);
+            commitTimesMs.add(scheduler.nowMs());
             images.add(decision.image().at(images.size()));
             replicaChanges.add(affectsOnlyGroups ? replicaChanges.getLast() : latestIndex());
             if (!affectsOnlyGroups) {

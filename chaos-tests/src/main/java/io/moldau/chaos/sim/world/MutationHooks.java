@@ -12,9 +12,11 @@ import io.moldau.env.sim.SimDisk;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.ConsumerGroupImage;
 import io.moldau.metadata.GroupImage;
+import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.decision.PartitionRules;
 import io.moldau.metadata.streams.StreamsGroupImage;
+import io.moldau.quorum.controller.HealthSettings;
 import java.nio.file.Path;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -126,6 +128,16 @@ public interface MutationHooks extends ReplicaStateMachineFactory {
     /// @param settings the node's current settings
     default int minIsr(String topic, ClusterImage image, ConfigService settings) {
         return PartitionRules.of(topic, image).minIsr();
+    }
+
+    /// Returns the command that the controller submits.
+    default MetadataCommand controllerCommand(MetadataCommand command) {
+        return command;
+    }
+
+    /// Returns the deadlines by which the controller finds impaired nodes.
+    default HealthSettings healthSettings(HealthSettings settings) {
+        return settings;
     }
 
     /// Returns whether the controller waits indefinitely for the response to a lost command.

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// The cluster configuration, workload and faults that are drawn from one seed.
 ///
@@ -59,7 +60,8 @@ public record Scenario(
 
     /// The faults during which liveness is checked.
     private static final List<SimFault> LASTING_FAULTS =
-            List.of(SimFault.KILL, SimFault.ISOLATION, SimFault.VANISHED_MACHINE);
+            Stream.concat(PARTIAL_FAILURES.stream(), Stream.of(SimFault.KILL, SimFault.ISOLATION))
+                    .toList();
 
     /// Draws the scenario of a seed, excluding the given faults.
     public static Scenario of(long seed, Set<SimFault> excludedFaults) {
