@@ -58,6 +58,18 @@ spec:
           annotations:
             summary: "{{ $labels.instance }}: {{ $value }} log directories are offline"
   
+        - alert: MoldauDiskStalled
+          expr: moldau_disk_stalled_seconds > 5
+          labels: {severity: critical}
+          annotations:
+            summary: "{{ $labels.instance }}: {{ $labels.directory }} does not respond"
+  
+        - alert: MoldauNodeImpaired
+          expr: moldau_node_impaired{cause!="disk_low"} > 0
+          labels: {severity: critical}
+          annotations:
+            summary: "Node {{ $labels.node }} runs but is impaired: {{ $labels.cause }} {{ $labels.directory }}"
+  
         - alert: MoldauDiskFull
           expr: moldau_disk_full > 0
           labels: {severity: critical}

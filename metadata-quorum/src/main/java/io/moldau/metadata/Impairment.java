@@ -35,6 +35,24 @@ public record Impairment(
         return partitions == null || (partition != null && partitions.contains(partition));
     }
 
+    /// Describes the impairment of a node to an operator, in one sentence.
+    String describe(int nodeId) {
+        return switch (cause) {
+            case METADATA_STALLED ->
+                    "Node %s does not apply metadata changes: check its metadata disk."
+                            .formatted(nodeId);
+            case DISK_STALLED ->
+                    "The directory %s of node %s hangs or is slow: check its disk."
+                            .formatted(directory, nodeId);
+            case DISK_LOW ->
+                    "The directory %s of node %s is nearly full: free space on its disk."
+                            .formatted(directory, nodeId);
+            case NODE_SLOW ->
+                    "Node %s is slow: check its CPU limit, its memory and its network."
+                            .formatted(nodeId);
+        };
+    }
+
     /// Omits the partitions, of which there may be thousands.
     @Override
     public String toString() {

@@ -37,6 +37,15 @@ public record NodeImage(
         return !fenced && !shuttingDown;
     }
 
+    /// Describes each impairment of a running node. Nearly full disks are omitted, because they are
+    /// reported with their free space whether or not the controller has acted.
+    public List<String> describeImpairments() {
+        return impairments.stream()
+                .filter(impairment -> !fenced && impairment.cause() != Impairment.Cause.DISK_LOW)
+                .map(impairment -> impairment.describe(id))
+                .toList();
+    }
+
     /// Returns false for a controller-only node, which must not be assigned replicas or listed to
     /// clients.
     public boolean isBroker() {

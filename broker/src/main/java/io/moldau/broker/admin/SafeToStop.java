@@ -1,6 +1,7 @@
 package io.moldau.broker.admin;
 
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.Impairment.Cause;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.TopicImage;
@@ -76,7 +77,10 @@ public record SafeToStop(List<String> offline, List<String> underMinIsr, String 
     }
 
     private static boolean isLive(@Nullable NodeImage node) {
-        return node != null && !node.fenced();
+        return node != null
+                && !node.fenced()
+                && node.impairments().stream()
+                        .noneMatch(each -> each.cause() == Cause.METADATA_STALLED);
     }
 
     public boolean isSafe() {

@@ -3,12 +3,18 @@ package io.moldau.broker.api;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 
 /// Utilities for responses that are assembled from several futures.
 public final class Futures {
     /// Runs work that is too slow for the event loop or for the thread that applies metadata.
     public static final Executor BACKGROUND_EXECUTOR = Thread::startVirtualThread;
+
+    /// For tasks that use a disk. A virtual thread that waits for one blocks its carrier thread.
+    public static final Executor DISK_EXECUTOR =
+            Executors.newCachedThreadPool(
+                    Thread.ofPlatform().name("disk-query").daemon(true).factory());
 
     /// The most entries of a request that [#offloadIfMany] handles on the calling thread.
     private static final int INLINE_ENTRIES_MAX = 32;

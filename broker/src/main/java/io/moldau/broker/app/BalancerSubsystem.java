@@ -14,9 +14,7 @@ import java.util.List;
 record BalancerSubsystem(BalancerService service, LogDirBalancer logDirs) implements Subsystem {
     /// Creates the parts. They are inactive until [#start()].
     static BalancerSubsystem open(NodeContext node, StorageSubsystem storage) {
-        var load =
-                new LocalLoad(
-                        storage.replicaManager(), storage.mover(), Futures.BACKGROUND_EXECUTOR);
+        var load = new LocalLoad(storage.replicaManager(), storage.mover(), Futures.DISK_EXECUTOR);
         var service =
                 new BalancerService(node.nodeId(), node.quorum(), node.settings()::current, load);
         var logDirs =

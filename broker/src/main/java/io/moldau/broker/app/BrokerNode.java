@@ -158,6 +158,13 @@ public final class BrokerNode implements AutoCloseable {
                         clientRouter,
                         telemetry);
         socketServer = network.server();
+        storage.watchdog()
+                .onMeasured(
+                        new StalledDiskHandler(
+                                        storage.replicaManager(),
+                                        socketServer,
+                                        config.stallTimeoutMs())
+                                ::check);
         register(node, directories, storage.replicaManager().logManager(), isDataIntact);
         coordinators.start();
         links.start();
@@ -345,6 +352,11 @@ public final class BrokerNode implements AutoCloseable {
     /// Returns the metadata that this node has applied.
     public ClusterImage image() {
         return quorum.image();
+    }
+
+    /// Package-private for tests.
+    StorageSubsystem storage() {
+        return storage;
     }
 
     public int nodeId() {

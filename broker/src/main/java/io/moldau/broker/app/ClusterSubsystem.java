@@ -6,6 +6,7 @@ import io.moldau.broker.metrics.ClusterMetrics;
 import io.moldau.broker.metrics.MetricSource;
 import io.moldau.broker.metrics.PartitionChangeCounters;
 import io.moldau.broker.metrics.QuorumMetrics;
+import io.moldau.broker.metrics.StallMetrics;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -30,11 +31,14 @@ record ClusterSubsystem(
         return List.of(
                 new ClusterMetrics(node.nodeId(), quorum::image, quorum::status, changes),
                 new QuorumMetrics(
-                        node.nodeId(), quorum::image, quorum::status, quorum::commitTimes));
+                        node.nodeId(), quorum::image, quorum::status, quorum::commitTimes),
+                new StallMetrics(
+                        node.nodeId(), storage.directories(), quorum::stalledMs, quorum::image));
     }
 
     @Override
     public List<Route> routes() {
+        var health = new LocalHealth(node, storage.directories());
         return new HealthRoutes(
                         node.nodeId(),
                         node.quorum()::image,
@@ -42,7 +46,9 @@ record ClusterSubsystem(
                         () -> node.failure().getNow(""),
                         () -> storage.logStats().recovery(),
                         node.settings()::minInsyncReplicas,
-                        quorumProblem)
+                        quorumProblem,
+                        health::problem,
+                        health::warnings)
                 .routes();
     }
 }

@@ -1,5 +1,6 @@
 package io.moldau.broker.config;
 
+import io.moldau.broker.config.definition.ClusterSettings;
 import io.moldau.broker.config.definition.SettingTable;
 import io.moldau.broker.config.definition.SettingValidators;
 import io.moldau.broker.config.definition.TopicSetting;
@@ -270,6 +271,13 @@ public final class BrokerConfig {
     /// Returns the number of shard threads, which serve both the connections and the partitions.
     public int shardCount() {
         return Math.max(getInt("num.io.threads"), getInt("num.network.threads"));
+    }
+
+    /// Returns the time after which this node reports a stall: `broker.stall.timeout.ms`, or its
+    /// default if impairments are disabled.
+    public long stallTimeoutMs() {
+        long configured = getLong("broker.stall.timeout.ms");
+        return configured < 0 ? ClusterSettings.STALL_TIMEOUT_MS_DEFAULT : configured;
     }
 
     public List<Path> logDirs() {

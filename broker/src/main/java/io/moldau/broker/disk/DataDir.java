@@ -133,6 +133,11 @@ public final class DataDir implements AutoCloseable {
         return failure;
     }
 
+    /// Returns true if the directory is online and not [blocked][DiskProgress#isBlocked()].
+    public boolean isResponsive() {
+        return isOnline() && !progress.isBlocked();
+    }
+
     public DiskProgress progress() {
         return progress;
     }

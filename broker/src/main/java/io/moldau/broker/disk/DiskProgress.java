@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class DiskProgress {
     private final Set<Operation> running = ConcurrentHashMap.newKeySet();
     private volatile long stalledMs;
+    private volatile boolean blocked;
 
     /// An operation that has begun.
     public final class Operation {
@@ -48,5 +49,14 @@ public final class DiskProgress {
     /// Returns the age of the oldest operation at the last [#advance], or 0 if there was none.
     public long stalledMs() {
         return stalledMs;
+    }
+
+    /// Returns true if the stall has lasted so long that nothing should wait for the directory.
+    public boolean isBlocked() {
+        return blocked;
+    }
+
+    public void setBlocked(boolean isBlocked) {
+        blocked = isBlocked;
     }
 }

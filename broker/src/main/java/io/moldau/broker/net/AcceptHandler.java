@@ -7,6 +7,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -25,6 +26,7 @@ final class AcceptHandler extends ChannelInboundHandlerAdapter {
     private final ClientQuotas quotas;
     private final ListenerConfig listener;
     private final AcceptedConnections accepted;
+    private final BooleanSupplier isRefusing;
     private ConnectionQuotas.ListenerQuota listenerQuota;
     private int delayedCloses;
 
@@ -32,7 +34,9 @@ final class AcceptHandler extends ChannelInboundHandlerAdapter {
             ConnectionQuotas connectionQuotas,
             ClientQuotas quotas,
             ListenerConfig listener,
-            AcceptedConnections accepted) {
+            AcceptedConnections accepted,
+            BooleanSupplier isRefusing) {
+        this.isRefusing = isRefusing;
         this.accepted = accepted;
         this.connectionQuotas = connectionQuotas;
         this.quotas = quotas;
@@ -47,7 +51,7 @@ final class AcceptHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         var client = (Channel) message;
-        if (accepted.isRefusing()) {
+        if (isRefusing.getAsBoolean()) {
             client.unsafe().closeForcibly();
             return;
         }

@@ -25,19 +25,9 @@ final class AcceptedConnections {
 
     private final Set<Channel> channels = ConcurrentHashMap.newKeySet();
     private final ScheduledExecutorService acceptor;
-    private volatile boolean refusing;
 
     AcceptedConnections(ScheduledExecutorService acceptor) {
         this.acceptor = acceptor;
-    }
-
-    /// Returns true if new connections must be closed at once.
-    boolean isRefusing() {
-        return refusing;
-    }
-
-    void setRefusing(boolean isRefusing) {
-        refusing = isRefusing;
     }
 
     /// Must run on the acceptor thread, after the channel was passed to its event loop.

@@ -90,6 +90,8 @@ public final class SocketServer implements AutoCloseable {
     private final Map<Channel, ConnectionHandler> connections = new ConcurrentHashMap<>();
     private final List<Channel> servers = new ArrayList<>();
     private final List<BoundListener> listeners = new ArrayList<>();
+    private volatile boolean suspended;
+    private volatile boolean eventLoopsBlocked;
 
     private SocketServer(
             NetConfig config, IoEventLoopGroup loops, RequestRouter router, ClientQuotas quotas) {
@@ -155,7 +157,13 @@ public final class SocketServer implements AutoCloseable {
                         .childOption(ChannelOption.SO_KEEPALIVE, true)
                         .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARKS)
                         .childOption(ChannelOption.MESSAGE_SIZE_ESTIMATOR, SIZE_ESTIMATOR)
-                        .handler(new AcceptHandler(connectionQuotas, quotas, listener, accepted))
+                        .handler(
+                                new AcceptHandler(
+                                        connectionQuotas,
+                                        quotas,
+                                        listener,
+                                        accepted,
+                                        () -> suspended || eventLoopsBlocked))
                         .childHandler(initializer(listener.security()));
         if (config.receiveBufferBytes() > 0) {
             // Set on the server socket, because the TCP window scale is negotiated before the
@@ -272,12 +280,21 @@ public final class SocketServer implements AutoCloseable {
 
     /// Ends all client connections, and closes new ones at once until [#resume()].
     public void suspend() {
-        accepted.setRefusing(true);
+        suspended = true;
         accepted.disconnectAll();
     }
 
     public void resume() {
-        accepted.setRefusing(false);
+        suspended = false;
+    }
+
+    /// Like [#suspend()] and [#resume()], but independent of them. A single thread calls this.
+    public void setEventLoopsBlocked(boolean areBlocked) {
+        boolean wereBlocked = eventLoopsBlocked;
+        eventLoopsBlocked = areBlocked;
+        if (areBlocked && !wereBlocked) {
+            accepted.disconnectAll();
+        }
     }
 
     /// Returns the listeners in configuration order, with their bound ports.

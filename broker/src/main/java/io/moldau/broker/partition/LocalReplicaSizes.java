@@ -63,7 +63,7 @@ public final class LocalReplicaSizes {
 
     private static long sizeOnDisk(Partition partition, LogManager logs) {
         var directory = logs.directoryOf(partition.name());
-        return directory == null || !directory.isOnline()
+        return directory == null || !directory.isResponsive()
                 ? 0
                 : segmentBytes(directory.root().resolve(partition.name().toString()));
     }

@@ -1,6 +1,7 @@
 package io.moldau.cli.admin;
 
 import io.moldau.cli.common.ExitStatus;
+import io.moldau.cli.text.Table;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -35,8 +36,12 @@ record ClusterHealth(List<Problem> problems) {
 
     /// @param minIsr `min.insync.replicas` of the topics that have an out-of-sync replica
     /// @param disks the result of [DiskStates#describe]
+    /// @param impairments a sentence for each impairment of a node
     static ClusterHealth of(
-            ClusterState cluster, Map<String, Integer> minIsr, Map<Integer, String> disks) {
+            ClusterState cluster,
+            Map<String, Integer> minIsr,
+            Map<Integer, String> disks,
+            List<String> impairments) {
         var problems = new ArrayList<Problem>();
         add(
                 problems,
@@ -62,6 +67,24 @@ record ClusterHealth(List<Problem> problems) {
                 "fenced-nodes",
                 "Nodes are down or unreachable",
                 cluster.allNodes().stream().filter(Node::isFenced).map(Node::idString).toList());
+        if (!impairments.isEmpty()) {
+            var message = String.join(" ", impairments).replaceFirst("\\.$", "");
+            problems.add(
+                    new Problem(
+                            Status.DEGRADED,
+                            "impaired-nodes",
+                            impairments.size(),
+                            Table.printable(message)));
+        }
+        add(
+                problems,
+                Status.DEGRADED,
+                "unresponsive-nodes",
+                "Nodes run but do not respond",
+                disks.entrySet().stream()
+                        .filter(node -> node.getValue().equals(DiskStates.NO_RESPONSE))
+                        .map(node -> node.getKey().toString())
+                        .toList());
         add(
                 problems,
                 Status.DEGRADED,

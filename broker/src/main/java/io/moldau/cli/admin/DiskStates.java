@@ -7,8 +7,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeLogDirsOptions;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.RetriableException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,14 +18,20 @@ import org.slf4j.LoggerFactory;
 final class DiskStates {
     private static final Logger LOGGER = LoggerFactory.getLogger(DiskStates.class);
 
+    /// The state of a node that is not fenced but does not respond.
+    static final String NO_RESPONSE = "no response";
+
     private static final String FULL = "full";
+    private static final int TIMEOUT_MS = 5_000;
 
     private DiskStates() {}
 
     /// @param nodeIds the ids of live nodes
     static Map<Integer, String> describe(Admin admin, Collection<Integer> nodeIds)
             throws InterruptedException {
-        var responses = admin.describeLogDirs(nodeIds).descriptions();
+        var responses =
+                admin.describeLogDirs(nodeIds, new DescribeLogDirsOptions().timeoutMs(TIMEOUT_MS))
+                        .descriptions();
         var states = new TreeMap<Integer, String>();
         for (var response : responses.entrySet()) {
             try {
@@ -36,6 +44,9 @@ final class DiskStates {
                                 : state);
             } catch (ExecutionException failure) {
                 LOGGER.atDebug().setCause(failure).log("DescribeLogDirs request failed");
+                if (failure.getCause() instanceof RetriableException) {
+                    states.put(response.getKey(), NO_RESPONSE);
+                }
             }
         }
         return states;

@@ -1,11 +1,14 @@
 package io.moldau.cli.admin;
 
 import io.moldau.cli.admin.ClusterHealth.Status;
+import io.moldau.cli.balance.BalancerClient;
 import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.text.Table;
+import io.moldau.proto.balancer.ImpairmentDescription;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -59,7 +62,7 @@ final class HealthCommand extends AdminCommand {
         return status.exitStatus;
     }
 
-    private static ClusterHealth check(Admin admin) throws Exception {
+    private ClusterHealth check(Admin admin) throws Exception {
         if (!hasController(admin)) {
             return ClusterHealth.withoutController();
         }
@@ -71,19 +74,31 @@ final class HealthCommand extends AdminCommand {
                                 described.nodes(),
                                 described.quorum(),
                                 AddingReplicas.removeFrom(described.topics(), admin));
+                var impairments = impairments();
+                var impaired = impairments.stream().map(ImpairmentDescription::getNodeId).toList();
+                // An impaired node may not respond, and is reported anyway.
                 var live =
                         cluster.nodes().stream()
-                                .filter(node -> !node.isFenced())
+                                .filter(node -> !node.isFenced() && !impaired.contains(node.id()))
                                 .map(Node::id)
                                 .toList();
                 return ClusterHealth.of(
-                        cluster, minIsr(admin, cluster), DiskStates.describe(admin, live));
+                        cluster,
+                        minIsr(admin, cluster),
+                        DiskStates.describe(admin, live),
+                        impairments.stream().map(ImpairmentDescription::getText).toList());
             } catch (ExecutionException failure) {
                 if (!(failure.getCause() instanceof UnknownTopicOrPartitionException)) {
                     throw failure;
                 }
                 Thread.sleep(POLL_INTERVAL); // A topic was deleted after it had been listed.
             }
+        }
+    }
+
+    private List<ImpairmentDescription> impairments() throws InterruptedException {
+        try (var balancer = new BalancerClient(client())) {
+            return balancer.impairments();
         }
     }
 

@@ -12,10 +12,13 @@ import io.moldau.metadata.codec.BalancerCodec;
 import io.moldau.metadata.codec.BalancerStatusCodec;
 import io.moldau.proto.balancer.BalancerRequest;
 import io.moldau.proto.balancer.BalancerResponse;
+import io.moldau.proto.balancer.DescribeImpairmentsRequest;
 import io.moldau.proto.balancer.DescribeRequest;
+import io.moldau.proto.balancer.ImpairmentDescription;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.message.EnvelopeRequestData;
@@ -45,6 +48,14 @@ public final class BalancerClient implements AutoCloseable {
     /// Returns empty if the cluster has no balancer: it is Kafka, or its feature level is too low.
     public Optional<BalancerStatus> findStatus() throws InterruptedException {
         return describe(false);
+    }
+
+    /// Returns the descriptions of the impaired nodes, or none if the cluster has no such state.
+    public List<ImpairmentDescription> impairments() throws InterruptedException {
+        var request =
+                BalancerRequest.newBuilder()
+                        .setDescribeImpairments(DescribeImpairmentsRequest.getDefaultInstance());
+        return send(request.build()).map(BalancerResponse::getImpairmentsList).orElse(List.of());
     }
 
     BalancerStatus status(boolean preview) throws InterruptedException {
@@ -93,7 +104,9 @@ public final class BalancerClient implements AutoCloseable {
     private Optional<BalancerResponse> sendOnce(BalancerRequest request) throws IOException {
         var broker = client.anyBroker();
         var feature = client.versionsOf(broker).supportedFeatures().find(MOLDAU_VERSION);
-        if (feature == null || !FeatureLevel.BALANCER.isIn(feature.maxVersion())) {
+        var required =
+                request.hasDescribeImpairments() ? FeatureLevel.IMPAIRMENTS : FeatureLevel.BALANCER;
+        if (feature == null || !required.isIn(feature.maxVersion())) {
             return Optional.empty();
         }
         var envelope =
@@ -102,7 +115,7 @@ public final class BalancerClient implements AutoCloseable {
         if (response.errorCode() == Errors.CLUSTER_AUTHORIZATION_FAILED.code()) {
             throw CliException.failure(
                     "Authorization failed: this command needs the operation %s on the cluster."
-                            .formatted(request.hasDescribe() ? "Describe" : "Alter"));
+                            .formatted(request.hasChange() ? "Alter" : "Describe"));
         }
         if (response.errorCode() != Errors.NONE.code()) {
             throw CliException.failure(

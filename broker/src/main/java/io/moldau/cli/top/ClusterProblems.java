@@ -72,9 +72,27 @@ final class ClusterProblems {
             messages.add(Table.printable(node.error()).replaceFirst("\\.$", ""));
         }
         if (node.metrics() != null) {
+            checkImpairments(node.metrics());
             checkDisks(name, node.metrics());
             checkLimits(name, node.metrics());
         }
+    }
+
+    /// Only the controller reports impairments. Nearly full disks are listed with their free space.
+    private void checkImpairments(ScrapedMetrics metrics) {
+        metrics.series(TopMetricNames.IMPAIRED)
+                .forEach((labels, value) -> {
+                    var cause = labels.getOrDefault("cause", "");
+                    if (value > 0 && !cause.equals("disk_low")) {
+                        var text =
+                                "Node %s is impaired: %s %s"
+                                        .formatted(
+                                                labels.get("node"),
+                                                cause.replace('_', ' '),
+                                                labels.getOrDefault("directory", ""));
+                        messages.add(Table.printable(text.strip()));
+                    }
+                });
     }
 
     private void checkDisks(String name, ScrapedMetrics metrics) {

@@ -30,6 +30,7 @@ final class TopMetricNames {
     static final String CONTROLLERS = "kafka_controller_kafkacontroller_activecontrollercount";
     static final String OFFLINE = "kafka_controller_kafkacontroller_offlinepartitionscount";
 
+    static final String IMPAIRED = "moldau_node_impaired";
     static final String FAILED_DISKS = "kafka_log_logmanager_offlinelogdirectorycount";
     static final String DISK_FULL = "moldau_disk_full";
     static final String DISK_FREE = "moldau_disk_free_bytes";
@@ -65,6 +66,7 @@ final class TopMetricNames {
                     UNDER_REPLICATED,
                     CONTROLLERS,
                     OFFLINE,
+                    IMPAIRED,
                     FAILED_DISKS,
                     DISK_FULL,
                     DISK_FREE,

@@ -96,6 +96,8 @@ class AdminServerTest {
         private String failure = "";
         private final RecentDenials denials = new RecentDenials(Clock.system());
         private String recovery = "";
+        private String localProblem = "";
+        private List<String> warnings = List.of();
         private volatile String requestedGroup = "";
         private final Semaphore statsPermits = new Semaphore(Integer.MAX_VALUE);
         private ClusterImage image = ClusterImage.empty();
@@ -110,7 +112,9 @@ class AdminServerTest {
                                             () -> failure,
                                             () -> recovery,
                                             _ -> 1,
-                                            () -> "")
+                                            () -> "",
+                                            () -> localProblem,
+                                            () -> warnings)
                                     .routes());
             routes.add(MetricsPage.route(new NodeMetrics(this::metrics)));
             routes.add(ClientPage.route(1, this::clients, this::clientMetricSummaries));
@@ -356,9 +360,7 @@ class AdminServerTest {
         assertThat(response.body()).contains("not registered");
     }
 
-    @Test
-    void isNotReadyBeforeItsLogsAreRecovered() throws Exception {
-        // given
+    private void registerAndUnfence() {
         apply(new MetadataCommand.SetClusterId("admin-cluster-00000001"));
         apply(
                 MetadataCommand.RegisterNode.standalone(
@@ -372,6 +374,34 @@ class AdminServerTest {
                         100_000));
         long epoch = Objects.requireNonNull(node.image.node(1)).nodeEpoch();
         apply(new MetadataCommand.UnfenceNode(1, epoch));
+    }
+
+    @Test
+    void isNotReadyWhileADiskIsStalled() throws Exception {
+        registerAndUnfence();
+        node.localProblem = "The directory /a has not responded.";
+
+        var response = get("/readyz");
+
+        assertThat(response.statusCode()).isEqualTo(503);
+        assertThat(response.body()).isEqualTo("The directory /a has not responded.\n");
+    }
+
+    @Test
+    void readyNodeNamesItsFullDirectory() throws Exception {
+        registerAndUnfence();
+        node.warnings = List.of("The disk of /a is full.");
+
+        var response = get("/readyz");
+
+        assertThat(response.statusCode()).isEqualTo(200);
+        assertThat(response.body()).isEqualTo("ok\nThe disk of /a is full.\n");
+    }
+
+    @Test
+    void isNotReadyBeforeItsLogsAreRecovered() throws Exception {
+        // given
+        registerAndUnfence();
 
         // when
         node.recovery = "3 logs to go.";

@@ -6,28 +6,19 @@ import static io.moldau.broker.app.DataFixture.delete;
 import static io.moldau.broker.app.DataFixture.produce;
 import static io.moldau.broker.app.DataFixture.records;
 import static io.moldau.broker.app.DataFixture.remove;
-import static io.moldau.broker.app.DataFixture.start;
 import static io.moldau.broker.app.DataFixture.strays;
 import static io.moldau.broker.app.DataFixture.value;
+import static io.moldau.broker.app.ThreeNodes.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.testing.Tier;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
@@ -39,52 +30,21 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Three real nodes, one of which restarts after the cluster has changed.
 class ReturningNodeTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
-
     @TempDir Path root;
-    private final Map<Integer, Integer> ports = new HashMap<>();
-    private final Map<Integer, BrokerNode> nodes = new ConcurrentHashMap<>();
+    private ThreeNodes nodes;
 
     @BeforeEach
     void startCluster() throws IOException {
-        var sockets = new ArrayList<ServerSocket>();
-        for (int id = 1; id <= 3; id++) {
-            sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-            ports.put(id, sockets.getLast().getLocalPort());
-        }
-        for (var socket : sockets) {
-            socket.close();
-        }
-        IntStream.rangeClosed(1, 3)
-                .mapToObj(id ->
-                        CompletableFuture.runAsync(() -> startNode(id), Thread::startVirtualThread))
-                .toList()
-                .forEach(CompletableFuture::join);
-        try (var admin = admin(nodes.get(1))) {
-            await().atMost(TIMEOUT).until(() -> admin.describeCluster().nodes().get().size() == 3);
-        }
+        nodes = new ThreeNodes(root, Map.of(), id -> List.of(logs(id)));
     }
 
     @AfterEach
     void stopCluster() {
-        nodes.values().forEach(BrokerNode::closeAbruptly);
+        nodes.close();
     }
 
     private Path logs(int id) {
         return root.resolve("logs" + id);
-    }
-
-    private void startNode(int id) {
-        var settings =
-                Map.of(
-                        "node.id", Integer.toString(id),
-                        "metadata.log.dir", root.resolve("metadata" + id).toString(),
-                        "cluster.listen", "127.0.0.1:" + ports.get(id),
-                        "cluster.join",
-                                ports.values().stream()
-                                        .map(port -> "127.0.0.1:" + port)
-                                        .collect(Collectors.joining(",")));
-        nodes.put(id, start(settings, logs(id)));
     }
 
     private void fill(String topic, Integer... replicas) throws Exception {
@@ -116,7 +76,7 @@ class ReturningNodeTest {
                             admin.listPartitionReassignments().reassignments().get().isEmpty());
         }
 
-        startNode(3);
+        nodes.start(3);
         nodes.remove(3).close();
 
         assertThat(records(logs(3)))
@@ -138,9 +98,9 @@ class ReturningNodeTest {
         nodes.remove(3).close();
         remove(logs(3));
 
-        startNode(3);
+        nodes.start(3);
         produce(nodes.get(1), "orders", 0, "after the loss");
-        startNode(2);
+        nodes.start(2);
 
         await().atMost(TIMEOUT)
                 .ignoreExceptions()

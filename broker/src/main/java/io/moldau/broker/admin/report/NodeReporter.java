@@ -70,7 +70,7 @@ public final class NodeReporter {
     private static @Nullable Long totalBytes(DataDir directory) {
         var logs = directory.logs();
         try {
-            return logs == null || !directory.isOnline() ? null : logs.totalBytes();
+            return logs == null || !directory.isResponsive() ? null : logs.totalBytes();
         } catch (UncheckedIOException _) {
             return null;
         }

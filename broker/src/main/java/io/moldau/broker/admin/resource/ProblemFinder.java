@@ -68,6 +68,10 @@ final class ProblemFinder {
                     null,
                     "There is no active controller: the metadata cannot be changed, and this node's copy may be outdated.");
         }
+        for (var node : call.image().nodes().values()) {
+            node.describeImpairments()
+                    .forEach(text -> add(Severity.CRITICAL, "node_impaired", node.id(), text));
+        }
         for (var node : nodes.unavailable()) {
             var registered = call.image().node(node.node());
             boolean isFenced = registered != null && registered.fenced();

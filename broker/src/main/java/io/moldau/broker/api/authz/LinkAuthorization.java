@@ -10,8 +10,8 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.message.EnvelopeResponseData;
 
-/// Describing links or the balancer requires `DESCRIBE` on the cluster. All other Envelope requests
-/// require `ALTER`, like creating ACLs, which a link does.
+/// Describing links, the balancer or impairments requires `DESCRIBE` on the cluster. All other
+/// Envelope requests require `ALTER`, like creating ACLs, which a link does.
 final class LinkAuthorization {
     private LinkAuthorization() {}
 
@@ -30,7 +30,7 @@ final class LinkAuthorization {
             var balancer = BalancerRequest.parseFrom(request.requestData().duplicate());
             return balancer.getKindCase() == BalancerRequest.KindCase.KIND_NOT_SET
                     ? LinkRequest.parseFrom(request.requestData().duplicate()).hasDescribe()
-                    : balancer.hasDescribe();
+                    : balancer.hasDescribe() || balancer.hasDescribeImpairments();
         } catch (InvalidProtocolBufferException _) {
             return false;
         }

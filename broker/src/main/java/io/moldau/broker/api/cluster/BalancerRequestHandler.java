@@ -64,6 +64,7 @@ public final class BalancerRequestHandler
         }
         return switch (request.getKindCase()) {
             case DESCRIBE -> wrap(describe(request.getDescribe().getPreview()));
+            case DESCRIBE_IMPAIRMENTS -> wrap(CompletableFuture.completedFuture(impairments()));
             case CHANGE -> wrap(change(request.getChange()));
             case KIND_NOT_SET -> links.handle(context, envelope);
         };
@@ -79,6 +80,16 @@ public final class BalancerRequestHandler
                         error(
                                 "The controller is not available; see 'moldau cluster quorum'.",
                                 true));
+    }
+
+    private BalancerResponse impairments() {
+        var response = BalancerResponse.newBuilder();
+        for (var node : metadata.image().nodes().values()) {
+            for (var text : node.describeImpairments()) {
+                response.addImpairmentsBuilder().setNodeId(node.id()).setText(text);
+            }
+        }
+        return response.build();
     }
 
     private CompletableFuture<BalancerResponse> change(BalancerChange change) {

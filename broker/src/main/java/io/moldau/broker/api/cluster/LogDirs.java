@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// Describes the log directories of this node.
 @FunctionalInterface
 public interface LogDirs {
-    /// @param failure the reason why the directory is offline; null if it is online
+    /// @param failure the reason why the directory is offline; null if it is online and responds
     /// @param cordoned whether the directory is in `cordoned.log.dirs` or its disk is nearly full
     /// @param totalBytes -1 if unknown, like `usableBytes`
     /// @param partitions the size of each partition in bytes
@@ -51,7 +51,7 @@ public interface LogDirs {
     static LogDirs of(ReplicaManager partitions, Supplier<List<LogDirMover.Move>> moves) {
         return filter ->
                 CompletableFuture.supplyAsync(
-                        () -> views(partitions, moves.get(), filter), Futures.BACKGROUND_EXECUTOR);
+                        () -> views(partitions, moves.get(), filter), Futures.DISK_EXECUTOR);
     }
 
     /// @param moves read before the directories, so that a move that ends meanwhile is not missed
@@ -63,7 +63,7 @@ public interface LogDirs {
         var sizes = new HashMap<DataDir, Map<TopicPartition, Long>>();
         for (Partition partition : partitions.all()) {
             var directory = store.directoryOf(partition.name());
-            if (directory != null && directory.isOnline() && filter.test(partition.name())) {
+            if (directory != null && directory.isResponsive() && filter.test(partition.name())) {
                 sizes.computeIfAbsent(directory, _ -> new HashMap<>())
                         .put(
                                 partition.name(),
@@ -94,8 +94,15 @@ public interface LogDirs {
             Map<TopicPartition, FutureReplica> futures) {
         var path = directory.root().toAbsolutePath().toString();
         var logs = directory.logs();
-        if (logs == null || !directory.isOnline()) {
-            return new View(path, directory.problem(), false, -1, -1, Map.of(), Map.of());
+        if (logs == null || !directory.isResponsive()) {
+            return new View(
+                    path,
+                    directory.isOnline() ? "its disk does not respond" : directory.problem(),
+                    false,
+                    -1,
+                    -1,
+                    Map.of(),
+                    Map.of());
         }
         boolean cordoned =
                 directory.isCordoned() || directory.diskSpaceLevel() != DiskSpaceLevel.ENOUGH;

@@ -14,6 +14,8 @@ import org.apache.kafka.common.config.ConfigDef.ValidString;
 /// Defines the settings for connections between nodes, failure detection, leader balancing and the
 /// admin endpoint.
 public final class ClusterSettings {
+    public static final long STALL_TIMEOUT_MS_DEFAULT = 2_500;
+
     public static final List<Setting> ALL =
             List.of(
                     withoutDefault(
@@ -111,7 +113,7 @@ public final class ClusterSettings {
                             "How long the controller may commit or apply nothing although changes are waiting, for example because its metadata disk hangs, before the other voters elect a new one. They wait longer if their own disks are slow. A value below 500 counts as 500."),
                     ofLong(
                                     "broker.stall.timeout.ms",
-                                    2_500,
+                                    STALL_TIMEOUT_MS_DEFAULT,
                                     "How long a node may make no progress on the metadata log or a data"
                                             + " directory, while most other nodes do, before the controller"
                                             + " marks it as impaired and moves its leaderships. With -1, no"

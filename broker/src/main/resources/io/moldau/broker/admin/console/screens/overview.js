@@ -137,12 +137,16 @@ function nodeCard(node, overview) {
     ["Fetch p99", duration(node.traffic?.fetchP99Ms ?? null)],
   ];
   const missing = overview.unavailableNodes.find((each) => each.node === node.id);
+  const isImpaired = overview.problems.some(
+    (each) => each.kind === "node_impaired" && each.node === node.id,
+  );
   return section(
     `card node ${node.state}`,
     header(
       null,
       h3(null, `Node ${node.id}`),
       node.id === overview.controller && badge("Controller", "info"),
+      isImpaired && badge("Impaired", "critical"),
       !node.voter && badge("Observer"),
       !node.broker && badge("No partitions"),
       node.rack !== null && badge(text(node.rack)),

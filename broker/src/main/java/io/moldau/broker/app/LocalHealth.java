@@ -1,0 +1,35 @@
+package io.moldau.broker.app;
+
+import io.moldau.broker.disk.DataDir;
+import io.moldau.log.explain.UnitFormat;
+import java.util.List;
+
+/// Describes what keeps this running node from serving clients. It reads only memory, so it also
+/// works while a disk hangs.
+///
+/// @param directories the log directories and the metadata directory
+record LocalHealth(NodeContext node, List<DataDir> directories) {
+    /// Returns why the node is not ready, or an empty string.
+    String problem() {
+        long deadlineMs = node.config().stallTimeoutMs();
+        for (var directory : directories) {
+            if (directory.stalledMs() >= deadlineMs) {
+                return "The directory %s has not responded for %s: check its disk."
+                        .formatted(directory, UnitFormat.duration(directory.stalledMs()));
+            }
+        }
+        long metadataStalledMs = node.quorum().stalledMs();
+        if (metadataStalledMs >= deadlineMs) {
+            return "The metadata in %s has not been written or applied for %s: check its disk."
+                    .formatted(node.config().metadataDir(), UnitFormat.duration(metadataStalledMs));
+        }
+        var self = node.quorum().image().node(node.nodeId());
+        return self == null ? "" : String.join(" ", self.describeImpairments());
+    }
+
+    /// Describes the offline and full directories, one per line. The node is still ready: if all
+    /// disks are full, clients must be able to connect in order to read and delete records.
+    List<String> warnings() {
+        return directories.stream().map(DataDir::problem).filter(text -> !text.isEmpty()).toList();
+    }
+}

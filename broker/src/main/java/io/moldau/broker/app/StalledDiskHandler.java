@@ -1,0 +1,108 @@
+package io.moldau.broker.app;
+
+import io.moldau.broker.disk.DataDir;
+import io.moldau.broker.net.SocketServer;
+import io.moldau.broker.partition.ReplicaManager;
+import io.moldau.env.RateLimitedLogger;
+import io.moldau.metadata.Impairment;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/// Keeps clients from waiting for a log directory that does not respond. Runs on the disk
+/// watchdog's thread.
+///
+/// A directory is blocked once the controller has moved its leaderships, because its clients can
+/// then continue elsewhere. Otherwise its requests wait as long as the disk may merely be busy.
+final class StalledDiskHandler {
+    private static final Logger LOGGER = LoggerFactory.getLogger(StalledDiskHandler.class);
+    private static final RateLimitedLogger BLOCKED = new RateLimitedLogger(LOGGER, Level.ERROR);
+    private static final RateLimitedLogger RESPONDS = new RateLimitedLogger(LOGGER, Level.INFO);
+
+    /// The stall that blocks a directory which the controller has found impaired.
+    private static final long IMPAIRED_STALLED_MS_MIN = 400;
+
+    /// The stall that blocks any directory, as a multiple of `broker.stall.timeout.ms`.
+    private static final int STALL_TIMEOUTS_MAX = 3;
+
+    /// Longer than the default wait of a fetch, so that other clients keep their connections.
+    private static final long WAITING_MS_MAX = 800;
+
+    private final ReplicaManager replicas;
+    private final SocketServer server;
+    private final List<DataDir> directories;
+    private final long stalledMsMax;
+
+    /// The stall at which each blocked directory was blocked.
+    private final Map<DataDir, Long> blockedAtMs = new HashMap<>();
+
+    StalledDiskHandler(ReplicaManager replicas, SocketServer server, long stallTimeoutMs) {
+        this.stalledMsMax = STALL_TIMEOUTS_MAX * stallTimeoutMs;
+        this.replicas = replicas;
+        this.server = server;
+        this.directories = replicas.logManager().directories();
+    }
+
+    void check() {
+        directories.forEach(this::check);
+    }
+
+    private void check(DataDir directory) {
+        long stalledMs = directory.stalledMs();
+        boolean isImpaired = stalledMs >= IMPAIRED_STALLED_MS_MIN && isImpaired(directory);
+        boolean isBlocked = isImpaired || stalledMs >= stalledMsMax;
+        boolean hasChanged = isBlocked != blockedAtMs.containsKey(directory);
+        if (hasChanged) {
+            setBlocked(directory, isBlocked);
+        }
+        if (!replicas.shards().arePerDirectory()) {
+            // The threads that serve the sockets are blocked too.
+            server.setEventLoopsBlocked(isImpaired);
+        } else if (isBlocked && stalledMs - blockedAtMs.get(directory) <= 2 * WAITING_MS_MAX) {
+            // Later requests are rejected; those that the shards have already received are not.
+            server.disconnectClientsWaitingFor(WAITING_MS_MAX);
+        }
+        if (hasChanged) {
+            log(directory, isBlocked); // Last, because the log may be on the same disk.
+        }
+    }
+
+    private boolean isImpaired(DataDir directory) {
+        var self = replicas.image().node(replicas.nodeId());
+        return self != null
+                && self.impairments().stream()
+                        .anyMatch(impairment ->
+                                impairment.cause() == Impairment.Cause.DISK_STALLED
+                                        && directory
+                                                .root()
+                                                .toString()
+                                                .equals(impairment.directory()));
+    }
+
+    private void setBlocked(DataDir directory, boolean isBlocked) {
+        if (isBlocked) {
+            blockedAtMs.put(directory, directory.stalledMs());
+        } else {
+            blockedAtMs.remove(directory);
+        }
+        directory.progress().setBlocked(isBlocked);
+        replicas.shardsOf(directory).forEach(shard -> shard.setBlocked(isBlocked));
+    }
+
+    private static void log(DataDir directory, boolean isBlocked) {
+        if (isBlocked) {
+            BLOCKED.event()
+                    .addKeyValue("directory", directory)
+                    .addKeyValue("ms", directory.stalledMs())
+                    .log(
+                            "data directory does not respond: its partitions are unavailable on this node; check its disk");
+        } else {
+            RESPONDS.event()
+                    .addKeyValue("directory", directory)
+                    .log("data directory responds again");
+        }
+    }
+}

@@ -1,0 +1,159 @@
+package io.moldau.broker.app;
+
+import static io.moldau.broker.app.DataFixture.consume;
+import static io.moldau.broker.app.DataFixture.createAndFill;
+import static io.moldau.broker.app.DataFixture.createTopic;
+import static io.moldau.broker.app.DataFixture.produce;
+import static io.moldau.broker.app.DataFixture.value;
+import static io.moldau.broker.app.ThreeNodes.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.moldau.broker.disk.DataDir;
+import io.moldau.broker.disk.DiskSpaceThresholds;
+import io.moldau.broker.partition.PartitionStats;
+import io.moldau.env.Disk;
+import io.moldau.metadata.FeatureLevel;
+import io.moldau.metadata.PartitionImage;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A hung disk is represented by its effect: the shard threads that write to it do not return.
+class StalledDiskTest {
+    private static final String TOPIC = "orders";
+
+    @TempDir Path root;
+
+    /// Blocks the shards of the directory that holds a partition, until it is closed.
+    private static final class HungDisk implements AutoCloseable {
+        private final CompletableFuture<Void> released = new CompletableFuture<>();
+        private final DataDir directory;
+
+        HungDisk(BrokerNode node, int partition) {
+            var replicas = node.storage().replicaManager();
+            directory = replicas.logManager().directoryOf(new TopicPartition(TOPIC, partition));
+            replicas.shardsOf(directory).forEach(shard -> shard.execute(released::join));
+        }
+
+        @Override
+        public void close() {
+            released.complete(null);
+        }
+    }
+
+    @Test
+    void partitionOfAnotherDirectoryIsServed() throws Exception {
+        try (var node = DataFixture.start(root.resolve("a"), root.resolve("b"))) {
+            createAndFill(node, TOPIC, "before");
+
+            try (var _ = new HungDisk(node, 0)) {
+                produce(node, TOPIC, 1, "during");
+
+                assertThat(consume(node, TOPIC, 1))
+                        .containsExactly(value("before", TOPIC, 1), "during");
+            }
+        }
+    }
+
+    @Test
+    void recreatedTopicKeepsItsRecordsWhileTheDeletionWaitsForADisk() throws Exception {
+        try (var node = DataFixture.start(root.resolve("a"), root.resolve("b"))) {
+            createAndFill(node, TOPIC, "old");
+
+            try (var _ = new HungDisk(node, 0)) {
+                DataFixture.delete(node, TOPIC);
+                createTopic(node, new NewTopic(TOPIC, 2, (short) 1));
+            }
+            produce(node, TOPIC, 0, "new");
+
+            assertThat(consume(node, TOPIC, 0)).containsExactly("new");
+        }
+    }
+
+    /// The producer's own timeout is longer than the test's, so the node must end its request.
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void producerContinuesOnAnotherNode(int directories) throws Exception {
+        // given
+        var settings = Map.of("broker.stall.timeout.ms", "1000", "broker.recovery.time.ms", "1000");
+        try (var nodes = new ThreeNodes(root, settings, id -> logDirs(id, directories));
+                var producer = patientProducer(nodes.get(2))) {
+            await().atMost(TIMEOUT)
+                    .until(() -> nodes.get(2).image().supports(FeatureLevel.IMPAIRMENTS));
+            var replicas = List.of(1, 2, 3);
+            createTopic(nodes.get(2), new NewTopic(TOPIC, Map.of(0, replicas, 1, replicas)));
+            producer.send(new ProducerRecord<>(TOPIC, 0, null, "before")).get();
+
+            // when
+            try (var disk = new HungDisk(nodes.get(1), 0)) {
+                producer.send(new ProducerRecord<>(TOPIC, 0, null, "during"))
+                        .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+
+                // then
+                assertThat(partition(nodes.get(2), 0).isr()).doesNotContain(1);
+                assertThat(partition(nodes.get(2), 1).isr().contains(1))
+                        .isEqualTo(directories == 2);
+                assertThat(nodes.get(2).image().node(1).describeImpairments())
+                        .anyMatch(text -> text.contains(disk.directory.toString()));
+                assertThat(PartitionStats.of(nodes.get(1).storage().replicaManager()))
+                        .succeedsWithin(TIMEOUT);
+            }
+            await().atMost(TIMEOUT).until(() -> partition(nodes.get(2), 0).isr().contains(1));
+            assertThat(consume(nodes.get(1), TOPIC, 0)).containsExactly("before", "during");
+        }
+    }
+
+    private List<Path> logDirs(int id, int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> root.resolve("logs" + id + "-" + i))
+                .toList();
+    }
+
+    private static KafkaProducer<String, String> patientProducer(BrokerNode bootstrap) {
+        var settings =
+                Map.<String, Object>of(
+                        "bootstrap.servers",
+                        "127.0.0.1:" + bootstrap.listeners().getFirst().port(),
+                        "enable.metrics.push",
+                        false,
+                        "request.timeout.ms",
+                        100_000);
+        return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+    }
+
+    private static PartitionImage partition(BrokerNode node, int index) {
+        return node.image().partition(TOPIC, index);
+    }
+
+    @Test
+    void shutdownClosesThePortsAndStopsWaitingForAStalledDisk() {
+        var directory = DataDir.withoutLogs(root, Disk.system(), DiskSpaceThresholds.NONE, 0);
+        var _ = directory.progress().begin();
+        directory.progress().advance(0);
+        directory.progress().advance(60_000);
+        var diskResponds = new CompletableFuture<Void>();
+        var arePortsClosed = new AtomicBoolean();
+
+        boolean hasFinished =
+                StalledShutdown.run(
+                        diskResponds::join, List.of(directory), () -> arePortsClosed.set(true));
+        diskResponds.complete(null);
+
+        assertThat(hasFinished).isFalse();
+        assertThat(arePortsClosed).isTrue();
+    }
+}
