@@ -10,6 +10,11 @@ public interface Clock {
     /// durations.
     long monotonicNanos();
 
+    /// Returns [#monotonicNanos()] in milliseconds.
+    default long monotonicMs() {
+        return Math.floorDiv(monotonicNanos(), 1_000_000);
+    }
+
     /// Returns the system clock.
     static Clock system() {
         return SystemClock.INSTANCE;

@@ -40,14 +40,13 @@ final class FlushState {
             Path directory,
             DeferredFileOps deferredOps,
             long recoveryPoint,
-            long nowMs,
             boolean clean) {
         this.deferredOps = deferredOps;
         this.needsDirectorySync = !clean; // The previous process may not have synced the directory.
         this.context = context;
         this.directory = directory;
         this.recoveryPoint = recoveryPoint;
-        this.lastFlushMs = nowMs;
+        this.lastFlushMs = context.clock().monotonicMs();
     }
 
     /// Returns the offset below which all records are durable. Thread-safe.
@@ -75,12 +74,13 @@ final class FlushState {
     }
 
     /// See [PartitionLog#flushDue].
-    boolean isDue(LogConfig config, LogSegments segments, long unflushedRecords, long nowMs) {
+    boolean isDue(LogConfig config, LogSegments segments, long unflushedRecords) {
         if (unflushedRecords == 0 || inProgress) {
             return false;
         }
         return unflushedRecords >= config.flushMessages()
-                || nowMs - lastFlushMs >= config.flushMs()
+                || (config.flushMs() != Long.MAX_VALUE
+                        && context.clock().monotonicMs() - lastFlushMs >= config.flushMs())
                 || exceedsUnflushedLimit()
                 || (!segments.isEmpty() && segments.last().baseOffset() > recoveryPoint);
     }
@@ -158,9 +158,9 @@ final class FlushState {
         needsDirectorySync |= ticket.needsDirectorySync;
     }
 
-    long complete(Ticket ticket, long logEndOffset, long nowMs) {
+    long complete(Ticket ticket, long logEndOffset) {
         inProgress = false;
-        lastFlushMs = nowMs;
+        lastFlushMs = context.clock().monotonicMs();
         context.flushedBytes().addAndGet(inFlightBytes);
         if (ticket.truncations == truncations) {
             Invariant.check(

@@ -227,7 +227,7 @@ public final class FutureLog {
         var renamed = pathIn(target, name, PartitionDirectoryName.DELETED);
         disk.rename(path, renamed);
         disk.syncDirectory(target.root());
-        target.context.fileDeleter().add(renamed, target.context.clock().wallMs());
+        target.context.fileDeleter().add(renamed, 0);
     }
 
     /// Keeps the records of a copy that cannot be used as a [StrayLog].

@@ -215,9 +215,14 @@ public final class LogCleaning {
         if (job.expiration().expiredUpTo() > expiredUpTo()) {
             setExpiredUpTo(job.expiration().expiredUpTo());
         }
-        long dueMs = context.clock().wallMs() + config.fileDeleteDelayMs();
         SegmentSwap.replace(
-                context, loaded.directory(), segments, first, group.size(), cleaned, dueMs);
+                context,
+                loaded.directory(),
+                segments,
+                first,
+                group.size(),
+                cleaned,
+                config.fileDeleteDelayMs());
         positions.clear();
         bounds.resize(segments.sizeBytes());
         return true;

@@ -31,7 +31,6 @@ public final class LogDirectory implements AutoCloseable {
 
     private final Path root;
     private final Disk disk;
-    private final Clock clock;
     private final Disk.Lock lock;
     private final FilePool files;
     private final AsyncFileDeleter fileDeleter;
@@ -57,10 +56,9 @@ public final class LogDirectory implements AutoCloseable {
         this.root = root;
         Arrays.setAll(partitionLocks, _ -> new Object());
         this.disk = disk;
-        this.clock = clock;
         this.lock = lock;
         this.files = new FilePool(maxOpenFiles, directory -> SyncFailure.mark(disk, directory));
-        this.fileDeleter = new AsyncFileDeleter(disk);
+        this.fileDeleter = new AsyncFileDeleter(disk, clock);
         this.cleanShutdown = CleanShutdown.hasMarker(disk, root);
         this.checkpoints = new DirectoryCheckpoints(disk, root);
         this.scrubPosition = ScrubPosition.read(disk, root);
@@ -105,7 +103,7 @@ public final class LogDirectory implements AutoCloseable {
                 var directory = new LogDirectory(root, disk, clock, maxOpenFiles, lock);
                 CleanShutdown.deleteMarker(disk, root); // A crash from now on is detected.
                 directory.partitionDirectories.findLeftovers(
-                        directory.fileDeleter, directory.trash::onFileFound, clock.wallMs());
+                        directory.fileDeleter, directory.trash::onFileFound);
                 opened = directory;
                 return directory;
             } finally {
@@ -249,7 +247,7 @@ public final class LogDirectory implements AutoCloseable {
             logs.remove(log.partition(), log);
             var files = release(log);
             var renamed = renameForDeletion(log.partition());
-            fileDeleter.add(renamed, clock.wallMs() + log.config().fileDeleteDelayMs(), files);
+            fileDeleter.add(renamed, log.config().fileDeleteDelayMs(), files);
         }
     }
 
@@ -291,9 +289,7 @@ public final class LogDirectory implements AutoCloseable {
     /// Like [#deleteLog], for a log that is not open.
     public void deleteClosedLog(TopicPartition partition) {
         checkClosed(partition);
-        fileDeleter.add(
-                renameForDeletion(partition),
-                clock.wallMs() + LogConfig.defaults().fileDeleteDelayMs());
+        fileDeleter.add(renameForDeletion(partition), LogConfig.defaults().fileDeleteDelayMs());
     }
 
     /// Turns a log that is not open into a [StrayLog].
@@ -397,12 +393,12 @@ public final class LogDirectory implements AutoCloseable {
 
     /// Returns true if any file is due for deletion.
     public boolean isSweepDue() {
-        return fileDeleter.isDue(clock.wallMs());
+        return fileDeleter.isDue();
     }
 
     /// Deletes the files that are due. Throttled, to leave disk bandwidth for requests.
     public void sweep() {
-        fileDeleter.sweep(clock.wallMs());
+        fileDeleter.sweep();
     }
 
     /// Permanently stops [#sweep()]. The remaining files are deleted after the next start.

@@ -124,7 +124,7 @@ final class LogLoader {
             if (AsyncFileDeleter.isLeftover(name)) {
                 leftovers = true;
                 if (name.endsWith(SegmentNames.DELETED)) { // May be large, so delete it later.
-                    context.fileDeleter().add(directory.resolve(name), nowMs);
+                    context.fileDeleter().add(directory.resolve(name), 0);
                 } else {
                     context.disk().delete(directory.resolve(name));
                 }
@@ -210,7 +210,7 @@ final class LogLoader {
             if (result.nextOffset() < flushed) {
                 corruption = corruptionOf(segment, result);
             }
-            segments.dropFrom(i + 1, context.clock().wallMs());
+            segments.dropFrom(i + 1);
             // Otherwise the next crash could restore the truncated data after new appends.
             segment.file().force();
             context.disk().syncDirectory(directory);
@@ -282,7 +282,7 @@ final class LogLoader {
         // Delete the snapshots first. If a crash preserved the deletion of the segments but not
         // theirs, the empty log would have stale producer state.
         producers.clear();
-        segments.dropFrom(0, context.clock().wallMs());
+        segments.dropFrom(0);
         segments.add(start, context.clock().wallMs());
         epochs.clear();
         return start;

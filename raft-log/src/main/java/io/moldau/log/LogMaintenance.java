@@ -149,7 +149,7 @@ final class LogMaintenance {
             if (count < segments.count()) {
                 producers.ensureDurableSnapshot(segments, segments.get(count).baseOffset(), nowMs);
             }
-            segments.dropFirst(count, nowMs + config.fileDeleteDelayMs());
+            segments.dropFirst(count, config.fileDeleteDelayMs());
             producers.dropBelow(segments.first().baseOffset());
             pruneOldEpochs();
             bounds.resize(segments.sizeBytes());

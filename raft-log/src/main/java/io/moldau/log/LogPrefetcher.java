@@ -48,7 +48,8 @@ public final class LogPrefetcher {
     }
 
     /// Called before `bytes` are appended at the log end offset.
-    void onAppend(int bytes, long nowMs) {
+    void onAppend(int bytes) {
+        long nowMs = clock.monotonicMs();
         long offset = bounds.endOffset();
         if (appendedLastBytes >= APPENDED_RANGE_BYTES
                 || nowMs - appendedLast.sinceMs() >= APPENDED_RANGE_MS
@@ -95,7 +96,7 @@ public final class LogPrefetcher {
     }
 
     private boolean isCached(long offset) {
-        long nowMs = clock.wallMs();
+        long nowMs = clock.monotonicMs();
         if (appendedLast.covers(offset, nowMs) || appendedEarlier.covers(offset, nowMs)) {
             return true;
         }
@@ -137,7 +138,8 @@ public final class LogPrefetcher {
             if (prefetched.size() == PREFETCHED_RANGES_MAX) {
                 prefetched.removeLast();
             }
-            prefetched.addFirst(new Range(offset, Math.max(toOffset, offset + 1), clock.wallMs()));
+            prefetched.addFirst(
+                    new Range(offset, Math.max(toOffset, offset + 1), clock.monotonicMs()));
         }
     }
 }

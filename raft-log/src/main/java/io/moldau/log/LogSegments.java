@@ -98,19 +98,19 @@ final class LogSegments {
         return segment;
     }
 
-    /// Removes the `count` oldest segments. Their files are deleted at `dueMs`. If a crash restores
-    /// them, the next retention check deletes them again.
-    void dropFirst(int count, long dueMs) {
+    /// Removes the `count` oldest segments. Their files are deleted after `delayMs`. If a crash
+    /// restores them, the next retention check deletes them again.
+    void dropFirst(int count, long delayMs) {
         check(count < segments.size(), "cannot delete all %s segments", count);
         var oldest = segments.subList(0, count);
         var dropped = List.copyOf(oldest);
         oldest.clear();
-        deferredOps.add(() -> scheduleDeletion(dropped, dueMs));
+        deferredOps.add(() -> scheduleDeletion(dropped, delayMs));
     }
 
     /// Removes the segment at `index` and all later ones.
-    void dropFrom(int index, long dueMs) {
-        drop(segments.subList(index, segments.size()), dueMs);
+    void dropFrom(int index) {
+        drop(segments.subList(index, segments.size()), 0);
     }
 
     /// Replaces `count` segments with `segment` and returns the replaced segments.
@@ -127,17 +127,17 @@ final class LogSegments {
         return replaced;
     }
 
-    private void drop(List<Segment> toDelete, long dueMs) {
-        scheduleDeletion(toDelete, dueMs);
+    private void drop(List<Segment> toDelete, long delayMs) {
+        scheduleDeletion(toDelete, delayMs);
         toDelete.clear();
     }
 
-    /// Renames the files of the segments and schedules their deletion for `dueMs`.
-    void scheduleDeletion(List<Segment> toDelete, long dueMs) {
+    /// Renames the files of the segments and schedules their deletion after `delayMs`.
+    void scheduleDeletion(List<Segment> toDelete, long delayMs) {
         for (var segment : toDelete) {
             segment.files()
                     .renameForDeletion()
-                    .forEach(file -> context.fileDeleter().add(file, dueMs));
+                    .forEach(file -> context.fileDeleter().add(file, delayMs));
         }
         var aborted =
                 toDelete.stream().filter(segment -> segment.files().mayHaveAborted()).toList();
@@ -148,7 +148,7 @@ final class LogSegments {
             context.disk().syncDirectory(directory);
             aborted.forEach(segment ->
                     context.fileDeleter()
-                            .add(segment.files().renameTransactionsForDeletion(), dueMs));
+                            .add(segment.files().renameTransactionsForDeletion(), delayMs));
             context.disk().syncDirectory(directory);
         }
     }

@@ -162,7 +162,7 @@ public final class LogTrash {
     public synchronized void purge(Entry entry) {
         var renamed = remove(entry, PartitionDirectoryName.DELETED);
         if (disk.exists(renamed)) {
-            context.fileDeleter().add(renamed, context.clock().wallMs());
+            context.fileDeleter().add(renamed, 0);
         }
     }
 

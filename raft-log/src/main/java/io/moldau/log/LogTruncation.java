@@ -43,13 +43,12 @@ final class LogTruncation {
         segments.deferredOps().runPending();
         int index = segments.floor(offset);
         int position = positionOf(offset, segments.get(index));
-        long nowMs = context.clock().wallMs();
         // Lower the recovery point before the files change, so that recovery validates everything
         // after the truncation point.
         flushes.onTruncation(offset);
         context.checkpoint().run();
         producers.truncateTo(offset);
-        segments.dropFrom(index + 1, nowMs);
+        segments.dropFrom(index + 1);
         segments.get(index).truncateTo(offset, position, indexIntervalBytes);
         bounds.endAt(offset, segments.sizeBytes());
         truncateStateTo(offset);
@@ -90,7 +89,7 @@ final class LogTruncation {
         flushes.onTruncation(Math.min(offset, bounds.startOffset()));
         context.checkpoint().run();
         producers.clear();
-        segments.dropFrom(0, nowMs);
+        segments.dropFrom(0);
         flushes.onFileCreated();
         segments.add(offset, nowMs);
         context.disk().syncDirectory(loaded.directory());

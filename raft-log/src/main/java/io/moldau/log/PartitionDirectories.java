@@ -54,10 +54,10 @@ final class PartitionDirectories {
     }
 
     /// Finds the strays, and queues the deletions that earlier processes did not finish.
-    void findLeftovers(AsyncFileDeleter fileDeleter, Consumer<String> onOtherFile, long nowMs) {
+    void findLeftovers(AsyncFileDeleter fileDeleter, Consumer<String> onOtherFile) {
         for (var name : disk.list(root)) {
             if (PartitionDirectoryName.isDeleted(name)) {
-                fileDeleter.add(root.resolve(name), nowMs);
+                fileDeleter.add(root.resolve(name), 0);
             } else if (PartitionDirectoryName.parseStray(name).isPresent()) {
                 onStrayFound(root.resolve(name));
             } else {

@@ -64,7 +64,6 @@ public final class PartitionLog {
                         directory,
                         segments.deferredOps(),
                         Math.min(loaded.recoveryPoint(), loaded.logEndOffset()),
-                        nowMs,
                         loaded.clean());
         this.cleaning = new LogCleaning(context, loaded, bounds, flushes, positions);
         this.scrubber =
@@ -102,7 +101,7 @@ public final class PartitionLog {
     public AppendResult append(ByteBuffer records, AppendMode mode, int leaderEpoch, long nowMs) {
         checkWritable();
         maintenance.onChange();
-        prefetcher.onAppend(records.remaining(), nowMs);
+        prefetcher.onAppend(records.remaining());
         return appender.append(records, mode, leaderEpoch, nowMs);
     }
 
@@ -113,7 +112,7 @@ public final class PartitionLog {
     public AppendResult appendMarker(TxnEndMarker marker, int leaderEpoch, long nowMs) {
         checkWritable();
         maintenance.onChange();
-        prefetcher.onAppend(0, nowMs);
+        prefetcher.onAppend(0);
         return appender.appendMarker(marker, leaderEpoch, nowMs);
     }
 
@@ -369,8 +368,8 @@ public final class PartitionLog {
     /// Returns true if `flush.messages` or `flush.ms` requires a flush, or if recovery would be
     /// slow because a rolled segment or many bytes are unflushed. Returns false while a flush is in
     /// progress.
-    public boolean flushDue(long nowMs) {
-        return flushes.isDue(config, segments, unflushedRecords(), nowMs);
+    public boolean flushDue() {
+        return flushes.isDue(config, segments, unflushedRecords());
     }
 
     /// Begins a flush of all records appended so far.
@@ -381,8 +380,7 @@ public final class PartitionLog {
 
     /// Completes a flush after [FlushTicket#sync()] has returned. Returns the new recovery point.
     public long completeFlush(FlushTicket ticket) {
-        return flushes.complete(
-                (FlushState.Ticket) ticket, bounds.endOffset(), context.clock().wallMs());
+        return flushes.complete((FlushState.Ticket) ticket, bounds.endOffset());
     }
 
     /// Cancels a flush that could not start because no file descriptor was available. The caller

@@ -34,13 +34,13 @@ final class SegmentSwap {
             int first,
             int count,
             Segment cleaned,
-            long dueMs) {
+            long deleteDelayMs) {
         var replaced = segments.replace(first, count, cleaned);
         segments.deferredOps()
                 .add(() -> {
                     cleaned.files().rename(SegmentNames.SWAP);
                     context.disk().syncDirectory(directory);
-                    segments.scheduleDeletion(replaced, dueMs);
+                    segments.scheduleDeletion(replaced, deleteDelayMs);
                     cleaned.files().rename("");
                 });
     }

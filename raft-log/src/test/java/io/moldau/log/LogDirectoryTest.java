@@ -376,7 +376,7 @@ class LogDirectoryTest {
 
         // then
         assertThat(reopened.logEndOffset()).isEqualTo(5);
-        assertThat(reopened.flushDue(System.currentTimeMillis())).isFalse();
+        assertThat(reopened.flushDue()).isFalse();
     }
 
     /// The disk lost flushed records, and the records that replaced them were never flushed.

@@ -100,7 +100,7 @@ class LogDurabilityTest {
 
         // when
         int megabytes = 0;
-        while (megabytes < 100 && !fixture.log.flushDue(fixture.clock.wallMs())) {
+        while (megabytes < 100 && !fixture.log.flushDue()) {
             fixture.append(batch);
             megabytes++;
         }
@@ -109,7 +109,7 @@ class LogDurabilityTest {
 
         // then
         assertThat(megabytes).isBetween(60, 70);
-        assertThat(fixture.log.flushDue(fixture.clock.wallMs())).isFalse();
+        assertThat(fixture.log.flushDue()).isFalse();
         assertThat(dueBefore).isFalse();
         assertThat(fixture.directory().checkpointDue()).isTrue();
         fixture.directory().checkpoint();

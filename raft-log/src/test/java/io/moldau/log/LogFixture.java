@@ -120,13 +120,20 @@ final class LogFixture implements AutoCloseable {
     static final class ManualClock implements Clock {
         private long nowMs = 1_700_000_000_000L;
 
+        private long wallOffsetMs;
+
+        /// Sets the system time without any time passing.
+        void jump(long ms) {
+            wallOffsetMs += ms;
+        }
+
         void advance(long ms) {
             nowMs += ms;
         }
 
         @Override
         public long wallMs() {
-            return nowMs;
+            return nowMs + wallOffsetMs;
         }
 
         @Override

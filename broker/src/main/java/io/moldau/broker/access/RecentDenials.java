@@ -71,8 +71,9 @@ public final class RecentDenials {
         if (denials.size() > ENTRIES_MAX) {
             denials.remove(denials.keySet().iterator().next());
         }
-        if (nowMs - minuteStartMs >= MINUTE_MS || minuteStartMs == Long.MIN_VALUE) {
-            minuteStartMs = nowMs;
+        long monotonicMs = clock.monotonicMs();
+        if (monotonicMs - minuteStartMs >= MINUTE_MS || minuteStartMs == Long.MIN_VALUE) {
+            minuteStartMs = monotonicMs;
             loggedThisMinute = 0;
         }
         return ++loggedThisMinute <= LOGGED_PER_MINUTE_MAX;

@@ -312,7 +312,7 @@ public final class Partition implements MovableLog {
                     if (deletedSegments) {
                         replica.onLogStartAdvanced();
                     }
-                    if (open.flushDue(nowMs)) {
+                    if (open.flushDue()) {
                         replica.logHandle().startFlush();
                     }
                     return deletedSegments;

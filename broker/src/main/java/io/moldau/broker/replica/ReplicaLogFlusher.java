@@ -1,7 +1,6 @@
 package io.moldau.broker.replica;
 
 import io.moldau.broker.shard.Shard;
-import io.moldau.env.Clock;
 import io.moldau.env.DiskErrorType;
 import io.moldau.env.Tasks;
 import io.moldau.log.FlushTicket;
@@ -21,7 +20,6 @@ final class ReplicaLogFlusher {
 
     private final TopicPartition name;
     private final Shard shard;
-    private final Clock clock;
     private final LogProvider logProvider;
     private final Supplier<@Nullable PartitionLog> openLog;
     private final Runnable onFlushed;
@@ -43,7 +41,6 @@ final class ReplicaLogFlusher {
             Consumer<RuntimeException> onFailed) {
         this.name = context.name();
         this.shard = context.shard();
-        this.clock = context.clock();
         this.logProvider = logProvider;
         this.openLog = openLog;
         this.onFlushed = onFlushed;
@@ -74,7 +71,7 @@ final class ReplicaLogFlusher {
             return;
         }
         ackableEndOffset = log.logEndOffset();
-        if (!flushing && log.flushDue(clock.wallMs())) {
+        if (!flushing && log.flushDue()) {
             start(); // A segment was rolled. Flushing it bounds the work of recovery.
         } else {
             setTimer(log);

@@ -133,7 +133,7 @@ public final class LogCleanerManager implements AutoCloseable {
     }
 
     private synchronized void startCompactions(Queue<Candidate> candidates) {
-        failedUntilMs.values().removeIf(until -> until < clock.wallMs());
+        failedUntilMs.values().removeIf(until -> until < clock.monotonicMs());
         updateUncleanable();
         long running = inProgress.keySet().stream().filter(log -> !log.shard().isBlocked()).count();
         candidates.stream()
@@ -184,7 +184,7 @@ public final class LogCleanerManager implements AutoCloseable {
                 .setCause(failure)
                 .log("compaction failed");
         synchronized (this) {
-            failedUntilMs.put(managed, clock.wallMs() + FAILURE_BACKOFF_MS);
+            failedUntilMs.put(managed, clock.monotonicMs() + FAILURE_BACKOFF_MS);
             updateUncleanable();
         }
     }

@@ -3,7 +3,6 @@ package io.moldau.cli.admin;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ClientOptions;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -91,10 +90,10 @@ final class OriginalRecords implements AutoCloseable {
         }
         consumer.assign(List.of(partition));
         consumer.seek(partition, offset);
-        var deadline = Instant.now().plus(READ_TIMEOUT);
+        long startNanos = System.nanoTime();
         try {
             while (consumer.position(partition) <= offset) {
-                if (Instant.now().isAfter(deadline)) {
+                if (System.nanoTime() - startNanos > READ_TIMEOUT.toNanos()) {
                     throw CliException.failure(
                             "Offset %s of %s has been unreadable for a minute; run the command again."
                                     .formatted(offset, partition));

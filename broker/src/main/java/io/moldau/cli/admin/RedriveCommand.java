@@ -5,7 +5,6 @@ import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.OffsetLookups;
 import io.moldau.cli.text.Table;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -145,7 +144,7 @@ final class RedriveCommand extends AdminCommand {
             KafkaProducer<byte[], byte[]> producer)
             throws Exception {
         var ends = letters.endOffsets(letters.assignment());
-        var lastProgress = Instant.now();
+        long lastProgressNanos = System.nanoTime();
         while (ends.entrySet().stream()
                 .anyMatch(end -> letters.position(end.getKey()) < end.getValue())) {
             var sent = new ArrayList<Future<RecordMetadata>>();
@@ -164,12 +163,12 @@ final class RedriveCommand extends AdminCommand {
                 result.get();
             }
             if (!progress.isEmpty()) {
-                lastProgress = Instant.now();
+                lastProgressNanos = System.nanoTime();
                 if (execute) {
                     letters.commitSync(progress);
                 }
                 showProgress();
-            } else if (Instant.now().isAfter(lastProgress.plus(STALL_TIMEOUT))) {
+            } else if (System.nanoTime() - lastProgressNanos > STALL_TIMEOUT.toNanos()) {
                 throw CliException.failure(
                         "The dead-letter topic has been unreadable for a minute; run the command again.");
             }

@@ -1,5 +1,6 @@
 package io.moldau.log.segment;
 
+import io.moldau.env.Clock;
 import io.moldau.env.Disk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,49 +21,62 @@ public final class AsyncFileDeleter {
     private static final Logger LOGGER = LoggerFactory.getLogger(AsyncFileDeleter.class);
 
     /// @param open the files that were being read when the item was added; usually empty
-    private record Item(Path path, long dueMs, List<PooledFile> open) {
+    private record Item(Path path, long addedMs, long delayMs, List<PooledFile> open) {
+        boolean isDue(long nowMs) {
+            return nowMs - addedMs >= delayMs && !isInUse();
+        }
+
         boolean isInUse() {
             return open.stream().anyMatch(PooledFile::isOpen);
         }
     }
 
     private final Disk disk;
+    private final Clock clock;
     private final ConcurrentLinkedQueue<Item> items = new ConcurrentLinkedQueue<>();
     private volatile boolean closed;
     private volatile boolean unthrottled;
 
-    public AsyncFileDeleter(Disk disk) {
+    public AsyncFileDeleter(Disk disk, Clock clock) {
         this.disk = disk;
+        this.clock = clock;
     }
 
-    public void add(Path path, long dueMs) {
-        add(path, dueMs, List.of());
+    public void add(Path path, long delayMs) {
+        add(path, delayMs, List.of());
     }
 
-    public void add(PooledFile file, long dueMs) {
-        add(file.path(), dueMs, List.of(file));
+    public void add(PooledFile file, long delayMs) {
+        add(file.path(), delayMs, List.of(file));
     }
 
     /// @param files the files under `path`, which may still be in use by readers
-    public void add(Path path, long dueMs, List<PooledFile> files) {
-        items.add(new Item(path, dueMs, files.stream().filter(PooledFile::isOpen).toList()));
+    public void add(Path path, long delayMs, List<PooledFile> files) {
+        items.add(
+                new Item(
+                        path,
+                        clock.monotonicMs(),
+                        delayMs,
+                        files.stream().filter(PooledFile::isOpen).toList()));
     }
 
-    public boolean isDue(long nowMs) {
-        return items.stream().anyMatch(item -> item.dueMs() <= nowMs && !item.isInUse());
+    public boolean isDue() {
+        long nowMs = clock.monotonicMs();
+        return items.stream().anyMatch(item -> item.isDue(nowMs));
     }
 
     /// Deletes the files that are due, with throttling. Skips files that are being read, because
     /// the reader's thread would otherwise block on the disk when it closes the file. A file that
     /// cannot be deleted remains until the next start.
-    public void sweep(long nowMs) {
+    public void sweep() {
+        long nowMs = clock.monotonicMs();
         var throttler = new DeletionThrottler();
         for (var item : items) {
             if (closed) {
                 return;
             }
             // The thread that dequeues an item deletes it.
-            if (item.dueMs() <= nowMs && !item.isInUse() && items.remove(item)) {
+            if (item.isDue(nowMs) && items.remove(item)) {
                 remove(item.path(), throttler);
             }
         }

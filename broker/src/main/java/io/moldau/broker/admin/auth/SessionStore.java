@@ -21,9 +21,15 @@ final class SessionStore {
     private final LinkedHashMap<String, Entry> sessions = new LinkedHashMap<>();
 
     /// @param id the secret in the cookie
+    /// @param expiresAtMs the end as a timestamp, for display
+    /// @param deadlineMs the end on the monotonic clock
     /// @param isCurrent false once the credentials that created the session have changed
     record Entry(
-            String id, KafkaPrincipal principal, long expiresAtMs, BooleanSupplier isCurrent) {}
+            String id,
+            KafkaPrincipal principal,
+            long expiresAtMs,
+            long deadlineMs,
+            BooleanSupplier isCurrent) {}
 
     SessionStore(Clock clock) {
         this.clock = clock;
@@ -49,6 +55,7 @@ final class SessionStore {
                         HexFormat.of().formatHex(id),
                         principal,
                         clock.wallMs() + lifetimeMs,
+                        clock.monotonicMs() + lifetimeMs,
                         isCurrent);
         sessions.put(session.id(), session);
         return session;
@@ -63,6 +70,6 @@ final class SessionStore {
     }
 
     private boolean isValid(Entry session) {
-        return clock.wallMs() < session.expiresAtMs() && session.isCurrent().getAsBoolean();
+        return clock.monotonicMs() - session.deadlineMs() < 0 && session.isCurrent().getAsBoolean();
     }
 }
