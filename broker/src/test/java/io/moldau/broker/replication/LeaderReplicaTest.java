@@ -167,6 +167,33 @@ class LeaderReplicaTest {
                         """);
     }
 
+    @Test
+    void proposesAnImpairedFollowerOnlyAfterItHasRecovered() {
+        LeaderTranscript.with(ListLog.of(""), 1, 2)
+                .check(
+                        """
+                        > impair 3
+                        > open 3
+                          accept 3 from 0
+                        > ack 3 0
+                        > recover 3
+                          propose [1, 2, 3] in 0
+                        """);
+    }
+
+    @Test
+    void proposesAnImpairedFollowerIfTheIsrIsBelowItsMinimum() {
+        LeaderTranscript.with(ListLog.of(""), 1)
+                .check(
+                        """
+                        > impair 3
+                        > open 3
+                          accept 3 from 0
+                        > ack 3 0
+                          propose [1, 3] in 0
+                        """);
+    }
+
     /// Earlier leaders may have committed more than this leader knows of, but all of it is below
     /// the start offset of its epoch.
     @Test

@@ -15,6 +15,7 @@ final class LeaderTranscript extends Transcript {
 
     private final ListLog log;
     private final Set<Integer> fenced = new HashSet<>();
+    private final Set<Integer> impaired = new HashSet<>();
     private PartitionImage image;
     private LeaderReplica leader;
     private int minIsr = 2;
@@ -74,6 +75,14 @@ final class LeaderTranscript extends Transcript {
             case "replicas" -> metadata(nodes(arguments.next()), nodes(arguments.next()));
             case "fence" -> {
                 fenced.add(arguments.nextInt());
+                publishMetadata();
+            }
+            case "impair" -> {
+                impaired.add(arguments.nextInt());
+                publishMetadata();
+            }
+            case "recover" -> {
+                impaired.remove(arguments.nextInt());
                 publishMetadata();
             }
             case "unfence" -> {
@@ -148,7 +157,19 @@ final class LeaderTranscript extends Transcript {
     }
 
     private void publishMetadata() {
-        step(new LeaderEvent.MetadataChanged(image, this::epochOf, minIsr));
+        var nodes =
+                new NodeEpochs() {
+                    @Override
+                    public long epochOf(int node) {
+                        return LeaderTranscript.this.epochOf(node);
+                    }
+
+                    @Override
+                    public boolean isExcludedFromIsr(int node) {
+                        return impaired.contains(node);
+                    }
+                };
+        step(new LeaderEvent.MetadataChanged(image, nodes, minIsr));
     }
 
     private long epochOf(int node) {

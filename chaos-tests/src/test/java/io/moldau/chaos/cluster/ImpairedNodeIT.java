@@ -1,0 +1,236 @@
+package io.moldau.chaos.cluster;
+
+import static io.moldau.chaos.cluster.ReplicatedTopicCluster.TOPIC;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.moldau.chaos.load.IdempotentProducers;
+import io.moldau.chaos.run.AcceptanceSupport;
+import io.moldau.chaos.run.BrokerProcess;
+import io.moldau.testing.Tier;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// Impairs one of three running nodes while clients with default settings produce with `acks=all`
+/// and commit offsets. The nodes have the default deadlines.
+@Tag(Tier.FULL)
+class ImpairedNodeIT {
+    private static final int PARTITIONS = 6;
+    private static final Duration GAP_MAX = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(45);
+    private static final long MIN_FREE_BYTES = 32 << 20;
+
+    enum Role {
+        FOLLOWER,
+        CONTROLLER
+    }
+
+    private final List<LoopDisk> disks = new ArrayList<>();
+    private ReplicatedTopicCluster cluster;
+    private IdempotentProducers producers;
+    private SteadyCommitter committer;
+
+    /// A view through a healthy node.
+    private ClusterView view;
+
+    private int impaired;
+    private String group;
+
+    @ParameterizedTest
+    @EnumSource
+    void clientsLeaveANodeWhoseMetadataDiskHangs(Role role) throws IOException {
+        start("hung-metadata", role, "metadata", "metadata.log.dir=metadata");
+
+        disk().freeze();
+
+        assertClientsResume("hung metadata disk of the " + role);
+        assertDemoted();
+        disk().thaw();
+        assertRecovers();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void clientsLeaveANodeWhoseOnlyDiskHangs(Role role) throws IOException {
+        start("hung-disk", role, "data");
+
+        disk().freeze();
+
+        assertClientsResume("hung disk of the " + role);
+        assertDemoted();
+        disk().thaw();
+        assertRecovers();
+    }
+
+    @Test
+    void aNodeWhoseMetadataDiskHangsStillServesItsSoleReplicas() throws IOException {
+        start("hung-metadata-sole", Role.FOLLOWER, "metadata", "metadata.log.dir=metadata");
+        view.create(new NewTopic("sole", Map.of(0, List.of(impaired))));
+        try (var sole = new IdempotentProducers(cluster.bootstrap(), "sole", 1)) {
+            sole.start(1);
+            await().atMost(TIMEOUT).until(() -> sole.acknowledgedCount() > 0);
+            producers.resetGaps();
+            committer.resetGaps();
+
+            disk().freeze();
+
+            assertClientsResume("hung metadata disk with a sole replica");
+            assertDemoted();
+            long demotedNanos = System.nanoTime();
+            await().atMost(GAP_MAX).until(() -> sole.allAcknowledgedSince(demotedNanos));
+            disk().thaw();
+            assertThat(sole.failures()).isEmpty();
+        }
+    }
+
+    @Test
+    void aLeaderWhoseDiskIsLowHandsOverAndStaysInTheIsr() throws IOException {
+        start("low-disk", Role.FOLLOWER, "data");
+
+        disk().fillUntil(MIN_FREE_BYTES * 4 / 5);
+
+        await().atMost(GAP_MAX).until(this::leadsNothing);
+        assertClientsResume("low disk");
+        assertThat(view.partitions(TOPIC)).allMatch(partition -> partition.isr().size() == 3);
+        disk().free();
+        assertRecovers();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aNodeThatRunsATenthOfTheTimeIsDemoted(Role role) throws IOException {
+        start("slow-node", role, "");
+        var node = cluster.node(impaired);
+        long startNanos = System.nanoTime();
+
+        try (var timer = Executors.newSingleThreadScheduledExecutor()) {
+            var _ = timer.scheduleAtFixedRate(node::pause, 0, 1_000, TimeUnit.MILLISECONDS);
+            var _ = timer.scheduleAtFixedRate(node::resume, 900, 1_000, TimeUnit.MILLISECONDS);
+
+            assertDemoted();
+            System.out.printf(
+                    "slow %s: demoted after %s%n",
+                    role, Duration.ofNanos(System.nanoTime() - startNanos));
+            await("commits that do not wait for the slow node")
+                    .atMost(TIMEOUT)
+                    .during(Duration.ofSeconds(1))
+                    .until(() -> committer.currentGap().toMillis() < 500);
+        } finally {
+            node.resume();
+        }
+        assertRecovers();
+    }
+
+    /// @param mounted the directory of each node that gets its own disk; empty for none
+    private void start(String name, Role role, String mounted, String... overrides)
+            throws IOException {
+        var settings = new ArrayList<>(List.of(overrides));
+        settings.add("disk.min.free.bytes=" + MIN_FREE_BYTES);
+        settings.add("disk.reserve.bytes=" + (1 << 20));
+        settings.add("offsets.topic.num.partitions=6");
+        settings.add("leader.imbalance.check.interval.seconds=1");
+        var processes =
+                AcceptanceSupport.cluster(name + "-" + role, 3, settings.toArray(String[]::new));
+        for (var node : mounted.isEmpty() ? List.<BrokerProcess>of() : processes.nodes()) {
+            disks.add(LoopDisk.mount(node.data().resolveSibling(mounted)));
+        }
+        cluster = ReplicatedTopicCluster.start(processes, PARTITIONS);
+        int controller = cluster.view().controller();
+        impaired = role == Role.CONTROLLER ? controller : controller % 3 + 1;
+        view = new ClusterView(cluster.node(impaired % 3 + 1).bootstrap());
+        group =
+                IntStream.range(0, 100)
+                        .mapToObj(i -> "group-" + i)
+                        .filter(candidate -> createGroup(candidate) == impaired)
+                        .findFirst()
+                        .orElseThrow();
+        producers = new IdempotentProducers(cluster.bootstrap(), TOPIC, PARTITIONS);
+        producers.start(1);
+        committer = new SteadyCommitter(cluster.bootstrap(), group, new TopicPartition(TOPIC, 0));
+        awaitProgress();
+        cluster.awaitFullIsr();
+        producers.resetGaps();
+        committer.resetGaps();
+    }
+
+    /// Returns the coordinator.
+    private int createGroup(String name) {
+        var offsets = Map.of(new TopicPartition(TOPIC, 0), new OffsetAndMetadata(0));
+        ClusterView.get(view.admin().alterConsumerGroupOffsets(name, offsets).all());
+        return view.coordinator(name);
+    }
+
+    private LoopDisk disk() {
+        return disks.get(impaired - 1);
+    }
+
+    private void awaitProgress() {
+        long commits = committer.count();
+        await("commits").atMost(TIMEOUT).until(() -> committer.count() > commits + 20);
+        long sinceNanos = System.nanoTime();
+        await("writes").atMost(TIMEOUT).until(() -> producers.allAcknowledgedSince(sinceNanos));
+    }
+
+    private void assertClientsResume(String fault) {
+        awaitProgress();
+        System.out.printf(
+                "%s: writes paused for %s, commits for %s%n",
+                fault, producers.longestGap(), committer.longestGap());
+        assertThat(producers.longestGap()).isLessThan(GAP_MAX);
+        assertThat(committer.longestGap()).isLessThan(GAP_MAX);
+    }
+
+    private void assertDemoted() {
+        await("node %s has no role".formatted(impaired))
+                .atMost(TIMEOUT)
+                .until(() ->
+                        view.partitions(TOPIC).stream()
+                                        .flatMap(partition -> partition.isr().stream())
+                                        .noneMatch(node -> node.id() == impaired)
+                                && view.coordinator(group) != impaired
+                                && view.controller() != impaired);
+    }
+
+    private boolean leadsNothing() {
+        return view.partitions(TOPIC).stream()
+                .allMatch(partition ->
+                        partition.leader() != null && partition.leader().id() != impaired);
+    }
+
+    private void assertRecovers() {
+        await("node %s leads again".formatted(impaired))
+                .atMost(TIMEOUT)
+                .until(() -> !leadsNothing());
+        cluster.awaitFullIsr();
+        awaitProgress();
+        producers.close();
+        cluster.verifyDelivery(producers);
+    }
+
+    @AfterEach
+    void stop() {
+        disks.forEach(LoopDisk::thaw);
+        try (var _ = cluster;
+                var _ = view;
+                var _ = producers;
+                var _ = committer) {
+            // Closes them in reverse order.
+        } finally {
+            disks.forEach(LoopDisk::close);
+        }
+    }
+}
