@@ -21,14 +21,13 @@ final class DiskFaultInjector {
 
     private DiskFaultInjector() {}
 
-    /// Modifies the data directory of a stopped node and returns a description of the change.
+    /// Modifies one directory of a stopped node and returns a description of the change.
     @FunctionalInterface
     interface Corruption {
         String apply(Path data, ActiveFault fault) throws IOException;
     }
 
-    private static void awaitPreconditions(ActiveFault fault)
-            throws IOException, InterruptedException {
+    static void awaitPreconditions(ActiveFault fault) throws IOException, InterruptedException {
         awaitScrubbed(fault);
         if (!fault.context().monitor().awaitInSync(IN_SYNC_TIMEOUT)) {
             throw new FaultSkippedException("not all replicas were in sync");
@@ -42,13 +41,22 @@ final class DiskFaultInjector {
         var cluster = fault.context().managedCluster();
         long deadlineNanos = System.nanoTime() + SCRUB_TIMEOUT.toNanos();
         for (int id : cluster.ids()) {
-            while (!LogCorruptor.isScrubbed(cluster.data(id))) {
+            while (!isScrubbed(cluster, id)) {
                 if (fault.context().isStopped() || System.nanoTime() - deadlineNanos > 0) {
                     throw new FaultSkippedException("earlier corruption may still be undetected");
                 }
                 fault.context().sleep(POLL_INTERVAL_MS);
             }
         }
+    }
+
+    private static boolean isScrubbed(ManagedCluster cluster, int id) throws IOException {
+        for (var directory : cluster.directories(id)) {
+            if (!LogCorruptor.isScrubbed(directory)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private interface NodeAction {
@@ -64,14 +72,14 @@ final class DiskFaultInjector {
         }
         try {
             awaitPreconditions(fault);
-            fault.start(ActiveFault.describeNodes(ids));
+            fault.start(ActiveFault.describeNodes(ids), ids);
             action.run(cluster, ids.iterator().next());
         } finally {
             context.release(ids);
         }
     }
 
-    /// Stops a node, cleanly or with SIGKILL, corrupts its data directory and restarts it.
+    /// Stops a node, cleanly or with SIGKILL, corrupts its directories and restarts it.
     static void corrupt(ActiveFault fault, boolean forceKill, Corruption corruption)
             throws Exception {
         onOneNode(fault, (cluster, id) -> corrupt(fault, cluster, id, forceKill, corruption));
@@ -91,8 +99,14 @@ final class DiskFaultInjector {
                 cluster.stop(id);
                 fault.addDetail("clean shutdown");
             }
-            fault.addDetail(corruption.apply(cluster.data(id), fault));
-            LogCorruptor.resetScrubCheckpoint(cluster.data(id));
+            for (var directory : cluster.directories(id)) {
+                boolean hasPartitions = LogCorruptor.hasPartitions(directory);
+                var change = corruption.apply(directory, fault);
+                if (hasPartitions) {
+                    fault.addDetail(change);
+                }
+                LogCorruptor.resetScrubCheckpoint(directory);
+            }
             fault.awaitDuration();
         } finally {
             cluster.start(id);
@@ -109,7 +123,11 @@ final class DiskFaultInjector {
                     try {
                         try {
                             cluster.kill(id);
-                            LogCorruptor.copyPartitions(cluster.data(id), copies);
+                            for (var data : cluster.directories(id)) {
+                                LogCorruptor.copyPartitions(
+                                        data,
+                                        Files.createDirectory(copies.resolve(data.getFileName())));
+                            }
                         } finally {
                             cluster.start(id);
                         }
@@ -121,7 +139,10 @@ final class DiskFaultInjector {
                                 id,
                                 true,
                                 (data, _) ->
-                                        LogCorruptor.restoreCopies(copies, data, fault.random()));
+                                        LogCorruptor.restoreCopies(
+                                                copies.resolve(data.getFileName()),
+                                                data,
+                                                fault.random()));
                     } finally {
                         ManagedCluster.delete(copies);
                     }
@@ -144,9 +165,9 @@ final class DiskFaultInjector {
         }
         try {
             awaitPreconditions(fault);
-            fault.start(ActiveFault.describeNodes(ids));
+            fault.start(ActiveFault.describeNodes(ids), ids);
             disk.shrink();
-            fault.awaitDuration();
+            fault.awaitDurationAndLiveness();
         } finally {
             disk.grow();
             context.release(ids);

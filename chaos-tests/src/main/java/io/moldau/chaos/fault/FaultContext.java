@@ -25,6 +25,7 @@ public final class FaultContext {
     private final ClusterMonitor monitor;
     private final RunClock clock;
     private final Clients clients;
+    private final LivenessCheck liveness;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final Set<Integer> reserved = new HashSet<>();
 
@@ -38,13 +39,18 @@ public final class FaultContext {
     }
 
     public FaultContext(
-            ClusterControl nodes, ClusterMonitor monitor, RunClock clock, Clients clients) {
+            ClusterControl nodes,
+            ClusterMonitor monitor,
+            RunClock clock,
+            Clients clients,
+            LivenessCheck liveness) {
         this.nodes = nodes;
         this.managedCluster =
                 nodes instanceof ManagedCluster managed ? Optional.of(managed) : Optional.empty();
         this.monitor = monitor;
         this.clock = clock;
         this.clients = clients;
+        this.liveness = liveness;
     }
 
     ClusterControl nodes() {
@@ -71,6 +77,10 @@ public final class FaultContext {
         return clients;
     }
 
+    LivenessCheck liveness() {
+        return liveness;
+    }
+
     /// Signals the end of the run. Active faults are reverted immediately.
     public void stop() {
         stopped.countDown();
@@ -95,6 +105,10 @@ public final class FaultContext {
             case MAJORITY -> first(ids, ids.size() / 2 + 1);
             case ALL -> first(ids, ids.size());
             case LEADER -> randomLeader(random).map(Set::of).orElseGet(() -> first(ids, 1));
+            case FOLLOWER -> {
+                ids.remove(Integer.valueOf(monitor.controller().orElse(-1)));
+                yield first(ids, 1);
+            }
             case CONTROLLER -> {
                 int controller = monitor.controller().orElse(-1);
                 yield ids.contains(controller) ? Set.of(controller) : first(ids, 1);

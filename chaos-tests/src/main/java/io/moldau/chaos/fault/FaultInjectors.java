@@ -55,6 +55,18 @@ final class FaultInjectors {
                             DiskFaultInjector.corrupt(
                                     fault, true, (data, _) -> LogCorruptor.deleteAll(data));
             case DISK_FULL -> DiskFaultInjector::diskFull;
+            case DISK_HANG -> ImpairedDiskInjector::hangOnlyDirectory;
+            case LOG_DIR_HANG -> ImpairedDiskInjector::hangLogDirectory;
+            case METADATA_HANG -> ImpairedDiskInjector::hangMetadataDirectory;
+            case DISK_SLOW -> ImpairedDiskInjector::slowDown;
+            case DISK_NEARLY_FULL -> ImpairedDiskInjector::nearlyFill;
+            case FULL_RESTORE -> FullRestoreInjector::inject;
+            case DISK_SWAP -> SwappedDiskInjector::swapOnlyDirectory;
+            case LOG_DIR_SWAP -> SwappedDiskInjector::swapLogDirectory;
+            case LOG_DIR_ROLLBACK -> SwappedDiskInjector::rollBack;
+            case SLOW_NODE -> MachineFaultInjector::slowDown;
+            case VANISH -> MachineFaultInjector::vanish;
+            case RACK_LOSS -> MachineFaultInjector::loseRack;
         };
     }
 

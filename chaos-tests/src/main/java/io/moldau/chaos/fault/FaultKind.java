@@ -64,7 +64,44 @@ public enum FaultKind {
     /// Restarts a node with an empty disk.
     DISK_LOSS(Family.DISK, 0, 1_500),
     /// Fills the disk of a node.
-    DISK_FULL(Family.DISK, 3_000, 8_000);
+    DISK_FULL(Family.DISK, 3_000, 8_000),
+
+    /// Blocks the writes to the only directory of a node, which holds its logs and its metadata.
+    DISK_HANG(Family.AVAILABILITY, 8_000, 16_000),
+
+    /// Blocks the writes to one of the two log directories of a node.
+    LOG_DIR_HANG(Family.AVAILABILITY, 8_000, 16_000),
+
+    /// Blocks the writes to the separate metadata directory of a node.
+    METADATA_HANG(Family.AVAILABILITY, 8_000, 16_000),
+
+    /// Delays the writes and syncs in one directory of a node.
+    DISK_SLOW(Family.AVAILABILITY, 8_000, 16_000),
+
+    /// Leaves a log directory so little free space that it rejects producers but still replicates.
+    DISK_NEARLY_FULL(Family.AVAILABILITY, 6_000, 10_000),
+
+    /// Kills a node while all disks are above the balancer's limit.
+    FULL_RESTORE(Family.AVAILABILITY, 6_000, 10_000),
+
+    /// Unmounts the only directory of a running node, and mounts it again before the next start.
+    DISK_SWAP(Family.AVAILABILITY, 6_000, 12_000),
+
+    /// Unmounts one of the two log directories of a running node, and mounts it again before the
+    /// next start.
+    LOG_DIR_SWAP(Family.AVAILABILITY, 8_000, 16_000),
+
+    /// Restarts a node with an earlier copy of a log directory.
+    LOG_DIR_ROLLBACK(Family.AVAILABILITY, 3_000, 8_000),
+
+    /// Lets a node run only a tenth of the time.
+    SLOW_NODE(Family.AVAILABILITY, 10_000, 20_000),
+
+    /// Makes a node disappear without closing its connections.
+    VANISH(Family.AVAILABILITY, 6_000, 12_000),
+
+    /// Makes all nodes of a rack disappear.
+    RACK_LOSS(Family.AVAILABILITY, 6_000, 12_000);
 
     private static final Map<String, String> LEGACY_LABELS =
             Map.of(
@@ -88,7 +125,11 @@ public enum FaultKind {
         ADMIN,
         CLIENT,
         /// The data of one node. No other fault may stop a process until that data is repaired.
-        DISK
+        DISK,
+
+        /// One disk, machine or rack of an otherwise healthy cluster, which must remain available.
+        /// No other fault may affect a node meanwhile, so that the [LivenessCheck] applies.
+        AVAILABILITY
     }
 
     FaultKind(Family family, long durationMsMin, long durationMsMax) {
@@ -112,13 +153,14 @@ public enum FaultKind {
     /// Returns true if the fault needs a healthy cluster, so that no process may be down for
     /// another reason.
     boolean requiresAllProcesses() {
-        return family == Family.DISK || this == ROLLING;
+        return family == Family.DISK || family == Family.AVAILABILITY || this == ROLLING;
     }
 
     /// Returns true if the fault makes processes or replicas unavailable.
     boolean removesReplicas() {
         return family == Family.PROCESS
                 || family == Family.DISK
+                || family == Family.AVAILABILITY
                 || this == REASSIGN
                 || this == BALANCE
                 || this == VOTERS;
@@ -150,9 +192,38 @@ public enum FaultKind {
                     DELETE_INDEX,
                     POWER_LOSS,
                     DISK_LOSS,
-                    DISK_FULL ->
+                    DISK_FULL,
+                    DISK_HANG,
+                    LOG_DIR_HANG,
+                    METADATA_HANG,
+                    DISK_SLOW,
+                    DISK_NEARLY_FULL,
+                    FULL_RESTORE,
+                    DISK_SWAP,
+                    LOG_DIR_SWAP,
+                    LOG_DIR_ROLLBACK,
+                    SLOW_NODE,
+                    VANISH,
+                    RACK_LOSS ->
                     false;
         };
+    }
+
+    /// Returns true if the fault loads an agent into nodes.
+    public boolean needsDiskAgent() {
+        return EnumSet.of(
+                        DISK_HANG,
+                        LOG_DIR_HANG,
+                        METADATA_HANG,
+                        DISK_SLOW,
+                        DISK_NEARLY_FULL,
+                        FULL_RESTORE)
+                .contains(this);
+    }
+
+    /// Returns false if every node keeps all its functions during the fault.
+    boolean affectsNodes() {
+        return this != ELECT && this != CLIENT_CRASH;
     }
 
     /// Returns the name that is used on the command line.
@@ -194,6 +265,7 @@ public enum FaultKind {
             case ADMIN -> "admin";
             case CLIENT -> "clients";
             case DISK -> "disks";
+            case AVAILABILITY -> "availability";
         };
     }
 

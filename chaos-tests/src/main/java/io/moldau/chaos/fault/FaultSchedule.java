@@ -99,6 +99,9 @@ public final class FaultSchedule {
         if (one == other) {
             return false;
         }
+        if (excludes(one, other) || excludes(other, one)) {
+            return false;
+        }
         // A manual assignment from an outdated sample would keep the lower replication factor.
         if ((one == FaultKind.BALANCE || other == FaultKind.BALANCE)
                 && one.changesAssignments()
@@ -107,6 +110,11 @@ public final class FaultSchedule {
         }
         return !(one.requiresAllProcesses() && other.removesReplicas())
                 && !(other.requiresAllProcesses() && one.removesReplicas());
+    }
+
+    private static boolean excludes(FaultKind one, FaultKind other) {
+        return (one.family() == Family.AVAILABILITY && other.affectsNodes())
+                || (one == FaultKind.FULL_RESTORE && other.changesAssignments());
     }
 
     private PlannedFault fault(FaultKind kind, long startDelayMs) {
@@ -146,8 +154,25 @@ public final class FaultSchedule {
                             POWER_LOSS,
                             DISK_LOSS ->
                             List.of(FaultTarget.ONE, FaultTarget.LEADER, FaultTarget.CONTROLLER);
+                    case DISK_HANG,
+                            METADATA_HANG,
+                            DISK_SLOW,
+                            SLOW_NODE,
+                            VANISH,
+                            RACK_LOSS,
+                            FULL_RESTORE ->
+                            List.of(FaultTarget.CONTROLLER, FaultTarget.FOLLOWER);
                     case ROLLING -> List.of(FaultTarget.ALL);
-                    case REASSIGN, ELECT, BALANCE, CLIENT_CRASH, DISK_FULL ->
+                    case REASSIGN,
+                            ELECT,
+                            BALANCE,
+                            CLIENT_CRASH,
+                            DISK_FULL,
+                            LOG_DIR_HANG,
+                            DISK_NEARLY_FULL,
+                            DISK_SWAP,
+                            LOG_DIR_SWAP,
+                            LOG_DIR_ROLLBACK ->
                             List.of(FaultTarget.ONE);
                 };
         boolean allNodes =

@@ -13,5 +13,8 @@ public enum FaultTarget {
     /// The leader of a random partition.
     LEADER,
     /// The leader of the metadata quorum.
-    CONTROLLER
+    CONTROLLER,
+
+    /// A node other than the controller.
+    FOLLOWER
 }

@@ -49,6 +49,10 @@ final class LogCorruptor {
         }
     }
 
+    static boolean hasPartitions(Path data) throws IOException {
+        return !partitions(data).isEmpty();
+    }
+
     private static List<Path> randomPartitions(Path data, Random random) throws IOException {
         var all = new ArrayList<Path>();
         for (var directory : partitions(data)) {

@@ -18,7 +18,7 @@ public final class Nemesis {
 
         void onEnded(FaultSpan span);
 
-        /// Called if injecting or reverting a fault failed.
+        /// Called if injecting or reverting a fault failed, or if the cluster misbehaved during it.
         void onFailed(FaultKind kind, FaultTarget target, String reason);
 
         /// Called if the preconditions of a fault were not met. This is not an error.
@@ -34,6 +34,7 @@ public final class Nemesis {
     ///
     /// @return the injected faults, ordered by start time
     public List<FaultSpan> run(FaultEpisode episode) {
+        context.liveness().onEpisodeStarted();
         var injected = new ArrayList<FaultSpan>();
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (var fault : episode.faults()) {
@@ -71,6 +72,9 @@ public final class Nemesis {
         if (!active.hasStarted()) {
             return Optional.empty();
         }
+        active.affect(List.of());
+        active.violations()
+                .forEach(message -> listener.onFailed(fault.kind(), fault.target(), message));
         var span = active.span();
         listener.onEnded(span);
         return Optional.of(span);

@@ -53,19 +53,29 @@ final class NetworkFaultInjector {
     private static void impairTargets(
             ActiveFault fault, Function<Set<Integer>, ImpairmentHandle> impair)
             throws InterruptedException {
+        holdAndRevert(fault, impair.apply(startAroundTargets(fault)));
+    }
+
+    private static Set<Integer> startAroundTargets(ActiveFault fault) {
         var group = fault.context().resolveTarget(fault.planned().target(), fault.random());
-        fault.start(ActiveFault.describeNodes(group) + " <-> others");
-        holdAndRevert(fault, impair.apply(group));
+        fault.start(ActiveFault.describeNodes(group) + " <-> others", group);
+        return group;
+    }
+
+    private static void separateTargets(ActiveFault fault, Impairment impairment)
+            throws InterruptedException {
+        var network = fault.context().managedCluster().network();
+        try (var _ = network.impairAround(startAroundTargets(fault), impairment)) {
+            fault.awaitDurationAndLiveness();
+        }
     }
 
     static void isolate(ActiveFault fault) throws InterruptedException {
-        var network = fault.context().managedCluster().network();
-        impairTargets(fault, group -> network.impairAround(group, Impairment.PARTITION));
+        separateTargets(fault, Impairment.PARTITION);
     }
 
     static void blackhole(ActiveFault fault) throws InterruptedException {
-        var network = fault.context().managedCluster().network();
-        impairTargets(fault, group -> network.impairAround(group, Impairment.BLACKHOLE));
+        separateTargets(fault, Impairment.BLACKHOLE);
     }
 
     static void delay(ActiveFault fault) throws InterruptedException {
@@ -89,8 +99,7 @@ final class NetworkFaultInjector {
     static void reset(ActiveFault fault) throws InterruptedException {
         var context = fault.context();
         var network = context.managedCluster().network();
-        var group = context.resolveTarget(fault.planned().target(), fault.random());
-        fault.start(ActiveFault.describeNodes(group) + " <-> others");
+        var group = startAroundTargets(fault);
         int resetCount = 0;
         for (long ms = 0;
                 ms <= fault.planned().durationMs() && !context.isStopped();

@@ -26,7 +26,7 @@ final class ProcessFaultInjector {
             throw new FaultSkippedException("the node is in use by another fault");
         }
         try {
-            fault.start(ActiveFault.describeNodes(ids) + role(fault.planned().target()));
+            fault.start(ActiveFault.describeNodes(ids) + role(fault.planned().target()), ids);
             action.run(ids);
         } finally {
             context.release(ids);
@@ -37,7 +37,7 @@ final class ProcessFaultInjector {
         return switch (target) {
             case LEADER -> ", a leader";
             case CONTROLLER -> ", the controller";
-            case ONE, MINORITY, MAJORITY, ALL -> "";
+            case ONE, MINORITY, MAJORITY, ALL, FOLLOWER -> "";
         };
     }
 
@@ -46,7 +46,7 @@ final class ProcessFaultInjector {
         var nodes = fault.context().nodes();
         try {
             ParallelTasks.forEach(ids, stopAction);
-            fault.awaitDuration();
+            fault.awaitDurationAndLiveness();
         } finally {
             ParallelTasks.forEach(ids, nodes::start);
         }
@@ -62,7 +62,7 @@ final class ProcessFaultInjector {
 
     /// Stops a node with SIGTERM. Controlled shutdown may time out if no other node can take over
     /// leadership, so an error is only added to the report and does not fail the run.
-    private static void stop(ActiveFault fault, int id) {
+    static void stop(ActiveFault fault, int id) {
         try {
             fault.context().nodes().stop(id);
         } catch (IllegalStateException e) {
@@ -83,7 +83,7 @@ final class ProcessFaultInjector {
                     var nodes = fault.context().nodes();
                     try {
                         ParallelTasks.forEach(ids, nodes::pause);
-                        fault.awaitDuration();
+                        fault.awaitDurationAndLiveness();
                     } finally {
                         ParallelTasks.forEach(ids, nodes::resume);
                     }

@@ -6,6 +6,7 @@ import io.moldau.chaos.check.StallChecker;
 import io.moldau.chaos.fault.FaultContext;
 import io.moldau.chaos.fault.FaultEpisode;
 import io.moldau.chaos.fault.FaultSchedule;
+import io.moldau.chaos.fault.LivenessCheck;
 import io.moldau.chaos.fault.Nemesis;
 import io.moldau.chaos.report.ReportPage;
 import io.moldau.chaos.report.RunReport;
@@ -14,8 +15,10 @@ import io.moldau.chaos.run.ClusterMonitor;
 import io.moldau.chaos.run.ManagedCluster;
 import io.moldau.chaos.timeline.ClusterSample;
 import io.moldau.chaos.timeline.FaultSpan;
+import io.moldau.chaos.timeline.Outage;
 import io.moldau.chaos.timeline.RunClock;
 import io.moldau.chaos.timeline.Stall;
+import io.moldau.chaos.workload.AvailabilityProbe;
 import io.moldau.chaos.workload.LoadTopic;
 import io.moldau.chaos.workload.Workload;
 import io.moldau.chaos.workload.WorkloadConfig;
@@ -39,6 +42,12 @@ public final class ChaosRun {
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration ABORT_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration FINAL_READ_TIMEOUT = Duration.ofMinutes(3);
+
+    /// The sum of the cluster's own deadline for a hung disk (5 s), the removal of a follower from
+    /// the ISR (up to 6 s) and two request timeouts of the probe (6 s), and a margin for a busy
+    /// machine.
+    private static final Duration LIVENESS_DEADLINE = Duration.ofSeconds(20);
+
     private static final short REPLICAS = 3;
     private static final int STATUS_INTERVAL_S = 10;
     private static final int PLANNED_PER_INJECTED_MAX = 3;
@@ -108,6 +117,7 @@ public final class ChaosRun {
         ProgressReporter progress;
         WorkloadResult result;
         List<ClusterSample> samples;
+        List<Outage> probeOutages;
         try (var workload = Workload.start(workloadConfig, clock);
                 var monitor = newMonitor(cluster, workload)) {
             progress = new ProgressReporter(clock, out, workload::recordFault);
@@ -116,9 +126,14 @@ public final class ChaosRun {
                             .formatted(
                                     cluster.nodes().ids().size(), cluster.name(), config.seed()));
             try (var sampler = new ClusterSampler(monitor, ticker(progress, workload, monitor))) {
-                faultContext =
-                        new FaultContext(cluster.nodes(), monitor, clock, workload::crashOne);
-                injectFaults(cluster.nodes(), monitor, progress);
+                try (var probe = workload.startProbe(cluster.nodes().ids().size())) {
+                    var liveness = newLivenessCheck(cluster.nodes(), probe);
+                    faultContext =
+                            new FaultContext(
+                                    cluster.nodes(), monitor, clock, workload::crashOne, liveness);
+                    injectFaults(cluster.nodes(), monitor, liveness, progress);
+                    probeOutages = probe.outages();
+                }
                 progress.print("all faults reverted; reading all records back");
                 result = workload.finish(FINAL_READ_TIMEOUT);
                 checkStalls(
@@ -128,7 +143,14 @@ public final class ChaosRun {
         }
         // Stop the nodes first, so that the report lists a node that hangs at shutdown.
         cluster.stopManagedNodes();
-        return checkAndReport(cluster, progress, samples, result);
+        return checkAndReport(cluster, progress, samples, probeOutages, result);
+    }
+
+    private LivenessCheck newLivenessCheck(ClusterControl nodes, AvailabilityProbe probe) {
+        return new LivenessCheck(
+                probe::openOutages,
+                id -> nodes instanceof ManagedCluster managed ? managed.rack(id) : "node-" + id,
+                LIVENESS_DEADLINE.plus(config.overriddenTimeouts()));
     }
 
     private ClusterMonitor newMonitor(ClusterUnderTest cluster, Workload workload) {
@@ -150,7 +172,10 @@ public final class ChaosRun {
     /// Injects faults until the configured duration has elapsed or a stop is requested. All faults
     /// are reverted on return.
     private void injectFaults(
-            ClusterControl nodes, ClusterMonitor monitor, ProgressReporter progress)
+            ClusterControl nodes,
+            ClusterMonitor monitor,
+            LivenessCheck liveness,
+            ProgressReporter progress)
             throws InterruptedException {
         var nemesis = new Nemesis(faultContext, progress);
         var schedule =
@@ -170,6 +195,12 @@ public final class ChaosRun {
         long firstNanos = clock.nanos();
         long endNanos = firstNanos + config.duration().toNanos();
         while (clock.nanos() < endNanos && !stopRequested) {
+            // The timeouts and voters of another cluster are unknown, and an earlier version may
+            // miss the deadline.
+            if (nodes instanceof ManagedCluster
+                    && upgrade.map(RollingUpgrade::isFinalized).orElse(true)) {
+                liveness.enable();
+            }
             var episode = schedule.next();
             plannedFaults += episode.faults().size();
             long startNanos = clock.nanos();
@@ -266,6 +297,7 @@ public final class ChaosRun {
             ClusterUnderTest cluster,
             ProgressReporter progress,
             List<ClusterSample> samples,
+            List<Outage> probeOutages,
             WorkloadResult result)
             throws IOException {
         var spans = progress.spans();
@@ -300,6 +332,7 @@ public final class ChaosRun {
                         spans,
                         samples,
                         result.samples(),
+                        probeOutages,
                         checkResult,
                         problems);
         ReportPage.write(report, config.outputDirectory().resolve("report.html"));

@@ -3,7 +3,9 @@ package io.moldau.chaos.harness;
 import io.moldau.broker.text.Json;
 import io.moldau.chaos.check.HistoryCheckResult.UnavailableInterval;
 import io.moldau.chaos.fault.FaultKind;
+import io.moldau.chaos.report.RunReport;
 import io.moldau.chaos.timeline.FaultSpan;
+import io.moldau.chaos.timeline.Outage.Service;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.LinkedHashMap;
@@ -44,6 +46,8 @@ final class ChaosRunJson {
                                 .mapToLong(UnavailableInterval::nanos)
                                 .max()
                                 .orElse(0)));
+        fields.put("writeUnavailabilityS", longestOutages(report, Service.WRITES));
+        fields.put("commitUnavailabilityS", longestOutages(report, Service.COMMITS));
         fields.put("recoveryP50S", seconds(checkResult.recoveryNanos(0.5)));
         fields.put("recoveryP99S", seconds(checkResult.recoveryNanos(0.99)));
         fields.put("recoveryMaxS", seconds(checkResult.recoveryNanos(1)));
@@ -57,6 +61,13 @@ final class ChaosRunJson {
                 "faults", countBy(report.faults(), fault -> FaultKind.legacyLabel(fault.kind())));
         fields.put("wholeAgain", result.recoveries());
         return Json.of(fields);
+    }
+
+    private static Map<String, BigDecimal> longestOutages(RunReport report, Service service) {
+        var byKind = new TreeMap<String, BigDecimal>();
+        report.longestOutageNanos(service)
+                .forEach((kind, nanos) -> byKind.put(kind, seconds(nanos)));
+        return byKind;
     }
 
     private static Map<String, Long> countBy(

@@ -1,5 +1,6 @@
 package io.moldau.chaos.harness;
 
+import io.moldau.chaos.agent.DiskImpairer;
 import io.moldau.chaos.fault.FaultKind;
 import io.moldau.chaos.fault.FaultKind.Family;
 import io.moldau.chaos.run.ClusterControl;
@@ -10,6 +11,7 @@ import io.moldau.chaos.run.ManagedCluster;
 import io.moldau.chaos.timeline.RunClock;
 import io.moldau.env.BuildInfo;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -70,10 +72,11 @@ final class ClusterUnderTest implements AutoCloseable {
                 ManagedCluster.start(
                         new ManagedCluster.Setup(
                                 config.upgradeFrom().orElse(config.executable()),
-                                baseDirectory,
+                                Files.createDirectories(baseDirectory).toRealPath(),
                                 config.nodes(),
                                 settings,
                                 needsSmallDisk ? diskMb(config) : 0,
+                                config.faults().contains(FaultKind.RACK_LOSS),
                                 security.map(RunSecurity::nodeArguments).orElse(List.of())));
         return new ClusterUnderTest(
                 nodes, "Moldau " + BuildInfo.version(), baseDirectory, security);
@@ -125,6 +128,9 @@ final class ClusterUnderTest implements AutoCloseable {
                 if (managed.smallDisk().isEmpty()) {
                     supported.remove(FaultKind.DISK_FULL);
                 }
+                if (DiskImpairer.unsupportedReason().isPresent()) {
+                    supported.removeIf(FaultKind::needsDiskAgent);
+                }
             }
             default -> throw new IllegalArgumentException("unknown cluster type: " + nodes);
         }
@@ -151,6 +157,15 @@ final class ClusterUnderTest implements AutoCloseable {
         var messages = new ArrayList<String>();
         if (nodes instanceof ManagedCluster managed) {
             messages.addAll(managed.skipped());
+            var labels =
+                    requested.stream()
+                            .filter(FaultKind::needsDiskAgent)
+                            .sorted()
+                            .map(FaultKind::label)
+                            .collect(Collectors.joining(", "));
+            DiskImpairer.unsupportedReason()
+                    .filter(_ -> !labels.isEmpty())
+                    .ifPresent(reason -> messages.add(labels + ": " + reason));
         } else {
             var unsupported = EnumSet.copyOf(requested);
             unsupported.removeAll(supportedFaults(requested, nodes));

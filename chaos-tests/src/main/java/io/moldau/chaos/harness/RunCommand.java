@@ -85,11 +85,13 @@ public final class RunCommand implements Callable<Integer> {
             paramLabel = "FAULT",
             description = {
                 "Inject only these faults, by name or by family (processes, links, admin, clients,"
-                        + " disks):",
+                        + " disks, availability):",
                 "kill, fast-restart, term, rolling, pause, clock, partition-one-way, partition,"
                         + " isolate, delay, throttle, blackhole, reset, voters, reassign, elect,"
                         + " balance, client-crash, truncate, flip-bits, stale-log, delete-index,"
-                        + " power-loss, disk-loss, disk-full."
+                        + " power-loss, disk-loss, disk-full, disk-hang, log-dir-hang,"
+                        + " metadata-hang, disk-slow, disk-nearly-full, full-restore, disk-swap,"
+                        + " log-dir-swap, log-dir-rollback, slow-node, vanish, rack-loss."
             })
     private List<String> faults = List.of();
 

@@ -2,6 +2,7 @@ package io.moldau.chaos.harness;
 
 import io.moldau.chaos.fuzz.SelfSignedCertificate;
 import io.moldau.chaos.run.ClusterControl;
+import io.moldau.chaos.workload.AvailabilityProbe;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -137,6 +138,7 @@ final class RunSecurity {
                 allow(ResourceType.TOPIC, "chaos-", AclOperation.CREATE),
                 allow(ResourceType.TOPIC, "chaos-", AclOperation.READ),
                 allow(ResourceType.TOPIC, "chaos-", AclOperation.WRITE),
+                allow(ResourceType.TOPIC, AvailabilityProbe.TOPIC, AclOperation.ALL),
                 allow(ResourceType.TOPIC, "meta-", AclOperation.ALL),
                 allow(ResourceType.TOPIC, "dlq.chaos", AclOperation.CREATE),
                 allow(ResourceType.TOPIC, "dlq.chaos", AclOperation.READ),

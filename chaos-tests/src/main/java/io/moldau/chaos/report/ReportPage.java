@@ -5,6 +5,7 @@ import io.moldau.chaos.check.HistoryCheckResult.Recovery;
 import io.moldau.chaos.check.HistoryCheckResult.UnavailableInterval;
 import io.moldau.chaos.timeline.FaultSpan;
 import io.moldau.chaos.timeline.LoadSample;
+import io.moldau.chaos.timeline.Outage.Service;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -250,10 +251,16 @@ public final class ReportPage {
                 "<h2>Faults</h2>\n"
                         + "<p class=\"soft\">Recovery is the time from the start of a fault until"
                         + " every");
-        out.append(" partition had acknowledged a record that was sent after it.</p>\n");
+        out.append(" partition had acknowledged a record that was sent after it.");
+        out.append(
+                " The last two columns are the longest times in which a partition or a group of");
+        out.append(" the probe was unavailable.</p>\n");
         out.append("<div class=\"card\"><table>\n<tr><th>kind</th><th>targets</th>");
         out.append("<th class=\"number\">count</th><th class=\"number\">recovery p50</th>");
-        out.append("<th class=\"number\">longest</th></tr>\n");
+        out.append("<th class=\"number\">longest</th><th class=\"number\">no writes</th>");
+        out.append("<th class=\"number\">no commits</th></tr>\n");
+        var writes = report.longestOutageNanos(Service.WRITES);
+        var commits = report.longestOutageNanos(Service.COMMITS);
         FaultTable.of(report)
                 .forEach(row -> {
                     out.append("<tr><td>")
@@ -263,6 +270,8 @@ public final class ReportPage {
                     number(Html.count(row.count()));
                     number(row.recovered() ? Html.duration(row.p50Nanos()) : "–");
                     number(row.recovered() ? Html.duration(row.maxNanos()) : "–");
+                    number(Html.duration(writes.get(row.kind())));
+                    number(Html.duration(commits.get(row.kind())));
                     out.append("</tr>\n");
                 });
         out.append("</table></div>\n");

@@ -2,6 +2,7 @@ package io.moldau.chaos.report;
 
 import io.moldau.chaos.check.HistoryCheckFormatter;
 import io.moldau.chaos.timeline.LoadSample;
+import io.moldau.chaos.timeline.Outage.Service;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -25,14 +26,21 @@ public final class ReportText {
                                 Html.duration(info.duration().toNanos()),
                                 info.seed()));
         lines.add("faults            %s".formatted(report.faults().size()));
+        var writes = report.longestOutageNanos(Service.WRITES);
+        var commits = report.longestOutageNanos(Service.COMMITS);
+        if (!report.faults().isEmpty()) {
+            lines.add("  kind           count   no writes  no commits  targets");
+        }
         FaultTable.of(report)
                 .forEach(row ->
                         lines.add(
                                 String.format(
                                         Locale.ROOT,
-                                        "  %-16s%4d  %s",
+                                        "  %-16s%4d  %8.1f s  %8.1f s  %s",
                                         row.kind(),
                                         row.count(),
+                                        writes.get(row.kind()) / 1e9,
+                                        commits.get(row.kind()) / 1e9,
                                         row.targets())));
         lines.addAll(HistoryCheckFormatter.of(report.checkResult()));
         lines.add(

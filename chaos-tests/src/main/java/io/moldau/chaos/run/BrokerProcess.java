@@ -250,6 +250,10 @@ public final class BrokerProcess implements AutoCloseable {
         return process.pid();
     }
 
+    Process process() {
+        return process;
+    }
+
     public ProcessStats stats() {
         return ProcessStats.of(pid());
     }

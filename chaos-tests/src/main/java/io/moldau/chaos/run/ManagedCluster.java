@@ -1,7 +1,10 @@
 package io.moldau.chaos.run;
 
+import io.moldau.chaos.agent.DiskImpairer;
+import io.moldau.chaos.agent.DiskImpairment;
 import io.moldau.chaos.proxy.ProxyNetwork;
 import io.moldau.chaos.run.BrokerProcess.Launch;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -28,10 +31,12 @@ public final class ManagedCluster implements ClusterControl {
     /// The heap is small because several brokers share the machine with their clients.
     private static final String SMALL_HEAP = "-Xms24m -Xmx384m";
 
-    /// Runs each node in its own session, so that Ctrl-C in a terminal reaches only the harness.
-    private static final Path SETSID = Path.of("/usr/bin/setsid");
+    private static final int RACKS = 3;
 
     private final Path hostsDirectory = newHostsDirectory();
+    private final DiskImpairer diskImpairer = new DiskImpairer(hostsDirectory);
+    private final OrphanKiller orphanKiller = new OrphanKiller();
+    private final Setup setup;
     private final ProxyNetwork network;
     private final List<String> secureAddresses = new ArrayList<>();
     private final Map<Integer, BrokerProcess> nodes = new TreeMap<>();
@@ -42,10 +47,11 @@ public final class ManagedCluster implements ClusterControl {
     /// The parameters for starting a cluster.
     ///
     /// @param executable the `moldau` executable, or a program that accepts the same command line
-    /// @param home the parent of the node directories `node-1`, `node-2` and so on
+    /// @param home the real path of the parent of the node directories `node-1`, `node-2` and so on
     /// @param count the number of nodes
     /// @param overrides the settings of every node, as `key=value`
     /// @param smallDiskMb the size of the last node's separate disk, or 0 for none
+    /// @param hasRacks whether the nodes are in three racks, with consecutive ids in each
     /// @param securityArguments the security options of every node; if there are any, clients use a
     ///   SASL_SSL listener, and the plaintext listener serves only the startup probe
     public record Setup(
@@ -54,6 +60,7 @@ public final class ManagedCluster implements ClusterControl {
             int count,
             List<String> overrides,
             int smallDiskMb,
+            boolean hasRacks,
             List<String> securityArguments) {
         public Setup {
             overrides = List.copyOf(overrides);
@@ -61,6 +68,7 @@ public final class ManagedCluster implements ClusterControl {
     }
 
     private ManagedCluster(Setup setup) {
+        this.setup = setup;
         var ports = NodePorts.findFree(setup.count());
         var ids = IntStream.rangeClosed(1, setup.count()).boxed().toList();
         network =
@@ -76,7 +84,7 @@ public final class ManagedCluster implements ClusterControl {
     public static ManagedCluster start(Setup setup) {
         var cluster = new ManagedCluster(setup);
         try {
-            cluster.nodes.forEach((id, node) -> node.launch(cluster.jvmEnvironment(id, "")));
+            cluster.ids().forEach(id -> cluster.launch(id, ""));
             cluster.nodes.values().forEach(BrokerProcess::awaitServing);
             cluster.ids().forEach(id -> cluster.expectedRunning.put(id, true));
             return cluster;
@@ -102,13 +110,11 @@ public final class ManagedCluster implements ClusterControl {
                 IntStream.rangeClosed(1, setup.count())
                         .mapToObj(network::address)
                         .collect(Collectors.joining(","));
-        var prefix = new ArrayList<String>();
-        if (Files.isExecutable(SETSID)) {
-            prefix.add(SETSID.toString());
-        }
+        var prefix = new ArrayList<>(Sessions.prefix());
         onSmallDisk(id, setup.count()).ifPresent(disk -> prefix.addAll(List.of(disk.prefix())));
         return launchWithListeners(setup, home, id, ports)
                 .withArguments("--join", all)
+                .withArguments(placementArguments(id))
                 .withOverrides(
                         "node.id=" + id,
                         "cluster.listen=" + network.address(id),
@@ -121,6 +127,19 @@ public final class ManagedCluster implements ClusterControl {
                 .withPrefix(prefix.toArray(String[]::new));
     }
 
+    private String[] placementArguments(int id) {
+        var layout = layout(id);
+        var logs = layout.logs().stream().map(Path::toString).collect(Collectors.joining(","));
+        var arguments = new ArrayList<>(List.of("--data", logs));
+        if (layout.hasSeparateMetadata()) {
+            arguments.addAll(List.of("--override", "metadata.log.dir=" + layout.metadata()));
+        }
+        if (setup.hasRacks()) {
+            arguments.addAll(List.of("--override", "broker.rack=" + rack(id)));
+        }
+        return arguments.toArray(String[]::new);
+    }
+
     private Launch launchWithListeners(Setup setup, Path home, int id, NodePorts ports) {
         int port = ports.client(id);
         var executable = setup.executable().toAbsolutePath();
@@ -130,7 +149,6 @@ public final class ManagedCluster implements ClusterControl {
         var secure = "127.0.0.1:" + ports.secure(id);
         secureAddresses.add(secure);
         return Launch.bare(executable, home, port, Map.of())
-                .withArguments("--data", home.resolve("data").toString())
                 .withOverrides(
                         "listeners=PLAINTEXT://127.0.0.1:%s,SASL_SSL://%s".formatted(port, secure))
                 .withArguments(setup.securityArguments().toArray(String[]::new));
@@ -142,7 +160,11 @@ public final class ManagedCluster implements ClusterControl {
         var hostsOption = "-Djdk.net.hosts.file=" + hostsDirectory.resolve("node-" + id);
         return Map.of(
                 JVM_OPTIONS,
-                Stream.of(System.getenv(JVM_OPTIONS), hostsOption, extraOptions)
+                Stream.of(
+                                System.getenv(JVM_OPTIONS),
+                                hostsOption,
+                                DiskImpairer.JVM_OPTION,
+                                extraOptions)
                         .filter(options -> options != null && !options.isBlank())
                         .collect(Collectors.joining(" ")));
     }
@@ -188,11 +210,41 @@ public final class ManagedCluster implements ClusterControl {
                 .collect(Collectors.joining(","));
     }
 
-    /// Returns the data directory of a node.
-    public Path data(int id) {
-        return onSmallDisk(id, ids().getLast())
-                .map(disk -> disk.hostPath(""))
-                .orElseGet(() -> nodes.get(id).data());
+    /// Returns the rack of a node. In a cluster without racks, each node counts as one.
+    public String rack(int id) {
+        return "rack-" + (setup.hasRacks() ? 1 + (id - 1) * RACKS / setup.count() : id);
+    }
+
+    /// Returns the directories of a node, with the paths that the node uses.
+    public NodeLayout layout(int id) {
+        return NodeLayout.of(id, home(setup, id).resolve("data"));
+    }
+
+    /// Returns the path through which this process can access a directory of a node's layout.
+    public Path hostPath(int id, Path directory) {
+        return onSmallDisk(id, setup.count())
+                .map(disk -> disk.hostPath(layout(id).root().relativize(directory).toString()))
+                .orElse(directory);
+    }
+
+    /// Returns the [#hostPath] of each log directory and of the metadata directory of a node.
+    public List<Path> directories(int id) {
+        return layout(id).all().stream().map(directory -> hostPath(id, directory)).toList();
+    }
+
+    /// Returns the size of the file system that holds the directories of a node.
+    public long diskBytes(int id) {
+        return hostPath(id, layout(id).root()).toFile().getTotalSpace();
+    }
+
+    /// Impairs a directory of a node's layout until the returned handle is closed or the node
+    /// stops.
+    public Closeable impairDisk(int id, Path directory, DiskImpairment impairment)
+            throws IOException {
+        var node = nodes.get(id);
+        synchronized (node) {
+            return diskImpairer.impair(node.pid(), directory, impairment);
+        }
     }
 
     @Override
@@ -226,9 +278,21 @@ public final class ManagedCluster implements ClusterControl {
     public void start(int id, String moreJvmOptions) {
         var node = nodes.get(id);
         synchronized (node) {
-            node.launch(jvmEnvironment(id, moreJvmOptions));
+            launch(id, moreJvmOptions);
             node.awaitServing(); // Throws if the node fails to start.
             expectedRunning.put(id, true);
+        }
+    }
+
+    private void launch(int id, String moreJvmOptions) {
+        var node = nodes.get(id);
+        node.launch(jvmEnvironment(id, moreJvmOptions));
+        orphanKiller.watch(node.process());
+    }
+
+    public void startIfStopped(int id) {
+        if (!nodes.get(id).isAlive()) {
+            start(id);
         }
     }
 
@@ -290,6 +354,7 @@ public final class ManagedCluster implements ClusterControl {
     @Override
     public void close() {
         stopAll();
+        orphanKiller.close();
         smallDisk.ifPresent(SmallDisk::close);
         network.close();
         delete(hostsDirectory);

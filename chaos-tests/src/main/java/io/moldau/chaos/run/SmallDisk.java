@@ -41,10 +41,9 @@ public final class SmallDisk implements AutoCloseable {
                     // `cat` exits when this process exits and closes its standard input.
                     "mount -t tmpfs -o size=%sm,mode=0777 tmpfs '%s' && echo mounted && exec cat"
                             .formatted(megabytes, mountPoint);
-            var holder =
-                    new ProcessBuilder("unshare", "-rm", "sh", "-c", script)
-                            .redirectErrorStream(true)
-                            .start();
+            var command = new ArrayList<>(Sessions.prefix());
+            command.addAll(List.of("unshare", "-rm", "sh", "-c", script));
+            var holder = new ProcessBuilder(command).redirectErrorStream(true).start();
             var line = holder.inputReader().readLine();
             if ("mounted".equals(line)) {
                 return Optional.of(new SmallDisk(holder, mountPoint, megabytes));

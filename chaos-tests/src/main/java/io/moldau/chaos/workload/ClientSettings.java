@@ -16,6 +16,10 @@ final class ClientSettings {
 
     private static final String REQUEST_TIMEOUT_MS = "10000";
 
+    /// Applies to requests but not to connecting, because a handshake with a node that has just
+    /// started can take longer.
+    static final int PROBE_TIMEOUT_MS = 3_000;
+
     private ClientSettings() {}
 
     static Map<String, Object> producer(WorkloadConfig config, String clientId) {
@@ -81,6 +85,24 @@ final class ClientSettings {
         var settings = common(config, clientId);
         settings.put("retries", Integer.toString(retries));
         settings.put("default.api.timeout.ms", "15000");
+        return settings;
+    }
+
+    static Map<String, Object> probeProducer(WorkloadConfig config) {
+        var settings = probe(config, "probe");
+        settings.put("request.timeout.ms", Integer.toString(PROBE_TIMEOUT_MS));
+        settings.put("acks", "all");
+        settings.put("enable.idempotence", "false");
+        settings.put("linger.ms", "0");
+        settings.put("delivery.timeout.ms", Integer.toString(2 * PROBE_TIMEOUT_MS));
+        settings.put("max.block.ms", "100");
+        settings.put("metadata.max.age.ms", "1000");
+        return settings;
+    }
+
+    static Map<String, Object> probe(WorkloadConfig config, String clientId) {
+        var settings = common(config, clientId);
+        settings.put("retry.backoff.max.ms", "250");
         return settings;
     }
 

@@ -121,6 +121,12 @@ public final class Workload implements AutoCloseable {
         return topics;
     }
 
+    /// Starts a probe for a cluster of this size, whose failures are comments in the history. The
+    /// caller must close it before [#finish].
+    public AvailabilityProbe startProbe(int nodes) {
+        return AvailabilityProbe.start(config, nodes, context.clock(), history::comment);
+    }
+
     /// Requests that one client crash. It restarts shortly afterwards.
     ///
     /// @return the name of the client, or an empty string if there is none

@@ -19,16 +19,18 @@ final class WorkloadTopicCreator {
 
     /// @throws IllegalStateException if the topics cannot be created or have no leaders in time
     static void create(WorkloadConfig config, String prefix) {
+        var names = IntStream.range(0, config.topics()).mapToObj(i -> prefix + i).toList();
+        create(config, names, config.partitions());
+    }
+
+    static void create(WorkloadConfig config, List<String> names, int partitions) {
         var topics =
-                IntStream.range(0, config.topics())
-                        .mapToObj(i ->
-                                new NewTopic(
-                                                prefix + i,
-                                                config.partitions(),
-                                                config.replicationFactor())
+                names.stream()
+                        .map(name ->
+                                new NewTopic(name, partitions, config.replicationFactor())
                                         .configs(config.topicSettings()))
                         .toList();
-        var names = topics.stream().map(NewTopic::name).toList();
+
         var settings = ClientSettings.admin(config, "chaos-topics", 10);
         settings.put("default.api.timeout.ms", Long.toString(TIMEOUT.toMillis()));
         try (var admin = Admin.create(settings)) {

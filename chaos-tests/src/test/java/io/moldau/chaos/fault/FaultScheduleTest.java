@@ -51,6 +51,18 @@ class FaultScheduleTest {
         }
     }
 
+    /// Otherwise liveness would not be checked.
+    @Property(tries = 20)
+    void availabilityFaultIsTheOnlyOneOfItsEpisodeThatAffectsNodes(@ForAll long seed) {
+        for (var episode : episodes(seed, 100)) {
+            if (count(episode, Family.AVAILABILITY) > 0) {
+                assertThat(episode.faults())
+                        .filteredOn(fault -> fault.kind().affectsNodes())
+                        .hasSize(1);
+            }
+        }
+    }
+
     private static long count(FaultEpisode episode, Family family) {
         return episode.faults().stream().filter(fault -> fault.kind().family() == family).count();
     }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.chaos.run.ClusterControl;
 import io.moldau.chaos.run.ClusterMonitor;
 import io.moldau.chaos.timeline.FaultSpan;
+import io.moldau.chaos.timeline.Outage;
+import io.moldau.chaos.timeline.Outage.Service;
 import io.moldau.chaos.timeline.RunClock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,7 +25,13 @@ class NemesisTest {
     private final RunClock clock = RunClock.start();
     private final RecordingCluster nodes = new RecordingCluster();
     private final ClusterMonitor monitor = new ClusterMonitor("127.0.0.1:1", List.of(), clock);
-    private final FaultContext context = new FaultContext(nodes, monitor, clock, _ -> "process 7");
+    private final LivenessCheck liveness =
+            new LivenessCheck(
+                    () -> List.of(new Outage(Service.WRITES, "probe-4", 0, clock.nanos())),
+                    Integer::toString,
+                    Duration.ZERO);
+    private final FaultContext context =
+            new FaultContext(nodes, monitor, clock, _ -> "process 7", liveness);
     private final RecordingListener listener = new RecordingListener();
     private final Nemesis nemesis = new Nemesis(context, listener);
 
@@ -177,6 +185,21 @@ class NemesisTest {
         context.stop();
         episodeThread.join();
         assertThat(nodes.calls).noneMatch(call -> call.startsWith("kill"));
+    }
+
+    @Test
+    void reportsAPartitionThatStaysUnavailableDuringAFaultOfOneNode() {
+        // given
+        liveness.enable();
+
+        // when
+        runEpisode(fault(FaultKind.PAUSE, FaultTarget.ONE, AN_HOUR_MS));
+
+        // then
+        assertThat(listener.events)
+                .anyMatch(event ->
+                        event.matches("failed pause: node .*did not resume.*partition probe-4.*"));
+        assertThat(nodes.calls.getLast()).startsWith("resume ");
     }
 
     @Test

@@ -7,6 +7,8 @@ import io.moldau.chaos.check.HistoryCheckResult.Recovery;
 import io.moldau.chaos.check.HistoryCheckResult.UnavailableInterval;
 import io.moldau.chaos.report.RunReport;
 import io.moldau.chaos.timeline.FaultSpan;
+import io.moldau.chaos.timeline.Outage;
+import io.moldau.chaos.timeline.Outage.Service;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -42,7 +44,12 @@ class ChaosRunJsonTest {
                         new FaultSpan("partition", "node 1", SECOND, 2 * SECOND, ""),
                         new FaultSpan("kill", "node 1", SECOND, 2 * SECOND, ""),
                         new FaultSpan("kill", "node 2", SECOND, 2 * SECOND, ""));
-        return new RunReport(info, faults, List.of(), List.of(), checkResult, problems);
+        var outages =
+                List.of(
+                        new Outage(Service.WRITES, "probe-0", 0, 4 * SECOND),
+                        new Outage(Service.WRITES, "probe-1", 3 * SECOND, 9 * SECOND),
+                        new Outage(Service.COMMITS, "chaos-probe-0", SECOND, 2 * SECOND));
+        return new RunReport(info, faults, List.of(), List.of(), outages, checkResult, problems);
     }
 
     @Test
@@ -63,7 +70,10 @@ class ChaosRunJsonTest {
                                 + "\"operations\":{\"poll\":{\"ok\":7},\"send\":{\"info\":2,\"ok\":41}},"
                                 + "\"acknowledged\":300,\"read\":299,\"unseen\":1,"
                                 + "\"anomalies\":{\"lost-write\":1},"
-                                + "\"worstUnavailabilityS\":2.250,\"recoveryP50S\":1.000,"
+                                + "\"worstUnavailabilityS\":2.250,"
+                                + "\"writeUnavailabilityS\":{\"kill\":3.000,\"partition\":3.000},"
+                                + "\"commitUnavailabilityS\":{\"kill\":1.000,\"partition\":1.000},"
+                                + "\"recoveryP50S\":1.000,"
                                 + "\"recoveryP99S\":2.000,\"recoveryMaxS\":2.000,"
                                 + "\"longestStallS\":3.000,"
                                 + "\"isrRecovery\":\"never\",\"problems\":[\"x\"],"

@@ -32,7 +32,7 @@ class StoppedRunIT {
         var stdout =
                 Files.createDirectories(AcceptanceSupport.workDirectory())
                         .resolve("stopped-run.json");
-        var run = start(out, stdout);
+        var run = start(out, stdout, "client-crash,elect,pause", "json");
         await().atMost(TIMEOUT)
                 .until(() -> sizeOf(out.resolve("history.edn")) > HISTORY_BYTES || !run.isAlive());
 
@@ -53,7 +53,31 @@ class StoppedRunIT {
         assertThat(processesOn(out)).isEmpty();
     }
 
-    private static Process start(Path out, Path stdout) throws IOException {
+    @Test
+    void leavesNoProcessAndNoMountAfterSigkill() throws Exception {
+        // given
+        var out = AcceptanceSupport.workDirectory().resolve("killed-run");
+        ManagedCluster.delete(out);
+        var stdout =
+                Files.createDirectories(AcceptanceSupport.workDirectory())
+                        .resolve("killed-run.txt");
+        var run = start(out, stdout, "disk-hang,slow-node,disk-full", "text");
+        await().atMost(TIMEOUT)
+                .until(() -> Files.readString(stdout).contains("controller") || !run.isAlive());
+        var children = run.descendants().toList();
+
+        // when
+        run.destroyForcibly();
+
+        // then
+        assertThat(children).hasSizeGreaterThan(3);
+        // An exited process has no command, even if nothing has collected its status.
+        await().atMost(TIMEOUT)
+                .until(() -> children.stream().allMatch(child -> child.info().command().isEmpty()));
+    }
+
+    private static Process start(Path out, Path stdout, String faults, String format)
+            throws IOException {
         var builder =
                 new ProcessBuilder(
                         AcceptanceSupport.executable().toString(),
@@ -62,11 +86,11 @@ class StoppedRunIT {
                         "--minutes",
                         "30",
                         "--faults",
-                        "client-crash,elect,pause",
+                        faults,
                         "--workload",
                         "assign,group",
                         "--format",
-                        "json",
+                        format,
                         "--out",
                         out.toString());
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));

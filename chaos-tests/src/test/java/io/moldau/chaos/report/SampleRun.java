@@ -138,7 +138,7 @@ final class SampleRun {
                         "moldau chaos run --seed 42",
                         List.of("assign", "group", "metadata"),
                         List.of("kafka-python: the Python module is not installed"));
-        return new RunReport(info, faults, cluster, load, checkResult, problems);
+        return new RunReport(info, faults, cluster, load, List.of(), checkResult, problems);
     }
 
     static RunReport passing() {
@@ -169,6 +169,7 @@ final class SampleRun {
                         List.of(), Map.of(), Map.of(), 0, 0, 0, List.of(), List.of());
         return new RunReport(
                 info,
+                List.of(),
                 List.of(),
                 List.of(),
                 List.of(),

@@ -1,0 +1,167 @@
+package io.moldau.chaos.workload;
+
+import static io.moldau.chaos.workload.ClientSettings.PROBE_TIMEOUT_MS;
+
+import io.moldau.chaos.timeline.Outage;
+import io.moldau.chaos.timeline.Outage.Service;
+import io.moldau.chaos.timeline.RunClock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConsumerGroupOffsetsOptions;
+import org.apache.kafka.clients.admin.ListGroupsOptions;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+
+/// Measures when writes and offset commits are unavailable. It writes to each partition of its own
+/// topic and commits for each of its own groups twice per second, and has enough of both to use
+/// every node and log directory.
+///
+/// The workload's clients cannot measure this: they wait ten seconds for a node that does not
+/// respond, crash, and rebalance. The probe's clients have short timeouts and no group membership.
+public final class AvailabilityProbe implements AutoCloseable {
+    public static final String TOPIC = "probe";
+
+    private static final String GROUP_PREFIX = "chaos-probe-";
+    private static final int PARTITIONS_PER_NODE = 4;
+    private static final int GROUPS_PER_NODE = 3;
+    private static final Duration INTERVAL = Duration.ofMillis(500);
+
+    private final RunClock clock;
+    private final Consumer<String> failures;
+    private final int partitions;
+    private final KafkaProducer<byte[], byte[]> producer;
+
+    /// One client per group, because an admin client has one request per node in flight.
+    private final List<Admin> committers = new ArrayList<>();
+
+    private final Set<String> inFlight = ConcurrentHashMap.newKeySet();
+    private final OutageTracker writes = new OutageTracker(Service.WRITES);
+    private final OutageTracker commits = new OutageTracker(Service.COMMITS);
+    private final Thread thread = Thread.ofPlatform().name("probe").unstarted(this::run);
+    private volatile boolean isClosed;
+
+    private AvailabilityProbe(
+            WorkloadConfig config, int nodes, RunClock clock, Consumer<String> failures) {
+        this.clock = clock;
+        this.failures = failures;
+        partitions = PARTITIONS_PER_NODE * nodes;
+        producer =
+                new KafkaProducer<>(
+                        ClientSettings.probeProducer(config),
+                        new ByteArraySerializer(),
+                        new ByteArraySerializer());
+        for (int i = 0; i < GROUPS_PER_NODE * nodes; i++) {
+            committers.add(Admin.create(ClientSettings.probe(config, GROUP_PREFIX + i)));
+        }
+    }
+
+    /// Creates the topic and starts the clients.
+    ///
+    /// @param failures receives a line for each failed attempt
+    /// @throws IllegalStateException if the topic cannot be created
+    static AvailabilityProbe start(
+            WorkloadConfig config, int nodes, RunClock clock, Consumer<String> failures) {
+        WorkloadTopicCreator.create(config, List.of(TOPIC), PARTITIONS_PER_NODE * nodes);
+        var probe = new AvailabilityProbe(config, nodes, clock, failures);
+        probe.thread.start();
+        return probe;
+    }
+
+    private void run() {
+        for (long round = 0; !isClosed; round++) {
+            for (int partition = 0; partition < partitions; partition++) {
+                write(partition);
+            }
+            for (int group = 0; group < committers.size(); group++) {
+                commit(committers.get(group), GROUP_PREFIX + group, round);
+            }
+            Threads.pause(INTERVAL);
+        }
+    }
+
+    private void write(int partition) {
+        var name = TOPIC + "-" + partition;
+        if (!inFlight.add(name)) {
+            return;
+        }
+        writes.onAttempt(name, clock.nanos());
+        var _ =
+                producer.send(
+                        new ProducerRecord<>(TOPIC, partition, null, new byte[1]),
+                        (_, failure) -> {
+                            if (failure == null) {
+                                writes.onSuccess(name, clock.nanos());
+                            } else {
+                                onFailure(name, failure);
+                            }
+                            inFlight.remove(name);
+                        });
+    }
+
+    private void commit(Admin admin, String group, long offset) {
+        if (!inFlight.add(group)) {
+            return;
+        }
+        commits.onAttempt(group, clock.nanos());
+        var options = new AlterConsumerGroupOffsetsOptions().timeoutMs(PROBE_TIMEOUT_MS);
+        var offsets = Map.of(new TopicPartition(TOPIC, 0), new OffsetAndMetadata(offset));
+        var _ =
+                admin.alterConsumerGroupOffsets(group, offsets, options)
+                        .all()
+                        .whenComplete((_, failure) -> {
+                            if (failure == null) {
+                                commits.onSuccess(group, clock.nanos());
+                            } else if (!isClosed) {
+                                onFailure(group, failure);
+                                connectToAllNodes(admin);
+                            }
+                            inFlight.remove(group);
+                        });
+    }
+
+    private void onFailure(String name, Throwable failure) {
+        if (!isClosed) {
+            failures.accept(
+                    "probe of %s failed at second %s: %s"
+                            .formatted(
+                                    name, TimeUnit.NANOSECONDS.toSeconds(clock.nanos()), failure));
+        }
+    }
+
+    /// A client asks only the nodes that it is connected to for the coordinator. If that is one
+    /// isolated node, it would never learn of a new coordinator.
+    private static void connectToAllNodes(Admin admin) {
+        var _ = admin.listGroups(new ListGroupsOptions().timeoutMs(PROBE_TIMEOUT_MS));
+    }
+
+    /// Returns the partitions and groups whose latest attempt has not succeeded yet.
+    public List<Outage> openOutages() {
+        long nowNanos = clock.nanos();
+        return Stream.of(writes, commits).flatMap(of -> of.open(nowNanos).stream()).toList();
+    }
+
+    /// Returns the outages of at least half a second.
+    public List<Outage> outages() {
+        long nowNanos = clock.nanos();
+        return Stream.of(writes, commits).flatMap(of -> of.all(nowNanos).stream()).toList();
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        Threads.join(thread);
+        producer.close(Duration.ZERO);
+        committers.forEach(admin -> admin.close(Duration.ZERO));
+    }
+}
