@@ -3,6 +3,8 @@ package io.moldau.quorum;
 import io.moldau.env.DurableFiles;
 import io.moldau.quorum.SnapshotFiles.SnapshotContent;
 import io.moldau.quorum.durability.RaftStorageSync;
+import io.moldau.quorum.durability.ReceivedSnapshots;
+import io.moldau.quorum.durability.SyncedIndexRecorder;
 import io.moldau.quorum.durability.Syncer;
 import java.io.IOException;
 import java.io.StringReader;
@@ -30,10 +32,11 @@ import org.slf4j.LoggerFactory;
 /// that Ratis can start regardless of when the previous process crashed.
 ///
 /// ```
-/// quorum.properties           cluster, node and directory id
+/// quorum.properties           cluster, node and directory id; members; an index that was synced
 /// lock
 /// <group id>/current/         Ratis: raft-meta (term, vote), raft-meta.conf (voters), log segments
 /// <group id>/sm/              snapshots and their MD5
+/// <group id>/tmp/             a snapshot that is being received
 /// ```
 final class QuorumDirectory implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(QuorumDirectory.class);
@@ -50,6 +53,7 @@ final class QuorumDirectory implements AutoCloseable {
     private final FileChannel lockFile;
     private final FileLock lock;
     private final RaftStorageSync storageSync;
+    private final SyncedIndexRecorder syncedIndex = new SyncedIndexRecorder(this::storeSyncedIndex);
 
     private QuorumDirectory(
             Path group,
@@ -130,11 +134,34 @@ final class QuorumDirectory implements AutoCloseable {
 
     /// Persists the current members, so that this node does not start as a single-node quorum if
     /// Ratis's own copy is lost.
-    void persistMembers(List<QuorumMember> voters, List<QuorumMember> observers)
+    synchronized void persistMembers(List<QuorumMember> voters, List<QuorumMember> observers)
             throws IOException {
         boolean alone = voters.size() == 1 && observers.isEmpty() && identity.voters().isEmpty();
         var updated = identity.withMembers(voters, observers);
         if (!alone && !updated.equals(identity)) {
+            updated.write(group.toAbsolutePath().getParent());
+            identity = updated;
+        }
+    }
+
+    /// Records that Ratis's directory exists. To be called before this node can vote.
+    void onFormatted() throws IOException {
+        if (identity.syncedIndex().isEmpty() && !identity.voters().isEmpty()) {
+            storageSync.sync();
+            storeSyncedIndex(-1);
+        }
+    }
+
+    /// Called on the apply thread. Does not block.
+    void onApplied(long index) {
+        if (!identity.voters().isEmpty()) {
+            syncedIndex.onApplied(index);
+        }
+    }
+
+    private synchronized void storeSyncedIndex(long index) throws IOException {
+        if (index > identity.syncedIndex().orElse(Long.MIN_VALUE)) {
+            var updated = identity.withSyncedIndex(index);
             updated.write(group.toAbsolutePath().getParent());
             identity = updated;
         }
@@ -152,6 +179,10 @@ final class QuorumDirectory implements AutoCloseable {
                 return true;
             }
         }
+        return logReaches(group, index);
+    }
+
+    private static boolean logReaches(Path group, long index) throws IOException {
         var last =
                 segments(group.resolve("current")).stream()
                         .max(Comparator.comparingLong(Segment::start));
@@ -169,14 +200,26 @@ final class QuorumDirectory implements AutoCloseable {
     }
 
     private void repair() throws IOException {
+        new ReceivedSnapshots(group, storageSync.syncer()).recover();
+        if (!Files.exists(current())) {
+            // Ratis would start as a new member, and delete the snapshots.
+            if (identity.syncedIndex().isPresent() || !snapshotFiles().isEmpty()) {
+                throw lostState("the directory %s is missing".formatted(current()));
+            }
+            return;
+        }
         deleteTemporaries(current());
         deleteTemporaries(snapshots());
         for (var segment : segments()) {
             if (segment.open()) {
                 RaftLogTail.repair(segment.file(), segment.start());
+                // Ratis considers all that it reads synced, but a killed process may have left
+                // entries in the page cache.
+                storageSync.syncer().sync(segment.file());
             }
         }
         repairVote();
+        storageSync.sync();
     }
 
     private static void deleteTemporaries(Path directory) throws IOException {
@@ -193,9 +236,6 @@ final class QuorumDirectory implements AutoCloseable {
     /// voted in it.
     private void repairVote() throws IOException {
         var file = current().resolve("raft-meta");
-        if (!Files.exists(current())) {
-            return;
-        }
         if (Files.exists(file) && isVote(Files.readString(file))) {
             return;
         }
@@ -228,14 +268,76 @@ final class QuorumDirectory implements AutoCloseable {
 
     /// Loads the latest valid snapshot into a new state. Newer corrupt snapshots are renamed to
     /// `.corrupt`. Startup fails unless the log still holds the entries after the loaded snapshot.
+    ///
+    /// @throws QuorumStartException also if entries that this node has acknowledged are missing
     Restored restore() throws IOException {
+        var restored = loadSnapshot();
+        var snapshot = restored.snapshot();
+        long snapshotIndex = snapshot == null ? -1 : snapshot.index();
+        var kept = snapshot == null ? segments() : keptSegments(snapshot);
+        checkLogReaches(snapshotIndex, kept);
+        long synced = identity.syncedIndex().orElse(-1);
+        if (snapshotIndex < synced && !logReaches(group, synced)) {
+            throw lostState(
+                    "the log and the snapshots end before index %s, which this node had synced"
+                            .formatted(synced));
+        }
+        if (snapshot != null) {
+            deleteReplacedSegments(snapshot, kept);
+        }
+        return restored;
+    }
+
+    /// A vote that does not take the lost entries into account could elect a leader that lacks
+    /// committed ones.
+    private QuorumStartException lostState(String finding) {
+        var directory = group.toAbsolutePath().getParent();
+        return new QuorumStartException(
+                ("The metadata in %s is incomplete: %s. The node must not vote with it. Put the"
+                                + " missing files back, or let the node join as a new member: move %s"
+                                + " away, delete meta.properties in the log directories, and start"
+                                + " the node with --join.")
+                        .formatted(directory, finding, directory));
+    }
+
+    /// Returns the segments that Ratis can continue from. Those that a crash kept from being
+    /// deleted are not among them: they end before the snapshot does, and the next segment, if
+    /// there is one, does not follow them.
+    private List<Segment> keptSegments(SnapshotFile snapshot) throws IOException {
+        var segments = segments();
+        segments.sort(Comparator.comparingLong(Segment::start));
+        for (int i = segments.size() - 1; i >= 0; i--) {
+            long next =
+                    i + 1 < segments.size() ? segments.get(i + 1).start() : snapshot.index() + 1;
+            if (next <= snapshot.index() + 1 && segments.get(i).lastIndex() + 1 < next) {
+                return segments.subList(i + 1, segments.size());
+            }
+        }
+        return segments;
+    }
+
+    private void deleteReplacedSegments(SnapshotFile snapshot, List<Segment> kept)
+            throws IOException {
+        var replaced = segments();
+        replaced.removeAll(kept);
+        if (replaced.isEmpty()) {
+            return;
+        }
+        for (var path : List.of(snapshot.file(), snapshots(), group)) {
+            storageSync.syncer().sync(path);
+        }
+        for (var segment : replaced) {
+            Files.delete(segment.file());
+        }
+        storageSync.sync();
+    }
+
+    private Restored loadSnapshot() throws IOException {
         var files = snapshotFiles();
         files.sort(Comparator.comparingLong(SnapshotFile::index).reversed());
         for (var snapshot : files) {
             try {
-                var content = SnapshotFiles.read(snapshot.file());
-                checkLogReaches(snapshot.index());
-                return new Restored(content, snapshot);
+                return new Restored(SnapshotFiles.read(snapshot.file()), snapshot);
             } catch (IOException corrupt) {
                 LOGGER.atWarn()
                         .addKeyValue("file", snapshot.file())
@@ -245,12 +347,11 @@ final class QuorumDirectory implements AutoCloseable {
                 DurableFiles.rename(snapshot.file(), Path.of(renamed));
             }
         }
-        checkLogReaches(-1);
         return new Restored(SnapshotContent.empty(), null);
     }
 
-    private void checkLogReaches(long snapshotIndex) throws IOException {
-        var first = segments().stream().mapToLong(Segment::start).min();
+    private void checkLogReaches(long snapshotIndex, List<Segment> segments) {
+        var first = segments.stream().mapToLong(Segment::start).min();
         if (first.isPresent() && first.getAsLong() > snapshotIndex + 1) {
             throw new QuorumStartException(
                     ("The metadata in %s has a gap: the last valid snapshot ends at %s and the log"
@@ -280,7 +381,12 @@ final class QuorumDirectory implements AutoCloseable {
         return files;
     }
 
-    record Segment(Path file, long start, boolean open) {}
+    record Segment(Path file, long start, boolean open) {
+        long lastIndex() throws IOException {
+            var closed = CLOSED_SEGMENT.matcher(file.getFileName().toString());
+            return closed.matches() ? number(closed, 2) : RaftLogTail.lastIndex(file, start);
+        }
+    }
 
     private List<Segment> segments() throws IOException {
         return segments(current());
@@ -317,6 +423,7 @@ final class QuorumDirectory implements AutoCloseable {
     public void close() throws IOException {
         try (lockFile;
                 storageSync) {
+            syncedIndex.close();
             lock.release();
         }
     }

@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Properties;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -29,17 +30,29 @@ import org.jspecify.annotations.Nullable;
 /// @param nodeId -1 until the node belongs to a cluster
 /// @param voters the last known voters; empty for a single-node quorum
 /// @param observers the last known observers
+/// @param syncedIndex an index that the log or a snapshot has reached, or -1 before the first
+///   entry; empty until this node takes part in a quorum with other nodes
 public record QuorumIdentity(
         Uuid directoryId,
         @Nullable String clusterId,
         int nodeId,
         List<QuorumMember> voters,
-        List<QuorumMember> observers) {
+        List<QuorumMember> observers,
+        OptionalLong syncedIndex) {
     static final String FILE = "quorum.properties";
 
     public QuorumIdentity {
         voters = List.copyOf(voters);
         observers = List.copyOf(observers);
+    }
+
+    QuorumIdentity(
+            Uuid directoryId,
+            @Nullable String clusterId,
+            int nodeId,
+            List<QuorumMember> voters,
+            List<QuorumMember> observers) {
+        this(directoryId, clusterId, nodeId, voters, observers, OptionalLong.empty());
     }
 
     /// Returns the identity of the directory, and creates one with a random directory id if there
@@ -117,7 +130,13 @@ public record QuorumIdentity(
     /// Returns a copy with the current members of the quorum.
     QuorumIdentity withMembers(
             List<QuorumMember> currentVoters, List<QuorumMember> currentObservers) {
-        return new QuorumIdentity(directoryId, clusterId, nodeId, currentVoters, currentObservers);
+        return new QuorumIdentity(
+                directoryId, clusterId, nodeId, currentVoters, currentObservers, syncedIndex);
+    }
+
+    QuorumIdentity withSyncedIndex(long index) {
+        return new QuorumIdentity(
+                directoryId, clusterId, nodeId, voters, observers, OptionalLong.of(index));
     }
 
     void write(Path dir) throws IOException {
@@ -171,6 +190,9 @@ public record QuorumIdentity(
             text += "cluster.id=%s%nnode.id=%s%n".formatted(clusterId, nodeId);
         }
         text += line("voters", voters) + line("listeners", observers);
+        if (syncedIndex.isPresent()) {
+            text += "synced.index=%s%n".formatted(syncedIndex.getAsLong());
+        }
         return text;
     }
 
@@ -199,7 +221,10 @@ public record QuorumIdentity(
                     cluster == null ? null : value(properties, "cluster.id"),
                     nodeId,
                     members(properties.getProperty("voters", "")),
-                    members(properties.getProperty("listeners", "")));
+                    members(properties.getProperty("listeners", "")),
+                    properties.containsKey("synced.index")
+                            ? OptionalLong.of(Long.parseLong(value(properties, "synced.index")))
+                            : OptionalLong.empty());
         } catch (IllegalArgumentException corrupt) {
             throw new QuorumStartException(
                     "The file %s cannot be read (%s): restore it from a backup."

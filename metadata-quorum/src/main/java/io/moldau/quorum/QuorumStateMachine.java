@@ -54,6 +54,7 @@ final class QuorumStateMachine extends BaseStateMachine {
 
     private final @Nullable SnapshotFile restoredFrom;
     private final StateMachineContext context;
+    private final QuorumDirectory directory;
     private final RaftStorageSync storageSync;
     private final SnapshotStorage storage = new SnapshotStorage();
     private final ClientId snapshotClient = ClientId.randomId();
@@ -71,10 +72,11 @@ final class QuorumStateMachine extends BaseStateMachine {
     QuorumStateMachine(
             Restored restored,
             StateMachineContext context,
-            RaftStorageSync storageSync,
+            QuorumDirectory directory,
             int snapshotThreshold) {
         this.snapshotThreshold = snapshotThreshold;
-        this.storageSync = storageSync;
+        this.directory = directory;
+        this.storageSync = directory.storageSync();
         this.state = restored.content().state();
         this.appliedBatches = restored.content().appliedBatches();
         this.restoredFrom = restored.snapshot();
@@ -86,6 +88,7 @@ final class QuorumStateMachine extends BaseStateMachine {
             throws IOException {
         super.initialize(server, groupId, raftStorage);
         getLifeCycle().startAndTransition(() -> storage.init(raftStorage), IOException.class);
+        directory.onFormatted();
         if (restoredFrom != null) {
             setLastAppliedTermIndex(TermIndex.valueOf(restoredFrom.term(), restoredFrom.index()));
             context.applied().reached(restoredFrom.index());
@@ -194,12 +197,14 @@ final class QuorumStateMachine extends BaseStateMachine {
         updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
         context.published().publish(state);
         context.applied().reached(entry.getIndex());
+        directory.onApplied(entry.getIndex());
     }
 
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
         super.notifyTermIndexUpdated(term, index);
         context.applied().reached(index);
+        directory.onApplied(index);
         context.lifecycle().onCommitted();
     }
 
@@ -300,6 +305,7 @@ final class QuorumStateMachine extends BaseStateMachine {
         state.advanceTo(lastApplied.getIndex());
         context.published().publish(state);
         context.applied().reached(lastApplied.getIndex());
+        directory.onApplied(lastApplied.getIndex());
         context.submitter().onSnapshotInstalled(appliedBatches);
         getLifeCycle().transition(LifeCycle.State.STARTING);
         getLifeCycle().transition(LifeCycle.State.RUNNING);

@@ -435,10 +435,7 @@ final class RaftCalls implements RaftLink.Calls {
                                 respond(
                                         request.getServerRequest(),
                                         reply,
-                                        server ->
-                                                link.gate()
-                                                        .callExclusively(() ->
-                                                                server.installSnapshot(request)))))
+                                        _ -> link.receiveSnapshot(request))))
                 .addMethod(APPEND, ServerCalls.asyncUnaryCall(this::handleAppend))
                 .build();
     }

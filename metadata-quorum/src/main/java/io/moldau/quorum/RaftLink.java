@@ -1,17 +1,21 @@
 package io.moldau.quorum;
 
 import io.moldau.quorum.durability.RaftStorageSync;
+import io.moldau.quorum.durability.SnapshotReceiver;
 import io.moldau.quorum.durability.SyncedAppends;
 import io.moldau.quorum.progress.RaftCallGate;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
@@ -127,6 +131,27 @@ final class RaftLink {
         if (sync != null && !request.getPreVote()) {
             sync.syncIfChanged();
         }
+    }
+
+    /// Called before this node sends `request`.
+    ///
+    /// @throws IOException if this node must not become the leader now
+    void beforeRequestingVote(RequestVoteRequestProto request) throws IOException {
+        checkMayBeCandidate();
+        var current = serving;
+        if (current != null) {
+            current.appends().awaitTruncation();
+        }
+        syncVote(request);
+    }
+
+    /// Handles a chunk of the leader's snapshot.
+    InstallSnapshotReplyProto receiveSnapshot(InstallSnapshotRequestProto request)
+            throws IOException {
+        var appends = serving().appends();
+        var receiver = new SnapshotReceiver(appends, Objects.requireNonNull(storageSync));
+        appends.awaitSync();
+        return gate.callExclusively(() -> receiver.receive(request));
     }
 
     void serve(RaftServer started) throws IOException {

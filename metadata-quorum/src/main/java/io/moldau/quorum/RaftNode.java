@@ -43,10 +43,7 @@ final class RaftNode {
             throws IOException {
         var machine =
                 new QuorumStateMachine(
-                        directory.restore(),
-                        context,
-                        directory.storageSync(),
-                        config.snapshotThreshold());
+                        directory.restore(), context, directory, config.snapshotThreshold());
         link.syncWith(directory.storageSync());
         var identity = directory.identity();
         var groupId = RaftGroupId.valueOf(identity.groupId());

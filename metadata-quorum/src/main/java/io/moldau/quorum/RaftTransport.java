@@ -105,8 +105,7 @@ public final class RaftTransport implements RpcType {
         @Override
         public RequestVoteReplyProto requestVote(RequestVoteRequestProto request)
                 throws IOException {
-            link.checkMayBeCandidate();
-            link.syncVote(request);
+            link.beforeRequestingVote(request);
             return link.calls().requestVote(request);
         }
 

@@ -170,13 +170,9 @@ final class SnapshotFiles {
         return new SnapshotContent(state, appliedBatches);
     }
 
-    /// Syncs and reads a snapshot that Ratis received from the leader. Ratis does not sync it,
-    /// although it discards the log before it.
+    /// Reads a snapshot from the leader, after syncing the directory that Ratis has renamed.
     static SnapshotContent syncAndRead(Path file, Syncer syncer) throws IOException {
-        syncer.sync(file);
-        var directory = file.toAbsolutePath().getParent();
-        syncer.sync(directory);
-        syncer.sync(directory.getParent());
+        syncer.sync(file.toAbsolutePath().getParent().getParent());
         return read(file);
     }
 }

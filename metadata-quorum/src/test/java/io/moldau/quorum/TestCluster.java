@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// Several quorum nodes in this process, connected by real sockets.
@@ -41,13 +42,16 @@ final class TestCluster implements AutoCloseable {
     private final Optional<PeerTls> tls;
     private final int snapshotThreshold;
     private final Map<Integer, Node> nodes = new TreeMap<>();
+    private boolean hasProxies;
+    private QuorumConfig.Timeouts timeouts = QuorumConfig.Timeouts.DEFAULTS;
 
     /// A node, which may be running or stopped.
     final class Node {
         final int id;
         final Path dir;
         final TestDisk disk;
-        private int port;
+        private final @Nullable TestProxy proxy;
+        private volatile int port;
         private PeerServer server;
         private PeerChannels channels;
         private @Nullable MetadataQuorum quorum;
@@ -56,6 +60,7 @@ final class TestCluster implements AutoCloseable {
             this.id = id;
             this.dir = temp.resolve("node-" + id);
             this.disk = new TestDisk(dir);
+            this.proxy = hasProxies ? new TestProxy(() -> port) : null;
             openPort();
         }
 
@@ -67,12 +72,18 @@ final class TestCluster implements AutoCloseable {
             port = server.address().getPort();
         }
 
+        private HostPort address() {
+            return new HostPort("127.0.0.1", proxy == null ? port : proxy.port());
+        }
+
+        TestProxy proxy() {
+            return Objects.requireNonNull(proxy, "the cluster has no proxies");
+        }
+
         QuorumMember member() {
             try {
                 return new QuorumMember(
-                        id,
-                        QuorumIdentity.readOrCreate(dir).directoryId(),
-                        new HostPort("127.0.0.1", port));
+                        id, QuorumIdentity.readOrCreate(dir).directoryId(), address());
             } catch (IOException failed) {
                 throw new UncheckedIOException("no identity", failed);
             }
@@ -100,7 +111,8 @@ final class TestCluster implements AutoCloseable {
                             QuorumConfig.of(dir, id)
                                     .withGroup(group)
                                     .withPeers(server, channels)
-                                    .withAddress(new HostPort("127.0.0.1", port))
+                                    .withAddress(address())
+                                    .withTimeouts(timeouts)
                                     .withSnapshotThreshold(snapshotThreshold),
                             disk,
                             _ -> {});
@@ -163,6 +175,17 @@ final class TestCluster implements AutoCloseable {
         this.temp = temp;
         this.tls = tls;
         this.snapshotThreshold = snapshotThreshold;
+    }
+
+    /// Gives each node that is created from now on a [TestProxy].
+    TestCluster withProxies() {
+        hasProxies = true;
+        return this;
+    }
+
+    TestCluster withTimeouts(QuorumConfig.Timeouts newTimeouts) {
+        timeouts = newTimeouts;
+        return this;
     }
 
     /// Starts a cluster of `count` voters with ids from 1.
@@ -228,6 +251,36 @@ final class TestCluster implements AutoCloseable {
         return running().stream().filter(node -> node != leader).findFirst().orElseThrow();
     }
 
+    /// Makes `purging` delete all entries that they have now. A new term closes their segments.
+    ///
+    /// @param submitOne appends an entry, so that snapshots are written
+    void purgeLogs(List<Node> purging, Runnable submitOne) {
+        var first = leader().quorum();
+        long end = first.committedIndex();
+        await().atMost(TIMEOUT)
+                .pollInterval(Duration.ofMillis(2))
+                .pollInSameThread()
+                .ignoreException(UncheckedIOException.class)
+                .until(() -> {
+                    var leader = leader();
+                    if (segmentStarts(leader).noneMatch(start -> start > end)) {
+                        leader.quorum().transferLeadership().join();
+                    }
+                    submitOne.run();
+                    return purging.stream()
+                            .allMatch(node -> segmentStarts(node).allMatch(start -> start > end));
+                });
+    }
+
+    private static LongStream segmentStarts(Node node) {
+        try {
+            return QuorumDirectory.segments(CrashFiles.voteOf(node.dir).getParent()).stream()
+                    .mapToLong(QuorumDirectory.Segment::start);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
     static Outcome submitAndWait(Node node, MetadataCommand command) {
         return node.quorum()
                 .submit(command)
@@ -251,5 +304,8 @@ final class TestCluster implements AutoCloseable {
                     node.server.close();
                     node.channels.close();
                 });
+        nodes.values().stream()
+                .filter(node -> node.proxy != null)
+                .forEach(node -> node.proxy().close());
     }
 }

@@ -2,13 +2,16 @@ package io.moldau.quorum.durability;
 
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.util.function.CheckedSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Passes the leader's appends to Ratis, and holds back each successful response until the entries
@@ -24,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// the truncations of all earlier appends. Normally a response leaves at once, on the thread on
 /// which Ratis completes it. Thread-safe.
 public final class SyncedAppends {
+    private static final long SYNC_WAIT_MS = 250;
+
     private static final class Append {
         final long term;
         final long lastIndex;
@@ -48,8 +53,18 @@ public final class SyncedAppends {
     /// Guarded by itself.
     private final Queue<Append> pending = new ArrayDeque<>();
 
+    /// The last append that overlapped the log. Until its response, a truncation may be pending,
+    /// and the flush index may then refer to the entries that it replaces.
+    private volatile CompletableFuture<?> overlapping = CompletableFuture.completedFuture(null);
+
+    private volatile CompletableFuture<?> latest = overlapping;
+
     public SyncedAppends(RaftServer.Division division) {
         this.division = division;
+    }
+
+    RaftServer.Division division() {
+        return division;
     }
 
     public CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
@@ -57,7 +72,7 @@ public final class SyncedAppends {
         if (request.getEntriesCount() == 0) {
             // No append completes when Ratis syncs entries that this node wrote as the leader.
             respondToFinished();
-            return division.getRaftServer().appendEntriesAsync(request);
+            return division.getRaftServer().appendEntriesAsync(withSafeCommitIndex(request));
         }
         var append = new Append(request);
         var _ =
@@ -72,12 +87,65 @@ public final class SyncedAppends {
             synchronized (pending) {
                 pending.add(append);
             }
+            latest = append.response;
             try {
-                return division.getRaftServer().appendEntriesAsync(request);
+                var safe = withSafeCommitIndex(request);
+                if (request.getEntries(0).getIndex() < division.getRaftLog().getNextIndex()) {
+                    overlapping = append.response;
+                }
+                return division.getRaftServer().appendEntriesAsync(safe);
             } catch (IOException | RuntimeException rejected) {
                 return CompletableFuture.failedFuture(rejected);
             }
         }
+    }
+
+    /// Ratis applies entries up to its flush index, so it must not commit while that is invalid.
+    private AppendEntriesRequestProto withSafeCommitIndex(AppendEntriesRequestProto request) {
+        return overlapping.isDone()
+                ? request
+                : request.toBuilder().setLeaderCommit(RaftLog.INVALID_LOG_INDEX).build();
+    }
+
+    /// Waits briefly until the flush index is valid. To be called before this node requests a vote,
+    /// because a leader counts its own copy of an entry by that index.
+    ///
+    /// @throws IOException if a truncation may still be pending
+    public void awaitTruncation() throws IOException {
+        if (!await(overlapping)) {
+            throw notSynced();
+        }
+    }
+
+    /// Waits briefly until the entries that this node has received are synced.
+    public void awaitSync() {
+        await(latest);
+    }
+
+    /// Runs `action` while all entries of the log are synced and none can be appended.
+    ///
+    /// @throws IOException also if the entries are not synced
+    <T> T whileLogIsSynced(CheckedSupplier<T, IOException> action) throws IOException {
+        respondToFinished();
+        synchronized (appendLock) {
+            var log = division.getRaftLog();
+            if (!latest.isDone() || log.getFlushIndex() < log.getNextIndex() - 1) {
+                throw notSynced();
+            }
+            return action.get();
+        }
+    }
+
+    /// @return false if the append has no response in time
+    private boolean await(CompletableFuture<?> response) {
+        respondToFinished();
+        return response.handle((_, _) -> true)
+                .completeOnTimeout(false, SYNC_WAIT_MS, TimeUnit.MILLISECONDS)
+                .join();
+    }
+
+    private static IOException notSynced() {
+        return new IOException("this node is still waiting for a sync of its metadata log");
     }
 
     private void onFinished(
@@ -94,14 +162,10 @@ public final class SyncedAppends {
     private void respondToFinished() {
         for (var append = pollFinished(); append != null; append = pollFinished()) {
             var reply = append.reply;
-            var failure = append.failure;
             if (reply != null) {
                 append.response.complete(isSuperseded(append) ? notLeader(reply) : reply);
             } else {
-                append.response.completeExceptionally(
-                        failure != null
-                                ? failure
-                                : new IOException("a snapshot has replaced the entries"));
+                append.response.completeExceptionally(Objects.requireNonNull(append.failure));
             }
         }
     }
@@ -115,13 +179,11 @@ public final class SyncedAppends {
 
     private boolean isFinished(Append append) {
         var reply = append.reply;
-        var log = division.getRaftLog();
         if (reply == null) {
-            // Ratis drops its queued writes when it installs a snapshot, and never completes them.
-            return append.failure != null || append.lastIndex <= log.getSnapshotIndex();
+            return append.failure != null;
         }
         return reply.getResult() != AppendResult.SUCCESS
-                || append.lastIndex <= log.getFlushIndex()
+                || append.lastIndex <= division.getRaftLog().getFlushIndex()
                 || isSuperseded(append);
     }
 

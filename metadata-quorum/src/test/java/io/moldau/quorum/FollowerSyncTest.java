@@ -1,0 +1,369 @@
+package io.moldau.quorum;
+
+import static io.moldau.quorum.TestCluster.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.moldau.quorum.durability.RaftStorageSync;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.FileChunkProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.StateMachineStorage;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.MD5FileUtil;
+import org.apache.ratis.util.ProtoUtils;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// One real Ratis follower, which has synced the entries 0 to 5 of term 1. The test sends the
+/// messages of its leaders.
+@Timeout(60)
+class FollowerSyncTest {
+    private static final RaftGroupId GROUP = RaftGroupId.valueOf(new UUID(1, 1));
+    private static final RaftPeer LEADER = peer(1);
+    private static final RaftPeer FOLLOWER = peer(2);
+    private static final ByteString SNAPSHOT = ByteString.copyFromUtf8("the state");
+    private static final ClientId CLIENT = ClientId.randomId();
+
+    /// How long a wrong response is given to appear.
+    private static final Duration OBSERVATION = Duration.ofMillis(100);
+
+    @TempDir Path dir;
+    private final RaftLink link =
+            new RaftLink(QuorumConfig.Timeouts.DEFAULTS, () -> 0, new LeadershipNotifier());
+    private TestDisk disk;
+    private RaftStorageSync storageSync;
+    private RaftServer server;
+    private RaftServer.Division division;
+    private RaftLog log;
+
+    /// Has no state besides its last applied entry.
+    private final class Machine extends BaseStateMachine {
+        private final SnapshotStorage storage = new SnapshotStorage();
+
+        @Override
+        public void initialize(RaftServer started, RaftGroupId group, RaftStorage raftStorage)
+                throws IOException {
+            super.initialize(started, group, raftStorage);
+            getLifeCycle().startAndTransition(() -> storage.init(raftStorage), IOException.class);
+        }
+
+        @Override
+        public StateMachineStorage getStateMachineStorage() {
+            return storage;
+        }
+
+        @Override
+        public CompletableFuture<Void> flush(long logIndex) {
+            try {
+                storageSync.beforeLogSync();
+                return CompletableFuture.completedFuture(null);
+            } catch (IOException failed) {
+                return CompletableFuture.failedFuture(failed);
+            }
+        }
+
+        @Override
+        public void pause() {
+            getLifeCycle().transition(LifeCycle.State.PAUSING);
+            getLifeCycle().transition(LifeCycle.State.PAUSED);
+        }
+
+        @Override
+        public void reinitialize() {
+            setLastAppliedTermIndex(storage.loadLatestSnapshot().getTermIndex());
+            getLifeCycle().startAndTransition(() -> {});
+        }
+    }
+
+    @BeforeEach
+    void startFollower() throws IOException {
+        disk = new TestDisk(dir);
+        storageSync = new RaftStorageSync(dir.resolve(GROUP.getUuid() + "/current"), disk);
+        link.syncWith(storageSync);
+        var parameters = new Parameters();
+        parameters.put(RaftTransport.LINK, link, RaftLink.class);
+        server =
+                RaftServer.newBuilder()
+                        .setServerId(FOLLOWER.getId())
+                        .setGroup(RaftGroup.valueOf(GROUP, LEADER, FOLLOWER))
+                        .setStateMachine(new Machine())
+                        .setProperties(RatisSettings.of(QuorumConfig.of(dir, 2), false))
+                        .setParameters(parameters)
+                        .build();
+        server.start();
+        division = server.getDivision(GROUP);
+        log = division.getRaftLog();
+        assertSucceeds(send(entries(1, 0, 5)));
+    }
+
+    @AfterEach
+    void stopFollower() throws IOException {
+        disk.release();
+        var closed = CompletableFuture.runAsync(division::close, Thread::startVirtualThread);
+        waitUntil(() -> {
+            RatisThreads.wakeLogWriter(division);
+            return closed.isDone();
+        });
+        server.close();
+        storageSync.close();
+    }
+
+    @Test
+    void acknowledgesARepeatedAppendOnlyAfterItsSync() throws IOException {
+        disk.holdLog();
+        var _ = send(after(1, 5, entries(1, 6, 7)));
+
+        var repeated = send(after(1, 5, entries(1, 6, 7)));
+
+        assertHeldBack(repeated);
+        disk.release();
+        assertSucceeds(repeated);
+    }
+
+    @Test
+    void acknowledgesTheUnsyncedEntriesThatANewLeaderRepeatsOnlyAfterTheirSync()
+            throws IOException {
+        disk.holdLog();
+        var _ = send(after(1, 5, entries(1, 6, 7)));
+
+        var repeated = send(after(1, 5, entries(1, 6, 6)).setLeaderTerm(2));
+
+        assertHeldBack(repeated);
+        disk.release();
+        assertSucceeds(repeated);
+    }
+
+    @Test
+    void acknowledgesAnEntryThatReplacesASyncedOneOnlyAfterItsSync() throws IOException {
+        blockTheLogWriter();
+        var replacing = send(after(1, 1, entries(2, 2, 2)));
+        var _ = send(after(2, 2, entries(2, 3, 3)));
+
+        disk.allowOneLogSync();
+
+        waitUntil(() -> log.getFlushIndex() == 1 && disk.isHoldingASync());
+        assertHeldBack(replacing);
+        disk.release();
+        assertSucceeds(replacing);
+    }
+
+    @Test
+    void neitherAcknowledgesNorCommitsNorRequestsVotesBeforeATruncation() throws IOException {
+        blockTheLogWriter();
+        var _ = send(after(1, 1, entries(2, 2, 3)));
+
+        var repeated = send(after(1, 1, entries(2, 2, 3)).setLeaderCommit(3));
+        assertSucceeds(send(after(2, 3, request(2)).setLeaderCommit(3)));
+
+        assertHeldBack(repeated);
+        assertThat(log.getLastCommittedIndex()).isLessThan(2);
+        assertThatThrownBy(() ->
+                        link.beforeRequestingVote(RequestVoteRequestProto.getDefaultInstance()))
+                .hasMessageContaining("waiting for a sync");
+    }
+
+    @Test
+    void rejectsAnAppendWhoseTermHasEndedBeforeItsSync() throws IOException {
+        disk.holdLog();
+        var append = send(after(1, 5, entries(1, 6, 6)));
+        server.requestVote(
+                RequestVoteRequestProto.newBuilder()
+                        .setServerRequest(header())
+                        .setCandidateTerm(2)
+                        .setCandidateLastEntry(TermIndex.valueOf(1, 6).toProto())
+                        .build());
+
+        disk.release();
+
+        assertThat(append.join().getResult()).isEqualTo(AppendResult.NOT_LEADER);
+        assertThat(append.join().getTerm()).isEqualTo(2);
+    }
+
+    @Test
+    void keepsALogThatContainsTheSnapshot() throws IOException {
+        var reply = link.receiveSnapshot(snapshot(1, 3).build());
+
+        assertThat(reply.getResult()).isEqualTo(InstallSnapshotResult.ALREADY_INSTALLED);
+        assertSucceeds(send(after(1, 5, entries(1, 6, 6))));
+    }
+
+    @Test
+    void discardsALogThatConflictsWithTheSnapshot() throws IOException {
+        var reply = link.receiveSnapshot(snapshot(2, 3).build());
+
+        assertThat(reply.getResult()).isEqualTo(InstallSnapshotResult.SUCCESS);
+        assertSucceeds(send(after(2, 3, entries(2, 4, 4))));
+        assertThat(log.getStartIndex()).isEqualTo(4);
+    }
+
+    @Test
+    void installsNoSnapshotWhileEntriesWaitForTheirSync() throws IOException {
+        blockTheLogWriter();
+
+        assertThatThrownBy(() -> link.receiveSnapshot(snapshot(1, 9).build()))
+                .hasMessageContaining("waiting for a sync");
+    }
+
+    @Test
+    void ignoresTheMembershipInTheSnapshotOfAFormerLeader() throws IOException {
+        assertSucceeds(send(after(1, 5, entries(2, 6, 6))));
+        var alone =
+                RaftConfigurationProto.newBuilder()
+                        .addAllPeers(ProtoUtils.toRaftPeerProtos(List.of(LEADER)));
+        var request =
+                snapshot(1, 3)
+                        .setLastRaftConfigurationLogEntryProto(
+                                LogEntryProto.newBuilder().setConfigurationEntry(alone));
+
+        var reply = link.receiveSnapshot(request.build());
+
+        assertThat(reply.getResult()).isEqualTo(InstallSnapshotResult.NOT_LEADER);
+        assertThat(division.getRaftConf().getCurrentPeers()).hasSize(2);
+    }
+
+    @Test
+    void keepsNoCopyOfACorruptSnapshot() throws IOException {
+        var request = snapshot(1, 9);
+        request.getSnapshotChunkBuilder()
+                .getFileChunksBuilder(0)
+                .setData(ByteString.copyFromUtf8("the stale"));
+
+        assertThatThrownBy(() -> link.receiveSnapshot(request.build()))
+                .hasMessageContaining("MD5 mismatch");
+        assertThat(receivedFiles()).isEmpty();
+    }
+
+    @Test
+    void keepsOnlyTheLastUnfinishedTransfer() throws IOException {
+        for (int attempt = 0; attempt < 3; attempt++) {
+            var request = snapshot(1, 9);
+            request.getSnapshotChunkBuilder().setDone(false).getFileChunksBuilder(0).setDone(false);
+            link.receiveSnapshot(request.build());
+        }
+
+        assertThat(receivedFiles()).hasSize(1);
+    }
+
+    private List<Path> receivedFiles() throws IOException {
+        return CrashFiles.files(dir.resolve(GROUP.getUuid() + "/tmp"));
+    }
+
+    /// Makes Ratis's log writer wait in the sync of entry 6, so that later writes are queued.
+    private void blockTheLogWriter() throws IOException {
+        disk.holdLog();
+        var _ = send(after(1, 5, entries(1, 6, 6)));
+        waitUntil(disk::isHoldingASync);
+    }
+
+    private CompletableFuture<AppendEntriesReplyProto> send(
+            AppendEntriesRequestProto.Builder request) throws IOException {
+        return link.serving().appends().append(request.build());
+    }
+
+    private static void assertSucceeds(CompletableFuture<AppendEntriesReplyProto> response) {
+        assertThat(response.thenApply(AppendEntriesReplyProto::getResult))
+                .succeedsWithin(TIMEOUT)
+                .isEqualTo(AppendResult.SUCCESS);
+    }
+
+    private static void assertHeldBack(CompletableFuture<AppendEntriesReplyProto> response) {
+        assertThat(response.copy()).failsWithin(OBSERVATION);
+        assertThat(response).isNotDone();
+    }
+
+    private static void waitUntil(Callable<Boolean> condition) {
+        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(10)).until(condition);
+    }
+
+    private static RaftPeer peer(int nodeId) {
+        return RaftPeer.newBuilder().setId(PeerIds.of(nodeId, new Uuid(nodeId, nodeId))).build();
+    }
+
+    private static RaftRpcRequestProto.Builder header() {
+        return RaftRpcRequestProto.newBuilder()
+                .setRequestorId(LEADER.getId().toByteString())
+                .setReplyId(FOLLOWER.getId().toByteString())
+                .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(GROUP));
+    }
+
+    private static AppendEntriesRequestProto.Builder request(long term) {
+        return AppendEntriesRequestProto.newBuilder()
+                .setServerRequest(header())
+                .setLeaderTerm(term)
+                .setLeaderCommit(RaftLog.INVALID_LOG_INDEX);
+    }
+
+    private static AppendEntriesRequestProto.Builder entries(long term, long first, long last) {
+        var request = request(term);
+        for (long index = first; index <= last; index++) {
+            var content =
+                    StateMachineLogEntryProto.newBuilder()
+                            .setClientId(CLIENT.toByteString())
+                            .setCallId(term * 100 + index);
+            request.addEntries(
+                    LogEntryProto.newBuilder()
+                            .setTerm(term)
+                            .setIndex(index)
+                            .setStateMachineLogEntry(content));
+        }
+        return request;
+    }
+
+    private static AppendEntriesRequestProto.Builder after(
+            long term, long index, AppendEntriesRequestProto.Builder request) {
+        return request.setPreviousLog(TermIndex.valueOf(term, index).toProto());
+    }
+
+    private static InstallSnapshotRequestProto.Builder snapshot(long term, long index) {
+        var file =
+                FileChunkProto.newBuilder()
+                        .setFilename("sm/snapshot.%s_%s".formatted(term, index))
+                        .setData(SNAPSHOT)
+                        .setFileDigest(
+                                ByteString.copyFrom(
+                                        MD5FileUtil.newMD5().digest(SNAPSHOT.toByteArray())))
+                        .setDone(true);
+        return InstallSnapshotRequestProto.newBuilder()
+                .setServerRequest(header())
+                .setLeaderTerm(term)
+                .setSnapshotChunk(
+                        SnapshotChunkProto.newBuilder()
+                                .setRequestId(UUID.randomUUID().toString())
+                                .setTermIndex(TermIndex.valueOf(term, index).toProto())
+                                .addFileChunks(file)
+                                .setDone(true));
+    }
+}
