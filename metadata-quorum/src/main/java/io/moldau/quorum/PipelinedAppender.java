@@ -5,6 +5,7 @@ import java.io.InterruptedIOException;
 import java.util.Comparator;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.io.CorruptedFileException;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
@@ -129,7 +130,12 @@ final class PipelinedAppender extends LogAppenderBase {
 
     private void catchUp() throws InterruptedException, IOException {
         var snapshot = shouldInstallSnapshot();
-        if (snapshot != null) {
+        if (snapshot != null && machine().getStateMachineStorage().isLatestCorrupt()) {
+            machine().replaceCorruptSnapshot();
+            var _ = send(newAppendEntriesRequest(CallId.getAndIncrement(), true));
+            getEventAwaitForSignal().await(getHeartbeatWaitTimeMs(), TimeUnit.MILLISECONDS);
+            return;
+        } else if (snapshot != null) {
             install(snapshot);
         } else if (shouldSendAppendEntries()) {
             appendOnce();
@@ -139,6 +145,10 @@ final class PipelinedAppender extends LogAppenderBase {
         } else if (!hasAppendEntries()) {
             getEventAwaitForSignal().await(getHeartbeatWaitTimeMs(), TimeUnit.MILLISECONDS);
         }
+    }
+
+    private QuorumStateMachine machine() {
+        return (QuorumStateMachine) getServer().getStateMachine();
     }
 
     /// Returns true if the follower has acknowledged everything before its next index.
@@ -278,6 +288,9 @@ final class PipelinedAppender extends LogAppenderBase {
         } catch (InterruptedIOException interrupted) {
             throw interrupted;
         } catch (IOException | RuntimeException failed) {
+            if (suggestsCorruption(failed)) {
+                machine().getStateMachineStorage().verifyLatest();
+            }
             onUnreachable(
                     failed instanceof IOException ioFailure ? ioFailure : new IOException(failed));
             return;
@@ -293,6 +306,14 @@ final class PipelinedAppender extends LogAppenderBase {
         } else if (isFinal(reply.getResult())) {
             getFollower().setAttemptedToInstallSnapshot();
         }
+    }
+
+    /// Returns true if the snapshot could not be read, which Ratis reports with an unchecked
+    /// exception, or if the follower has rejected its checksum.
+    private static boolean suggestsCorruption(Exception failure) {
+        return failure instanceof RuntimeException
+                || String.valueOf(failure.getMessage())
+                        .contains(CorruptedFileException.class.getName());
     }
 
     private static boolean isFinal(InstallSnapshotResult result) {

@@ -17,7 +17,10 @@ import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -31,9 +34,9 @@ import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
-import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +51,8 @@ import org.slf4j.LoggerFactory;
 final class QuorumStateMachine extends BaseStateMachine {
     private static final Logger LOGGER = LoggerFactory.getLogger(QuorumStateMachine.class);
     private static final long SNAPSHOT_TIMEOUT_MS = 10_000;
+    private static final long REPLACEMENT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long STATE_LOCK_WAIT_MS = 100;
     private static final Outcome BARRIER_OUTCOME = new Outcome.Done();
 
     private record Completion(Submission submission, Outcome outcome) {}
@@ -60,6 +65,12 @@ final class QuorumStateMachine extends BaseStateMachine {
     private final ClientId snapshotClient = ClientId.randomId();
     private final AtomicLong purgeRequests = new AtomicLong();
     private final int snapshotThreshold;
+
+    /// Held by the apply thread while it uses the state, so that [#replaceCorruptSnapshot] can
+    /// capture it on another thread.
+    private final ReentrantLock stateLock = new ReentrantLock();
+
+    private long nextReplacementNanos = System.nanoTime();
     private MetadataState state;
     private AppliedBatches appliedBatches;
     private long bytesSinceSnapshot;
@@ -97,7 +108,7 @@ final class QuorumStateMachine extends BaseStateMachine {
     }
 
     @Override
-    public StateMachineStorage getStateMachineStorage() {
+    public SnapshotStorage getStateMachineStorage() {
         return storage;
     }
 
@@ -123,7 +134,16 @@ final class QuorumStateMachine extends BaseStateMachine {
 
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
-        var entry = transaction.getLogEntry();
+        stateLock.lock();
+        try {
+            applyEntry(transaction.getLogEntry());
+        } finally {
+            stateLock.unlock();
+        }
+        return CompletableFuture.completedFuture(Message.EMPTY);
+    }
+
+    private void applyEntry(LogEntryProto entry) {
         var content = entry.getStateMachineLogEntry().getLogData();
         try {
             context.applied().onApplyStarted(entry.getIndex());
@@ -143,7 +163,6 @@ final class QuorumStateMachine extends BaseStateMachine {
         bytesSinceSnapshot += content.size();
         entriesSinceSnapshot++;
         maybeStartSnapshot();
-        return CompletableFuture.completedFuture(Message.EMPTY);
     }
 
     /// Completes the submissions' futures only after the whole entry has been published.
@@ -223,12 +242,41 @@ final class QuorumStateMachine extends BaseStateMachine {
             requestPurge(); // Ratis rejects the request while it starts, and may time it out.
             return;
         }
+        startSnapshot(_ -> requestPurge());
+    }
+
+    /// Starts to write a snapshot in place of a corrupt one, unless one is being written or an
+    /// attempt has failed recently. This does not wait for another entry, because the follower that
+    /// needs the snapshot may be needed to commit it.
+    void replaceCorruptSnapshot() throws InterruptedException {
+        if (!stateLock.tryLock(STATE_LOCK_WAIT_MS, TimeUnit.MILLISECONDS)) {
+            return;
+        }
+        try {
+            var previous = snapshotWriter;
+            if (storage.isLatestCorrupt()
+                    && (previous == null || previous.isDone())
+                    && System.nanoTime() - nextReplacementNanos >= 0) {
+                nextReplacementNanos = System.nanoTime() + REPLACEMENT_INTERVAL_NANOS;
+                startSnapshot(written -> {
+                    storage.updateLatestSnapshot(written);
+                    LOGGER.atInfo()
+                            .addKeyValue("index", written.getIndex())
+                            .log("replaced the corrupt metadata snapshot");
+                });
+            }
+        } finally {
+            stateLock.unlock();
+        }
+    }
+
+    private void startSnapshot(Consumer<SingleFileSnapshotInfo> onWritten) {
         bytesSinceSnapshot = 0;
         entriesSinceSnapshot = 0;
         var lastApplied = getLastAppliedTermIndex();
         state.advanceTo(lastApplied.getIndex());
         var writer = new SnapshotWriter(storage, storageSync);
-        writer.start(CapturedState.of(state, appliedBatches), lastApplied, this::requestPurge);
+        writer.start(CapturedState.of(state, appliedBatches), lastApplied, onWritten);
         snapshotWriter = writer;
     }
 
@@ -256,11 +304,16 @@ final class QuorumStateMachine extends BaseStateMachine {
     /// Writes nothing: gives Ratis the snapshot that has been written in the background.
     @Override
     public long takeSnapshot() {
-        var writer = snapshotWriter;
-        if (writer != null && writer.isDone() && writer.written() != null) {
-            storage.updateLatestSnapshot(writer.written());
-            snapshotWriter = null;
-            maybeStartSnapshot();
+        stateLock.lock();
+        try {
+            var writer = snapshotWriter;
+            if (writer != null && writer.isDone() && writer.written() != null) {
+                storage.updateLatestSnapshot(writer.written());
+                snapshotWriter = null;
+                maybeStartSnapshot();
+            }
+        } finally {
+            stateLock.unlock();
         }
         var latest = storage.getLatestSnapshot();
         return latest == null ? -1 : latest.getIndex();
@@ -285,6 +338,15 @@ final class QuorumStateMachine extends BaseStateMachine {
     /// needs.
     @Override
     public void reinitialize() throws IOException {
+        stateLock.lock();
+        try {
+            loadReceivedSnapshot();
+        } finally {
+            stateLock.unlock();
+        }
+    }
+
+    private void loadReceivedSnapshot() throws IOException {
         cancelSnapshot();
         snapshotWriter = null;
         bytesSinceSnapshot = 0;

@@ -10,8 +10,10 @@ import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.FileInputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -168,6 +170,20 @@ final class SnapshotFiles {
             throw new IOException("MD5 mismatch: computed %s, stored %s".formatted(md5, stored));
         }
         return new SnapshotContent(state, appliedBatches);
+    }
+
+    /// @throws IOException if the file cannot be read, or differs from what was written
+    static void verify(FileInfo file) throws IOException {
+        var digest = MD5FileUtil.newMD5();
+        // Unlike a channel, this stream is not closed by an interrupt, which is not a corruption.
+        try (var in = new DigestInputStream(new FileInputStream(file.getPath().toFile()), digest)) {
+            in.transferTo(OutputStream.nullOutputStream());
+        }
+        var md5 = MD5Hash.newInstance(digest.digest());
+        if (file.getFileDigest() != null && !md5.equals(file.getFileDigest())) {
+            throw new IOException(
+                    "MD5 mismatch: computed %s, stored %s".formatted(md5, file.getFileDigest()));
+        }
     }
 
     /// Reads a snapshot from the leader, after syncing the directory that Ratis has renamed.

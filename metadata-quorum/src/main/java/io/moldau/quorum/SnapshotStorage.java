@@ -6,13 +6,18 @@ import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The snapshot directory, with the latest snapshot cached. Ratis requests it on every append, and
 /// would list the directory each time while there is no snapshot.
 final class SnapshotStorage extends SimpleStateMachineStorage {
+    private static final Logger LOGGER = LoggerFactory.getLogger(SnapshotStorage.class);
     private static final int RETAINED_SNAPSHOTS = 2;
 
+    private final Object verifyLock = new Object();
     private volatile @Nullable SingleFileSnapshotInfo latest;
+    private volatile @Nullable SingleFileSnapshotInfo corrupt;
 
     @Override
     public void init(RaftStorage storage) throws IOException {
@@ -21,9 +26,13 @@ final class SnapshotStorage extends SimpleStateMachineStorage {
     }
 
     @Override
-    public @Nullable SingleFileSnapshotInfo updateLatestSnapshot(
+    public synchronized @Nullable SingleFileSnapshotInfo updateLatestSnapshot(
             @Nullable SingleFileSnapshotInfo info) {
-        latest = super.updateLatestSnapshot(info);
+        // The replacement of a corrupt snapshot may have the same index.
+        var previous = latest;
+        if (info != null && (previous == null || info.getIndex() >= previous.getIndex())) {
+            latest = info;
+        }
         return latest;
     }
 
@@ -45,6 +54,38 @@ final class SnapshotStorage extends SimpleStateMachineStorage {
                         return RETAINED_SNAPSHOTS;
                     }
                 });
+    }
+
+    /// Compares the latest snapshot with its checksum, and logs once if it is corrupt.
+    void verifyLatest() {
+        synchronized (verifyLock) {
+            var snapshot = latest;
+            if (snapshot != null && !snapshot.equals(corrupt) && !isIntact(snapshot)) {
+                corrupt = snapshot;
+            }
+        }
+    }
+
+    private static boolean isIntact(SingleFileSnapshotInfo snapshot) {
+        var file = snapshot.getFile();
+        try {
+            SnapshotFiles.verify(file);
+            return true;
+        } catch (IOException failed) {
+            LOGGER.atError()
+                    .addKeyValue("file", file.getPath())
+                    .addKeyValue("reason", failed.getMessage())
+                    .log(
+                            "the metadata snapshot is corrupt and cannot be sent to other nodes;"
+                                    + " writing a new one from memory; check the disk");
+            return false;
+        }
+    }
+
+    /// Returns true if [#verifyLatest()] has found the snapshot that is still the latest corrupt.
+    boolean isLatestCorrupt() {
+        var found = corrupt;
+        return found != null && found.equals(latest);
     }
 
     /// Returns the size of the latest snapshot, or 0 if there is none.

@@ -5,6 +5,7 @@ import io.moldau.quorum.durability.RaftStorageSync;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.jspecify.annotations.Nullable;
@@ -32,14 +33,18 @@ final class SnapshotWriter {
 
     /// @param state closed by this writer
     /// @param onWritten runs on the writer's thread once the snapshot is durable
-    void start(CapturedState state, TermIndex lastApplied, Runnable onWritten) {
+    void start(
+            CapturedState state,
+            TermIndex lastApplied,
+            Consumer<SingleFileSnapshotInfo> onWritten) {
         Thread.ofPlatform()
                 .name("quorum-snapshot")
                 .daemon()
                 .start(() -> {
                     write(state, lastApplied);
-                    if (written != null && !cancelled) {
-                        onWritten.run();
+                    var snapshot = written;
+                    if (snapshot != null && !cancelled) {
+                        onWritten.accept(snapshot);
                     }
                 });
     }
