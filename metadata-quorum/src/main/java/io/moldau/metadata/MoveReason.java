@@ -27,6 +27,11 @@ public enum MoveReason {
         return this == DRAIN || this == REPLICATION_FACTOR;
     }
 
+    /// Returns true if a partition lacks a replica without the move, or an operator waits for it.
+    public boolean isUrgent() {
+        return this == RESTORE || isRequested();
+    }
+
     /// Returns true if the move only makes the load more even.
     public boolean isForEvenLoad() {
         return this == BYTES || this == REPLICAS || this == LEADERS;

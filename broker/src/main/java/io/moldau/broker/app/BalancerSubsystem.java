@@ -5,9 +5,11 @@ import io.moldau.broker.api.Futures;
 import io.moldau.broker.balancer.BalancerService;
 import io.moldau.broker.balancer.LocalLoad;
 import io.moldau.broker.balancer.LogDirBalancer;
+import io.moldau.broker.config.definition.BalancerSettingDefinitions;
 import io.moldau.broker.metrics.BalancerMetrics;
 import io.moldau.broker.metrics.MetricSource;
 import java.util.List;
+import java.util.function.IntSupplier;
 
 /// The balancer, which is active on the controller, this node's reports to it, and the balancing of
 /// this node's log directories.
@@ -15,6 +17,11 @@ record BalancerSubsystem(BalancerService service, LogDirBalancer logDirs) implem
     /// Creates the parts. They are inactive until [#start()].
     static BalancerSubsystem open(NodeContext node, StorageSubsystem storage) {
         var load = new LocalLoad(storage.replicaManager(), storage.mover(), Futures.DISK_EXECUTOR);
+        IntSupplier diskLimit =
+                () -> node.settings().current().getInt(BalancerSettingDefinitions.DISK_LIMIT);
+        storage.replicaManager()
+                .logManager()
+                .setRanking(load.ranking(node.quorum()::image, diskLimit));
         var service =
                 new BalancerService(node.nodeId(), node.quorum(), node.settings()::current, load);
         var logDirs =

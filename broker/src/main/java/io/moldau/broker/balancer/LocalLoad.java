@@ -4,27 +4,39 @@ import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.DiskSpaceLevel;
 import io.moldau.broker.partition.LocalReplicaSizes;
 import io.moldau.broker.partition.ReplicaManager;
+import io.moldau.broker.storage.DirectoryRanking;
 import io.moldau.broker.storage.LogDirMover;
+import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.balancer.BalancerStatus.LogDirMove;
 import io.moldau.metadata.balancer.NodeLoad;
+import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 /// Measures this node's replicas and log directories. Thread-safe.
 public final class LocalLoad {
     private final ReplicaManager replicas;
     private final LocalReplicaSizes sizes;
     private final LogDirMover mover;
+    private final Map<DataDir, Space> lastSpaces = new ConcurrentHashMap<>();
 
     /// A log directory that accepts replicas.
     ///
+    /// @param fileSystem equal for directories that share their space
     /// @param freeBytes the space above `disk.min.free.bytes`
-    record Space(DataDir directory, long capacityBytes, long freeBytes) {}
+    record Space(DataDir directory, Object fileSystem, long capacityBytes, long freeBytes) {}
 
     /// @param executor may block on the disk
     public LocalLoad(ReplicaManager replicas, LogDirMover mover, Executor executor) {
@@ -38,12 +50,54 @@ public final class LocalLoad {
     }
 
     private NodeLoad loadOf(Map<PartitionId, Long> replicaSizes) {
-        var spaces = spaces();
+        var moves = mover.moves();
+        var byFileSystem = new LinkedHashMap<Object, List<Space>>();
+        for (var space : spaces()) {
+            byFileSystem.computeIfAbsent(space.fileSystem(), _ -> new ArrayList<>()).add(space);
+        }
+        long capacity = 0;
+        long free = 0;
+        var disks = new ArrayList<NodeLoad.Disk>();
+        for (var shared : byFileSystem.values()) {
+            var space = shared.getFirst();
+            var directories = shared.stream().map(Space::directory).toList();
+            long remaining =
+                    moves.stream()
+                            .filter(move -> directories.contains(move.target()))
+                            .mapToLong(LocalLoad::remainingBytes)
+                            .sum();
+            capacity += space.capacityBytes();
+            free += space.freeBytes();
+            disks.add(
+                    new NodeLoad.Disk(
+                            space.capacityBytes(),
+                            space.freeBytes() - remaining,
+                            incoming(directories)));
+        }
         return new NodeLoad(
-                replicaSizes,
-                spaces.stream().mapToLong(Space::capacityBytes).sum(),
-                spaces.stream().mapToLong(Space::freeBytes).sum(),
-                mover.moves().stream().map(this::describe).toList());
+                replicaSizes, capacity, free, moves.stream().map(this::describe).toList(), disks);
+    }
+
+    static long remainingBytes(LogDirMover.Move move) {
+        return Math.max(0, move.totalBytes() - move.copiedBytes());
+    }
+
+    /// Returns the replicas in the directories that a reassignment is adding.
+    private Set<PartitionId> incoming(List<DataDir> directories) {
+        var image = replicas.image();
+        var incoming = new HashSet<PartitionId>();
+        for (var replica : replicas.all()) {
+            var name = replica.name();
+            var state = image.partition(name.topic(), name.partition());
+            var directory = replicas.logManager().directoryOf(name);
+            if (state != null
+                    && state.addingReplicas().contains(replicas.nodeId())
+                    && directory != null
+                    && directories.contains(directory)) {
+                incoming.add(new PartitionId(replica.topicId(), name.partition()));
+            }
+        }
+        return incoming;
     }
 
     private LogDirMove describe(LogDirMover.Move move) {
@@ -73,11 +127,38 @@ public final class LocalLoad {
                         directory.diskSpaceLevel() == DiskSpaceLevel.ENOUGH
                                 ? Math.max(0, usable - directory.thresholds().low())
                                 : 0;
-                spaces.add(new Space(directory, logs.totalBytes() - reserved, free));
+                var space =
+                        new Space(
+                                directory,
+                                fileSystemOf(directory),
+                                logs.totalBytes() - reserved,
+                                free);
+                spaces.add(space);
+                lastSpaces.put(directory, space);
             } catch (UncheckedIOException failure) {
                 directory.requestProbe();
             }
         }
         return spaces;
+    }
+
+    private static Object fileSystemOf(DataDir directory) {
+        try {
+            return Files.getAttribute(directory.root(), "unix:dev");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /// Measures the directories once, which may block on the disk, and returns their ranking.
+    ///
+    /// @param image the quorum's image, because the replicas' image is published after they exist
+    /// @param limitPercent `balancer.disk.limit.percent`
+    public DirectoryRanking ranking(Supplier<ClusterImage> image, IntSupplier limitPercent) {
+        if (replicas.logManager().directories().size() < 2) {
+            return DirectoryRanking.NONE;
+        }
+        var _ = spaces();
+        return new SpaceRanking(lastSpaces::values, image, limitPercent);
     }
 }

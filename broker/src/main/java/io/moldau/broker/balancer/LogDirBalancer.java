@@ -9,19 +9,20 @@ import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.PartitionId;
+import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.balancer.NodeLoad;
 import io.moldau.quorum.balancer.BalancerSettings;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +31,7 @@ import org.slf4j.LoggerFactory;
 public final class LogDirBalancer implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(LogDirBalancer.class);
     private static final long TICK_MS = 500;
+    private static final long STALLED_MS = 1_000;
     private static final long TIMEOUT_S = 30;
 
     private final ReplicaManager replicas;
@@ -42,6 +44,11 @@ public final class LogDirBalancer implements AutoCloseable {
 
     private final Map<TopicPartition, Long> movedAtMs = new HashMap<>();
     private long idleAtMs = nowMs();
+
+    /// The last move that this class has requested.
+    private @Nullable Request requested;
+
+    private record Request(TopicPartition partition, DataDir target) {}
 
     public LogDirBalancer(
             ReplicaManager replicas,
@@ -70,7 +77,14 @@ public final class LogDirBalancer implements AutoCloseable {
     private void tick() {
         var settings = BalancerConfig.read(config.get());
         long nowMs = nowMs();
-        if (nowMs - idleAtMs < settings.intervalMs() || !mover.moves().isEmpty()) {
+        var moves = mover.moves();
+        var own =
+                moves.stream()
+                        .filter(move ->
+                                new Request(move.partition(), move.target()).equals(requested))
+                        .findFirst();
+        own.ifPresentOrElse(move -> cancelAtLimit(move, settings), () -> requested = null);
+        if (nowMs - idleAtMs < settings.intervalMs() || !moves.isEmpty()) {
             return;
         }
         long lastIdleAtMs = idleAtMs;
@@ -78,6 +92,23 @@ public final class LogDirBalancer implements AutoCloseable {
         movedAtMs.values().removeIf(atMs -> nowMs - atMs > settings.cooldownMs());
         if (isActive(replicas.image(), settings) && startMove(settings)) {
             idleAtMs = lastIdleAtMs; // Check again as soon as the move has ended.
+        }
+    }
+
+    /// The replica or the other replicas on the target may have grown since the move was planned.
+    private void cancelAtLimit(LogDirMover.Move move, BalancerSettings settings) {
+        int limit = settings.thresholds().diskLimitPercent();
+        for (var space : load.spaces()) {
+            var disk = new NodeLoad.Disk(space.capacityBytes(), space.freeBytes(), Set.of());
+            if (space.directory().equals(move.target())
+                    && LocalLoad.remainingBytes(move) > disk.roomBytes(limit)) {
+                LOGGER.atWarn()
+                        .addKeyValue("partition", move.partition())
+                        .addKeyValue("directory", move.target())
+                        .log(
+                                "cancelled a move to another log directory: it would exceed balancer.disk.limit.percent");
+                var _ = mover.cancel(move.partition());
+            }
         }
     }
 
@@ -98,7 +129,9 @@ public final class LogDirBalancer implements AutoCloseable {
             return false;
         }
         var partition = move.get().partition();
-        var target = spaces.get(move.get().targetIndex()).directory().root().toAbsolutePath();
+        var directory = spaces.get(move.get().targetIndex()).directory();
+        var target = directory.root().toAbsolutePath();
+        requested = new Request(partition, directory);
         movedAtMs.put(partition, nowMs());
         var error =
                 mover.move(
@@ -144,19 +177,24 @@ public final class LogDirBalancer implements AutoCloseable {
         }
         return new LogDirPlanner.Directory(
                 index,
-                fileSystemOf(space.directory()),
+                space.fileSystem(),
                 space.capacityBytes(),
                 space.freeBytes(),
                 bytes,
-                movable);
+                movable,
+                isFilling(space.directory()) || space.directory().stalledMs() > STALLED_MS);
     }
 
-    private static Object fileSystemOf(DataDir directory) {
-        try {
-            return Files.getAttribute(directory.root(), "unix:dev");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    /// Returns true if the directory has a replica that is still copying from its leader, so that
+    /// its free space says too little.
+    private boolean isFilling(DataDir directory) {
+        var image = replicas.image();
+        return replicas.logManager().partitionsIn(directory).stream()
+                .map(name -> image.partition(name.topic(), name.partition()))
+                .anyMatch(state ->
+                        state != null
+                                && state.leader() != PartitionImage.NO_LEADER
+                                && !state.isr().contains(replicas.nodeId()));
     }
 
     private static long nowMs() {

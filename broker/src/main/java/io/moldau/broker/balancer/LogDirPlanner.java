@@ -24,13 +24,16 @@ final class LogDirPlanner {
     /// @param fileSystem equal for directories that share their space, so that a move is useless
     /// @param replicaBytes the size of all its replicas
     /// @param movable the sizes of the replicas that may be moved
+    /// @param isBusy true if it is stalled, or its replicas have yet to copy records from other
+    ///   nodes; its file system then receives nothing
     record Directory(
             int index,
             Object fileSystem,
             long capacityBytes,
             long freeBytes,
             long replicaBytes,
-            Map<TopicPartition, Long> movable) {
+            Map<TopicPartition, Long> movable,
+            boolean isBusy) {
 
         private double usedPercent(long moreBytes) {
             return 100.0 * (capacityBytes - freeBytes + moreBytes) / capacityBytes;
@@ -60,7 +63,7 @@ final class LogDirPlanner {
         for (var from : sorted.reversed()) {
             for (var to : sorted) {
                 var move =
-                        from.fileSystem().equals(to.fileSystem())
+                        from.fileSystem().equals(to.fileSystem()) || isBusy(to.fileSystem())
                                 ? Optional.<Move>empty()
                                 : between(from, to, evensOut);
                 if (move.isPresent()) {
@@ -91,6 +94,11 @@ final class LogDirPlanner {
                         to.usedPercent(replica.getValue()) <= thresholds.diskTargetPercent())
                 .min(Comparator.comparingDouble(replica -> Math.abs(replica.getValue() - ideal)))
                 .map(replica -> new Move(replica.getKey(), to.index()));
+    }
+
+    private boolean isBusy(Object fileSystem) {
+        return directories.stream()
+                .anyMatch(dir -> dir.isBusy() && dir.fileSystem().equals(fileSystem));
     }
 
     private boolean isFull(Directory directory) {

@@ -111,6 +111,18 @@ public final class LogDirMover implements AutoCloseable {
         return CompletableFuture.supplyAsync(() -> onRequest(name, logDir, rate), requests);
     }
 
+    /// Cancels the partition's move, unless its copy has begun to replace the original.
+    public CompletableFuture<Void> cancel(TopicPartition name) {
+        return CompletableFuture.runAsync(
+                () -> {
+                    var move = moves.get(name);
+                    if (move != null) {
+                        move.discard();
+                    }
+                },
+                requests);
+    }
+
     private Errors onRequest(TopicPartition name, Path logDir, LongSupplier rate) {
         var target =
                 logManager.directories().stream()

@@ -11,6 +11,7 @@ import io.moldau.log.LogConfig;
 import io.moldau.log.LogDirectory;
 import io.moldau.log.PartitionLog;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.PartitionId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Comparator;
@@ -35,12 +36,14 @@ import org.slf4j.LoggerFactory;
 /// Manages this node's data directories and the assignment of partitions to them.
 ///
 /// A new partition goes to the directory that was requested for it, or else to the online directory
-/// with the best free space level and, among those, the fewest partitions. A cordoned directory is
-/// used only if there is no other. The failure of a directory affects only its own partitions.
+/// that is not stalled and has the best free space level, the best [DirectoryRanking] and the
+/// fewest partitions, in this order. A cordoned directory is used only if there is no other. The
+/// failure of a directory affects only its own partitions.
 public final class LogManager implements LogProvider, AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(LogManager.class);
 
     private static final int PREFERRED_DIRECTORIES_MAX = 10_000;
+    private static final long STALLED_MS = 1_000;
 
     private final List<ManagedDirectory> managedDirectories;
     private final AssignedReplicas assigned;
@@ -61,6 +64,7 @@ public final class LogManager implements LogProvider, AutoCloseable {
     private final AtomicLong repairs = new AtomicLong();
     private final AtomicLong scrubbedBytes = new AtomicLong();
     private final CleanerStats cleanerStats = new CleanerStats();
+    private volatile DirectoryRanking ranking = DirectoryRanking.NONE;
     private volatile LogRecoveryManager recovery = LogRecoveryManager.NONE;
 
     /// @param directories at least one must be online
@@ -251,10 +255,15 @@ public final class LogManager implements LogProvider, AutoCloseable {
                 return managed;
             }
         }
-        return selectDirectory(name);
+        return selectDirectory(name, topicId);
     }
 
-    private synchronized ManagedDirectory selectDirectory(TopicPartition name) {
+    public void setRanking(DirectoryRanking newRanking) {
+        ranking = newRanking;
+    }
+
+    private synchronized ManagedDirectory selectDirectory(TopicPartition name, Uuid topicId) {
+        var order = ranking.orderFor(new PartitionId(topicId, name.partition()));
         var requested = preferred.remove(name);
         var managed =
                 managedDirectories.stream()
@@ -263,7 +272,9 @@ public final class LogManager implements LogProvider, AutoCloseable {
                                 Comparator.<ManagedDirectory, Boolean>comparing(
                                                 p -> p.dir.isCordoned())
                                         .thenComparing(p -> !p.dir.equals(requested))
+                                        .thenComparing(p -> p.dir.stalledMs() > STALLED_MS)
                                         .thenComparing(p -> p.dir.diskSpaceLevel())
+                                        .thenComparing(p -> p.dir, order)
                                         .thenComparingInt(p -> p.partitions))
                         .orElseThrow(() ->
                                 new UncheckedIOException(

@@ -25,7 +25,7 @@ class LogDirPlannerTest {
     private static Directory directory(
             int index, String disk, long capacity, Map<TopicPartition, Long> replicas) {
         long bytes = replicas.values().stream().mapToLong(Long::longValue).sum();
-        return new Directory(index, disk, capacity, capacity - bytes, bytes, replicas);
+        return new Directory(index, disk, capacity, capacity - bytes, bytes, replicas, false);
     }
 
     /// Applies moves until there is none, and returns the replica count of each directory.
@@ -69,6 +69,17 @@ class LogDirPlannerTest {
                 List.of(
                         directory(0, "a", 10_000, replicas(30, 100)),
                         directory(1, "a", 10_000, Map.of()));
+
+        assertThat(LogDirPlanner.next(directories, THRESHOLDS, true)).isEmpty();
+    }
+
+    @Test
+    void aDiskThatIsCopyingFromOtherNodesReceivesNothing() {
+        var directories =
+                List.of(
+                        directory(0, "a", 3_200, replicas(30, 100)),
+                        directory(1, "b", 10_000, Map.of()),
+                        new Directory(2, "b", 10_000, 10_000, 0, Map.of(), true));
 
         assertThat(LogDirPlanner.next(directories, THRESHOLDS, true)).isEmpty();
     }

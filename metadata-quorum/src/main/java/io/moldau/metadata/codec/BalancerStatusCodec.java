@@ -10,6 +10,7 @@ import io.moldau.metadata.balancer.NodeLoad;
 import io.moldau.proto.balancer.Load;
 import io.moldau.proto.balancer.Status;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 
@@ -31,7 +32,30 @@ public final class BalancerStatusCodec {
                                 .addPartitions(id.partition())
                                 .addSizes(size));
         load.logDirMoves().forEach(move -> proto.addLogDirMoves(encode(move)));
+        load.disks().forEach(disk -> proto.addDisks(encode(disk)));
         return proto.build();
+    }
+
+    private static Load.Disk encode(NodeLoad.Disk disk) {
+        var proto =
+                Load.Disk.newBuilder()
+                        .setCapacityBytes(disk.capacityBytes())
+                        .setFreeBytes(disk.freeBytes());
+        for (var id : disk.incoming()) {
+            proto.addIncomingBuilder()
+                    .setTopicId(id.topicId().toString())
+                    .addPartitions(id.partition());
+        }
+        return proto.build();
+    }
+
+    private static NodeLoad.Disk decode(Load.Disk proto) {
+        var incoming = new HashSet<PartitionId>();
+        for (var topic : proto.getIncomingList()) {
+            var topicId = Uuid.fromString(topic.getTopicId());
+            topic.getPartitionsList().forEach(i -> incoming.add(new PartitionId(topicId, i)));
+        }
+        return new NodeLoad.Disk(proto.getCapacityBytes(), proto.getFreeBytes(), incoming);
     }
 
     public static NodeLoad decode(Load proto) {
@@ -46,7 +70,8 @@ public final class BalancerStatusCodec {
                 sizes,
                 proto.getCapacityBytes(),
                 proto.getFreeBytes(),
-                proto.getLogDirMovesList().stream().map(BalancerStatusCodec::decode).toList());
+                proto.getLogDirMovesList().stream().map(BalancerStatusCodec::decode).toList(),
+                proto.getDisksList().stream().map(BalancerStatusCodec::decode).toList());
     }
 
     public static Status encode(BalancerStatus status) {

@@ -5,10 +5,14 @@ import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CreatePartitions;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
 import io.moldau.metadata.NodeImage;
+import io.moldau.metadata.ReplicaHealth;
 import io.moldau.metadata.placement.EvenPlacement;
 import io.moldau.metadata.placement.ReplicaPlacement.Candidate;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 
 /// Adds an explicit replica assignment to a command before it is submitted.
 ///
@@ -85,11 +89,7 @@ public final class TopicPlacement {
             long seed,
             ClusterImage image,
             ReplicaLoadCounter load) {
-        var eligible =
-                image.nodes().values().stream()
-                        .filter(NodeImage::eligible)
-                        .map(node -> new Candidate(node.id(), node.rack()))
-                        .toList();
+        var eligible = candidates(image, replicas);
         return partitions < 1
                         || partitions > ReplicaAssignments.MAX_NEW_PARTITIONS
                         || replicas < 1
@@ -97,5 +97,36 @@ public final class TopicPlacement {
                 ? List.of()
                 : EvenPlacement.place(
                         eligible, load.loadOf(topicId, image), partitions, replicas, seed);
+    }
+
+    /// Returns the eligible nodes. An impaired one, such as a node with a full disk, is included
+    /// only if the replicas would otherwise be too few or in fewer racks.
+    private static List<Candidate> candidates(ClusterImage image, int replicas) {
+        var health = new ReplicaHealth(image.nodes(), null);
+        var eligible = image.nodes().values().stream().filter(NodeImage::eligible).toList();
+        var chosen = new HashSet<Integer>();
+        var racks = new HashSet<@Nullable String>();
+        var bestFirst =
+                eligible.stream()
+                        .sorted(
+                                Comparator.comparing(NodeImage::isImpaired)
+                                        .thenComparingInt(node -> health.severity(node.id()))
+                                        .thenComparingInt(NodeImage::id))
+                        .toList();
+        for (var node : bestFirst) {
+            if (!node.isImpaired() || (racks.size() < replicas && !racks.contains(node.rack()))) {
+                chosen.add(node.id());
+                racks.add(node.rack());
+            }
+        }
+        for (var node : bestFirst) {
+            if (chosen.size() < replicas) {
+                chosen.add(node.id());
+            }
+        }
+        return eligible.stream()
+                .filter(node -> chosen.contains(node.id()))
+                .map(node -> new Candidate(node.id(), node.rack()))
+                .toList();
     }
 }

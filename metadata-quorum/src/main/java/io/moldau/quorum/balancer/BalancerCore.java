@@ -9,6 +9,7 @@ import io.moldau.metadata.MetadataCommand.ChangeBalancer;
 import io.moldau.metadata.MoveReason;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.ReplicaHealth;
 import io.moldau.metadata.balancer.BalancerStatus;
 import io.moldau.quorum.balancer.BalancerEvent.CommandCompleted;
 import io.moldau.quorum.balancer.BalancerEvent.LoadReported;
@@ -40,6 +41,7 @@ public final class BalancerCore {
     private final LoadReports reports = new LoadReports();
     private final RunningMoves running = new RunningMoves();
     private final MoveQueue queue = new MoveQueue();
+    private final DiskGuard disks = new DiskGuard(reports, running);
     private final MoveTotals totals = new MoveTotals();
     private final DataLossAcceptances acceptances = new DataLossAcceptances();
     private final Map<PartitionId, Long> movedAtMs = new HashMap<>();
@@ -110,7 +112,7 @@ public final class BalancerCore {
         }
         var moves = new ArrayList<Move>();
         running.update(image, reports, nowMs).forEach(ended -> onEnded(ended, nowMs, moves));
-        if (!running.isEmpty()) {
+        if (!running.isEmpty() || !queue.isEmpty()) {
             reports.refresh(image, nowMs - settings.reportIntervalMs(), nowMs, effects);
         }
         addCancellations(nowMs, moves);
@@ -153,6 +155,7 @@ public final class BalancerCore {
         var partition = ended.partition();
         if (partition != null) {
             totals.onCompleted(move.totalBytes);
+            disks.onCompleted(move, nowMs);
         }
         if (!move.adding.isEmpty() && settings.isEnabled(image)) {
             movedAtMs.put(move.id, nowMs);
@@ -173,8 +176,9 @@ public final class BalancerCore {
         }
     }
 
-    /// Ends the balancer's moves that cannot or need not complete.
+    /// Ends the balancer's moves that cannot, need not or must not complete.
     private void addCancellations(long nowMs, List<Move> moves) {
+        var overLimit = disks.overLimit(image, settings.thresholds());
         for (var move : running.all()) {
             if (move.reason == MoveReason.MANUAL || nowMs < move.cancelAgainAtMs) {
                 continue;
@@ -189,7 +193,9 @@ public final class BalancerCore {
                                 partition.partitionEpoch(),
                                 move.target,
                                 MoveReason.DRAIN));
-            } else if (isObsolete(move.reason, partition, nowMs)) {
+            } else if (isObsolete(move.reason, partition, nowMs)
+                    || hasImpairedReceiver(move, nowMs)
+                    || overLimit.contains(move.id)) {
                 moves.add(new Move(move.id, partition.partitionEpoch(), List.of(), move.reason));
             } else {
                 continue;
@@ -212,6 +218,15 @@ public final class BalancerCore {
                         image.node(id) == null
                                 || drains.contains(id)
                                 || nodes.offlineMs(id, nowMs) >= 2 * settings.intervalMs());
+    }
+
+    /// The delay keeps a move that has slowed down its receiver from being cancelled and repeated.
+    private boolean hasImpairedReceiver(RunningMoves.Move move, long nowMs) {
+        var health = new ReplicaHealth(image.nodes(), move.id);
+        return move.adding.stream()
+                .anyMatch(id ->
+                        health.severity(id) > 0
+                                && nodes.impairedMs(id, nowMs) >= 2 * settings.intervalMs());
     }
 
     private void plan(long nowMs, List<BalancerEffect> effects) {
@@ -254,14 +269,21 @@ public final class BalancerCore {
     }
 
     private void addSteps(long nowMs, List<Move> moves) {
-        for (var step : queue.poll(image, running, settings.movesPerNode())) {
+        var admission = disks.admission(image, settings.thresholds());
+        for (var step : queue.poll(image, running, settings.movesPerNode(), admission)) {
             var partition = Objects.requireNonNull(RunningMoves.partitionOf(step.id(), image));
             moves.add(
                     new Move(step.id(), partition.partitionEpoch(), step.target(), step.reason()));
             running.onSubmitted(step, nowMs);
         }
         if (queue.isEmpty()) {
-            planDueMs = Math.min(planDueMs, nowMs + settings.intervalMs());
+            // If the last steps were discarded, nothing else causes a new plan.
+            boolean isIdle = running.isEmpty();
+            hasMovedSincePlan |= isIdle;
+            planDueMs =
+                    Math.min(
+                            planDueMs,
+                            nowMs + (isIdle ? settings.reportIntervalMs() : settings.intervalMs()));
         }
     }
 

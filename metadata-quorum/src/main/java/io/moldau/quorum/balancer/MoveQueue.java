@@ -39,8 +39,9 @@ final class MoveQueue {
     }
 
     /// Removes and returns the steps that may start now. Discards those whose partition has changed
-    /// since the plan.
-    List<Step> poll(ClusterImage image, RunningMoves running, int movesPerNode) {
+    /// since the plan, or no longer fits the receiver.
+    List<Step> poll(
+            ClusterImage image, RunningMoves running, int movesPerNode, DiskGuard.Admission disks) {
         var slots = new Slots(movesPerNode * SMALL_MOVES);
         for (var move : running.all()) {
             var partition = RunningMoves.partitionOf(move.id, image);
@@ -59,9 +60,17 @@ final class MoveQueue {
             var partition = RunningMoves.partitionOf(step.id(), image);
             if (partition != null && partition.targetReplicas().equals(step.source())) {
                 busy.add(step.id());
-                boolean starts =
-                        isReady(step, partition, image) && slots.tryTake(step, partition.leader());
-                (starts ? started : remaining).add(step);
+                boolean isNext =
+                        isReady(step, partition, image) && slots.isFree(step, partition.leader());
+                switch (isNext ? disks.check(step, partition) : DiskGuard.Verdict.WAIT) {
+                    case FITS -> {
+                        slots.take(step, partition.leader());
+                        disks.onStarted(step);
+                        started.add(step);
+                    }
+                    case WAIT -> remaining.add(step);
+                    case REJECTED -> {}
+                }
             }
         }
         steps = remaining;
@@ -101,19 +110,21 @@ final class MoveQueue {
             this.limit = limit;
         }
 
-        boolean tryTake(Step step, int leader) {
+        boolean isFree(Step step, int leader) {
             var added = step.added();
             if (added.isEmpty()) {
                 return true;
             }
             var used = isRepair(step.reason()) ? repairs : all;
             int allowed = limit - costOf(step.bytes());
-            if (used.getOrDefault(leader, 0) > allowed
-                    || used.getOrDefault(added.getFirst(), 0) > allowed) {
-                return false;
+            return used.getOrDefault(leader, 0) <= allowed
+                    && used.getOrDefault(added.getFirst(), 0) <= allowed;
+        }
+
+        void take(Step step, int leader) {
+            if (!step.added().isEmpty()) {
+                take(step.reason(), leader, step.added(), step.bytes());
             }
-            take(step.reason(), leader, added, step.bytes());
-            return true;
         }
 
         void take(MoveReason reason, int leader, List<Integer> receivers, long bytes) {

@@ -7,10 +7,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Tracks when the nodes last changed, and since when each has been offline. A new controller
-/// counts both from its election.
+/// Tracks when the nodes last changed, and since when each has been offline or impaired. A new
+/// controller counts both from its election.
 final class NodeHistory {
     private final Map<Integer, Long> offlineSinceMs = new HashMap<>();
+    private final Map<Integer, Long> impairedSinceMs = new HashMap<>();
     private Map<Integer, NodeImage> nodes = Map.of();
     private long changedAtMs;
     private long membersChangedAtMs;
@@ -28,6 +29,12 @@ final class NodeHistory {
         nodes.values().stream()
                 .filter(NodeImage::fenced)
                 .forEach(node -> offlineSinceMs.putIfAbsent(node.id(), nowMs));
+        impairedSinceMs
+                .keySet()
+                .removeIf(id -> !nodes.containsKey(id) || !nodes.get(id).isImpaired());
+        nodes.values().stream()
+                .filter(NodeImage::isImpaired)
+                .forEach(node -> impairedSinceMs.putIfAbsent(node.id(), nowMs));
         if (nodes.keySet().equals(before.keySet())) {
             return false;
         }
@@ -46,6 +53,12 @@ final class NodeHistory {
     /// Returns -1 if the node is online or not registered.
     long offlineMs(int nodeId, long nowMs) {
         var sinceMs = offlineSinceMs.get(nodeId);
+        return sinceMs == null ? -1 : nowMs - sinceMs;
+    }
+
+    /// Returns -1 if the node is not impaired.
+    long impairedMs(int nodeId, long nowMs) {
+        var sinceMs = impairedSinceMs.get(nodeId);
         return sinceMs == null ? -1 : nowMs - sinceMs;
     }
 

@@ -145,6 +145,9 @@ record StatusBuilder(
                                         .formatted(duration(leftMs))
                                 : "");
             }
+            case Hold.Impaired(var nodeIds) ->
+                    "%s stalled or slow, so the load is not evened out."
+                            .formatted(subject(nodeIds));
             case Hold.Upgrade() ->
                     "The nodes run different versions, so the load is not evened out.";
             case Hold.MissingReports(var nodeIds) ->
@@ -212,6 +215,9 @@ record StatusBuilder(
             var load = reports.all().get(nodeId);
             if (node == null || node.fenced()) {
                 return "node %s, which is offline".formatted(nodeId);
+            }
+            if (node.isImpaired() && !partition.isr().contains(nodeId)) {
+                return "node %s, which is impaired".formatted(nodeId);
             }
             if (load != null && load.freeBytes() <= 0 && !partition.isr().contains(nodeId)) {
                 return "disk space on node " + nodeId;

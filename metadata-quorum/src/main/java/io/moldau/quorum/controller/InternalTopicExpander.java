@@ -63,7 +63,9 @@ final class InternalTopicExpander {
             var topic = image.topic(name);
             if (topic != null) {
                 electWhereNoReplicaIsEligible(topic, image, effects);
-                grow(topic, Math.min(replicationFactor, liveBrokers.size()), liveBrokers, effects);
+                var healthy =
+                        liveBrokers.stream().filter(broker -> !isImpaired(broker, image)).toList();
+                grow(topic, Math.min(replicationFactor, healthy.size()), healthy, effects);
             }
         });
     }
@@ -94,6 +96,11 @@ final class InternalTopicExpander {
                 && partition.replicas().stream()
                         .map(image::node)
                         .anyMatch(node -> node != null && node.eligible());
+    }
+
+    private static boolean isImpaired(Candidate broker, ClusterImage image) {
+        var node = image.node(broker.id());
+        return node != null && node.isImpaired();
     }
 
     private static List<Candidate> liveBrokers(ClusterImage image) {

@@ -1,6 +1,7 @@
 package io.moldau.quorum.controller;
 
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.Impairment;
 import io.moldau.quorum.controller.ControllerEvent.Member;
 import io.moldau.quorum.controller.ControllerEvent.Membership;
 import java.util.List;
@@ -9,8 +10,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Tracks which members of the quorum a change of the voters may rely on. A member is **healthy**
-/// if its node has a session, is eligible, and has applied what the controller had applied one or
-/// two session timeouts ago.
+/// if its node has a session, is eligible, is not impaired, and has applied what the controller had
+/// applied one or two session timeouts ago.
 final class MemberHealth {
     private final int self;
     private final ControllerSettings settings;
@@ -47,6 +48,7 @@ final class MemberHealth {
         var node = image.node(member.nodeId());
         return node != null
                 && node.eligible()
+                && !node.isImpaired()
                 && canVote(member, image)
                 && (node.id() == self || liveness.appliedIndex(node.id()) >= requiredIndex);
     }
@@ -63,7 +65,9 @@ final class MemberHealth {
 
     /// Returns true if the member can be expected to count toward a majority.
     boolean canVote(Member member, ClusterImage image) {
-        return member.nodeId() == self || isRunning(member, image);
+        var node = image.node(member.nodeId());
+        boolean isStalled = node != null && node.hasImpairment(Impairment.Cause.METADATA_STALLED);
+        return member.nodeId() == self || (isRunning(member, image) && !isStalled);
     }
 
     boolean isRunning(Member member, ClusterImage image) {

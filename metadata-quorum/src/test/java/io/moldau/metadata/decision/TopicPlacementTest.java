@@ -3,6 +3,8 @@ package io.moldau.metadata.decision;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
+import io.moldau.metadata.Impairment;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CreatePartitions;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
@@ -18,6 +20,8 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests commands without an assignment on a cluster of six nodes in three racks.
 class TopicPlacementTest {
@@ -31,6 +35,23 @@ class TopicPlacementTest {
                             id, Uuid.randomUuid(), Uuid.randomUuid(), List.of(), "r" + id % 3, -1));
             apply(new UnfenceNode(id, image.node(id).nodeEpoch()));
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 3, 5", "1 4, 2, 4", "1 4, 3, 5", "1 2 3 4, 3, 3", "1 2, 6, 6"})
+    void aNodeWithAFullDiskIsUsedOnlyForTheReplicationFactorOrARack(
+            String full, int replicas, int usedNodes) {
+        apply(new MetadataCommand.SetClusterId("placement"));
+        apply(new MetadataCommand.RaiseFeatureLevel("placement", FeatureLevel.NEWEST));
+        for (var id : full.split(" ", -1)) {
+            var node = image.node(Integer.parseInt(id));
+            var impairments = List.of(Impairment.ofNode(Impairment.Cause.DISK_LOW));
+            apply(new MetadataCommand.SetImpairments(node.id(), node.nodeEpoch(), impairments));
+        }
+
+        apply(TopicPlacement.withAssignment(create("t", 18, replicas), image));
+
+        assertThat(replicasByNode()).hasSize(usedNodes).containsKeys(5, 6);
     }
 
     @Test

@@ -40,6 +40,10 @@ final class ModelCluster {
 
     final Map<PartitionId, Long> sizes = new HashMap<>();
     final Map<Integer, Long> capacities = new HashMap<>();
+
+    /// Reports that replace those of the model.
+    final Map<Integer, NodeLoad> reports = new HashMap<>();
+
     final Set<Integer> unresponsive = new HashSet<>();
     ClusterImage image =
             Images.after(new MetadataCommand.SetClusterId("model"), ClusterImage.empty());
@@ -210,6 +214,7 @@ final class ModelCluster {
                     nodeId,
                     new NodeLoad(replicas, capacity, Math.max(0, capacity - used), List.of()));
         });
+        loads.putAll(reports);
         return loads;
     }
 }

@@ -3,7 +3,9 @@ package io.moldau.quorum.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.Images;
+import io.moldau.metadata.Impairment;
 import io.moldau.metadata.MetadataCommand.AlterReassignments;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
 import io.moldau.metadata.MetadataCommand.FenceNode;
@@ -405,5 +407,24 @@ class ControllerCoreTest extends ControllerFixture {
         assertThat(partitions.stream().map(partition -> partition.replicas().getFirst()))
                 .containsExactlyInAnyOrder(1, 1, 2, 2, 3, 3);
         assertThat(committed.stream().filter(AlterReassignments.class::isInstance)).hasSize(1);
+    }
+
+    @Test
+    void theOffsetsTopicDoesNotGrowOntoAnImpairedNode() {
+        var four = Images.after(Images.topic("__consumer_offsets", 1, 6, 1), Images.cluster(4));
+        var full =
+                four.node(4).withImpairments(List.of(Impairment.ofNode(Impairment.Cause.DISK_LOW)));
+        long onNode4 =
+                four.topic("__consumer_offsets").partitions().stream()
+                        .filter(partition -> partition.replicas().contains(4))
+                        .count();
+        elected(new ImageEdit(four).put(full).build());
+
+        advance(SETTINGS.sessionTimeoutMs() + 500, open(1), open(2), open(3), open(4));
+
+        assertThat(image.topic("__consumer_offsets").partitions())
+                .allMatch(partition -> partition.replicas().size() == 3)
+                .filteredOn(partition -> partition.replicas().contains(4))
+                .hasSize((int) onNode4);
     }
 }

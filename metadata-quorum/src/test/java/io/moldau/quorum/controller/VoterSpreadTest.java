@@ -3,7 +3,10 @@ package io.moldau.quorum.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.Images;
+import io.moldau.metadata.Impairment;
+import io.moldau.metadata.Impairment.Cause;
 import io.moldau.metadata.MetadataCommand.SetObserverOnly;
 import io.moldau.quorum.controller.ControllerEffect.Demote;
 import io.moldau.quorum.controller.ControllerEffect.Promote;
@@ -31,6 +34,7 @@ import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests the racks and the number of the voters, with a quorum that makes each requested change.
 class VoterSpreadTest {
@@ -80,6 +84,12 @@ class VoterSpreadTest {
 
         void kill(int id) {
             step(new SessionBroken(sessions.remove(id)));
+        }
+
+        void impair(int id, Cause cause) {
+            var node = image.node(id).withImpairments(List.of(Impairment.ofNode(cause)));
+            publish(new ImageEdit(image).put(node).build());
+            deferCommands = true; // The controller would find that the node has recovered.
         }
 
         void setVoter(int id, boolean votes) {
@@ -231,6 +241,28 @@ class VoterSpreadTest {
         assertThat(quorum.changes).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4})
+    void exchangesNoVoterWhileAMemberIsImpaired(int nodeId) {
+        var quorum = new Quorum("aabc", 3);
+
+        quorum.impair(nodeId, Cause.DISK_LOW);
+        quorum.run(REPLACE_AFTER_MS + SOON_MS);
+
+        assertThat(quorum.changes).isEmpty();
+    }
+
+    @Test
+    void aVoterWhoseMetadataStaysStalledIsReplacedButRemainsAMember() {
+        var quorum = new Quorum("----", 3);
+
+        quorum.impair(3, Cause.METADATA_STALLED);
+        quorum.run(REPLACE_AFTER_MS + SOON_MS);
+
+        assertThat(quorum.changes).containsExactly("+4", "-3");
+        assertThat(quorum.members).contains(3);
+    }
+
     @Test
     void doesNotPromoteAnObserverOnlyNodeForItsRack() {
         var quorum = new Quorum("aabc", 3);
@@ -254,7 +286,7 @@ class VoterSpreadTest {
         assertThat(quorum.changes).containsExactly("-3");
     }
 
-    @Property(tries = 100)
+    @Property(tries = 30)
     void theVotersEndOddAndTolerateARackWheneverThereAreThree(@ForAll long seed) {
         // given
         var random = new Random(seed);

@@ -70,7 +70,7 @@ public final class BalancerSettingDefinitions {
                     ofInt(
                                     DISK_LIMIT,
                                     85,
-                                    "The disk usage above which the balancer moves replicas off a node. It evens out the load only onto nodes that stay five percentage points below this value.")
+                                    "The disk usage above which the balancer moves replicas off a node. No move of the balancer takes a disk over it: restores, drains and changes of the replication factor fill a disk to one percentage point below this value, and other moves to five. The space of disk.min.free.bytes counts as used.")
                             .withValidator(Range.between(10, 100))
                             .clusterWide(),
                     ofLong(

@@ -21,7 +21,6 @@ final class LoadPlanner {
     /// A partition that is nearly as large as the difference between two nodes only reverses it.
     private static final double GAP_SHARE_MAX = 0.75;
 
-    private final Thresholds thresholds;
     private final List<PlannedNode> nodes;
     private final Equalizer bytes;
     private final Equalizer replicas;
@@ -30,7 +29,7 @@ final class LoadPlanner {
     private final double meanSize;
 
     LoadPlanner(PlannedCluster model) {
-        thresholds = model.request.thresholds();
+        var thresholds = model.request.thresholds();
         nodes = model.receivers();
         int percent = thresholds.tolerancePercent();
         bytes = new Equalizer(nodes, node -> node.weight, percent, thresholds.toleranceBytes());
@@ -125,7 +124,7 @@ final class LoadPlanner {
                                 && p.isOn(from)
                                 && !p.isOn(to)
                                 && p.keepsRacks(from, to)
-                                && to.staysBelow(thresholds.diskTargetPercent(), p.size),
+                                && to.hasSpaceFor(p, MoveReason.BYTES),
                 score);
     }
 

@@ -43,6 +43,9 @@ public record Plan(
         /// @param tooMany whether so many are offline that their replicas are not restored either
         record Outage(List<Integer> nodeIds, boolean tooMany) implements Hold {}
 
+        /// Nodes that are stalled or slow, which copies would burden further.
+        record Impaired(List<Integer> nodeIds) implements Hold {}
+
         record Upgrade() implements Hold {}
 
         record RecentChange() implements Hold {}

@@ -3,9 +3,12 @@ package io.moldau.quorum.balancer.plan;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.ReplicaHealth;
 import io.moldau.metadata.TopicImage;
+import io.moldau.metadata.balancer.NodeLoad;
 import io.moldau.quorum.balancer.plan.PlannedPartition.TopicCounts;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -67,11 +70,12 @@ final class PlannedCluster {
             var load = request.loads().get(id);
             if (registered != null && load != null) {
                 node.capacityBytes = load.capacityBytes();
-                node.freeBytes = load.freeBytes();
+                node.space = new NodeSpace(load, request.thresholds());
                 node.usedBytes = load.capacityBytes() - load.freeBytes();
                 node.receives =
                         registered.isBroker()
                                 && registered.eligible()
+                                && !registered.isImpaired()
                                 && !image.balancer().isDraining(id)
                                 && load.capacityBytes() > 0;
             }
@@ -102,25 +106,36 @@ final class PlannedCluster {
         partition.movable =
                 !state.reassigning()
                         && state.leader() != PartitionImage.NO_LEADER
+                        && NodeLoad.hasSize(request.loads(), state)
                         && !image.balancer().isPinned(id.topicId(), id.partition());
-        partition.mayChangeLeader = partition.movable && state.isr().size() == replicas.length;
+        partition.mayChangeLeader =
+                partition.movable
+                        && state.isr().size() == replicas.length
+                        && Arrays.stream(replicas).noneMatch(node -> isImpaired(partition, node));
         partition.mayCopy = partition.mayChangeLeader && !request.recentlyMoved().contains(id);
         if (partition.movable) {
             for (var node : replicas) {
                 node.partitions.add(partition);
             }
-        } else {
-            reserveSpace(partition);
         }
+        reserveSpace(partition);
         partitions.add(partition);
     }
 
-    /// Accounts for the part of a running move that the reports do not include yet.
+    boolean isImpaired(PlannedPartition partition, PlannedNode node) {
+        return new ReplicaHealth(image.nodes(), partition.id).severity(node.id) > 0;
+    }
+
+    /// Accounts for what the reports do not include yet: the rest of a running move, and the
+    /// records that a replica must copy to be in sync again, as after the replacement of a disk.
     private void reserveSpace(PlannedPartition partition) {
-        for (int nodeId : partition.image.addingReplicas()) {
-            long remaining = partition.size - reportedSize(nodeId, partition.id);
-            node(nodeId).freeBytes -= remaining;
-            node(nodeId).usedBytes += remaining;
+        for (int nodeId : partition.image.replicas()) {
+            boolean isAdding = partition.image.addingReplicas().contains(nodeId);
+            if (isAdding || !partition.image.isr().contains(nodeId)) {
+                long remaining = partition.size - reportedSize(nodeId, partition.id);
+                node(nodeId).reserve(remaining);
+                node(nodeId).usedBytes += isAdding ? remaining : 0;
+            }
         }
         for (int nodeId : partition.image.removingReplicas()) {
             node(nodeId).usedBytes -= reportedSize(nodeId, partition.id);

@@ -17,7 +17,7 @@ final class PlannedNode {
     /// The movable partitions. Those that have left the node are not removed.
     final List<PlannedPartition> partitions = new ArrayList<>();
 
-    /// True if the node is online and may receive replicas.
+    /// True if the node is online, is not impaired and may receive replicas.
     boolean receives;
 
     /// Why all replicas must leave the node, or null if they may stay.
@@ -35,8 +35,8 @@ final class PlannedNode {
     long capacityBytes;
     long usedBytes;
 
-    /// Not raised by replicas that leave, because they may leave after others have arrived.
-    long freeBytes;
+    /// Null if the node has not reported.
+    @Nullable NodeSpace space;
 
     private int cursor;
 
@@ -52,13 +52,14 @@ final class PlannedNode {
         return partitions.get(cursor);
     }
 
-    boolean hasSpaceFor(long size) {
-        return freeBytes > size;
+    boolean hasSpaceFor(PlannedPartition partition, MoveReason reason) {
+        return space != null && space.accepts(partition.size, partition.topic.internal(), reason);
     }
 
-    /// Returns true if the disks are at most `percent` full with `size` more bytes.
-    boolean staysBelow(int percent, long size) {
-        return capacityBytes - freeBytes + size <= bytesAt(percent);
+    void reserve(long size) {
+        if (space != null) {
+            space.place(size);
+        }
     }
 
     long bytesAt(int percent) {

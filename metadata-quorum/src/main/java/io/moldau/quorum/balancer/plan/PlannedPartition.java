@@ -141,7 +141,7 @@ final class PlannedPartition {
 
     private void onAdded(PlannedNode node) {
         node.usedBytes += size;
-        node.freeBytes -= size;
+        node.reserve(size);
         if (movable) {
             node.partitions.add(this);
         }

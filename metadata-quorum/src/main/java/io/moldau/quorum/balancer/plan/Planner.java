@@ -1,6 +1,7 @@
 package io.moldau.quorum.balancer.plan;
 
 import io.moldau.metadata.BalancerImage;
+import io.moldau.metadata.Impairment;
 import io.moldau.metadata.MoveReason;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.PartitionId;
@@ -101,6 +102,19 @@ public final class Planner {
         if (image.nodes().values().stream().mapToInt(NodeImage::featureLevel).distinct().count()
                 > 1) {
             holds.add(new Hold.Upgrade());
+        }
+        var impaired =
+                image.brokers().stream()
+                        .filter(node ->
+                                node.eligible()
+                                        && node.impairments().stream()
+                                                .anyMatch(i ->
+                                                        i.cause() != Impairment.Cause.DISK_LOW))
+                        .map(NodeImage::id)
+                        .sorted()
+                        .toList();
+        if (!impaired.isEmpty()) {
+            holds.add(new Hold.Impaired(impaired));
         }
         if (!unreported.isEmpty()) {
             holds.add(new Hold.MissingReports(unreported));

@@ -4,6 +4,7 @@ import io.moldau.metadata.BalancerImage;
 import io.moldau.metadata.MoveReason;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.balancer.BalancerStatus.Blocked;
+import io.moldau.metadata.balancer.NodeLoad;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -20,10 +21,15 @@ final class RepairPlanner {
     private static final Comparator<PlannedPartition> LARGEST_FIRST =
             Comparator.comparingLong(partition -> -partition.size);
 
+    /// If the disks cannot take all replicas, the partitions closest to an outage get the space.
+    private static final Comparator<PlannedPartition> FEWEST_IN_SYNC_FIRST =
+            Comparator.comparingInt(partition -> partition.image.isr().size());
+
     private final PlannedCluster model;
     private final BalancerImage state;
     private final Thresholds thresholds;
     private final List<PlannedNode> receivers;
+    private final boolean allBrokersHaveRacks;
     private final List<Blocked> blocked = new ArrayList<>();
 
     RepairPlanner(PlannedCluster model) {
@@ -31,6 +37,8 @@ final class RepairPlanner {
         this.state = model.image.balancer();
         this.thresholds = model.request.thresholds();
         this.receivers = model.receivers();
+        this.allBrokersHaveRacks =
+                model.image.brokers().stream().allMatch(node -> node.rack() != null);
     }
 
     List<Blocked> blocked() {
@@ -43,7 +51,10 @@ final class RepairPlanner {
                 .filter(this::isMovingWithoutLeader)
                 .forEach(this::blockRunningMove);
         var affected =
-                model.partitions.stream().filter(this::needsRepair).sorted(LARGEST_FIRST).toList();
+                model.partitions.stream()
+                        .filter(this::needsRepair)
+                        .sorted(FEWEST_IN_SYNC_FIRST.thenComparing(LARGEST_FIRST))
+                        .toList();
         for (var partition : affected) {
             int factor = requestedFactor(partition);
             boolean hasLeader = partition.image.leader() != PartitionImage.NO_LEADER;
@@ -100,10 +111,11 @@ final class RepairPlanner {
     }
 
     /// Returns the replica whose removal costs the least availability.
-    private static PlannedNode leastUseful(PlannedPartition partition) {
+    private PlannedNode leastUseful(PlannedPartition partition) {
         return Arrays.stream(partition.replicas)
                 .min(
                         Comparator.comparing((PlannedNode node) -> partition.isInSync(node))
+                                .thenComparing(node -> !model.isImpaired(partition, node))
                                 .thenComparing(node -> node.vacatedFor == null)
                                 .thenComparing(node -> !partition.usesRack(node.rack, node))
                                 .thenComparing(partition::isLedBy)
@@ -114,7 +126,7 @@ final class RepairPlanner {
 
     private void grow(PlannedPartition partition, int count) {
         for (int i = 0; i < count; i++) {
-            var target = bestTarget(partition, null, _ -> true);
+            var target = bestTarget(partition, null, MoveReason.REPLICATION_FACTOR, _ -> true);
             if (target == null) {
                 block(partition, NO_NODE, MoveReason.REPLICATION_FACTOR, noTarget(partition));
                 return;
@@ -143,8 +155,16 @@ final class RepairPlanner {
         var target =
                 drain == null
                         ? null
-                        : bestTarget(partition, node, other -> other.id == drain.replacement());
-        target = target == null ? bestTarget(partition, node, _ -> true) : target;
+                        : bestTarget(
+                                partition, node, reason, other -> other.id == drain.replacement());
+        if (target == null) {
+            target = bestTarget(partition, node, reason, _ -> true);
+            var better = drain == null || drain.force() ? null : keeperOfRacks(partition, node);
+            if (target != null && better != null && !partition.keepsRacks(node, target)) {
+                block(partition, node.id, reason, fewerRacks(better));
+                return;
+            }
+        }
         boolean mayShrink = drain != null && (drain.force() || partition.topic.internal());
         if (target != null) {
             partition.move(node, target, reason);
@@ -153,6 +173,26 @@ final class RepairPlanner {
         } else {
             block(partition, node.id, reason, noTarget(partition));
         }
+    }
+
+    /// Returns a node that keeps the number of racks if it takes the in-sync replica of `leaving`,
+    /// once it is healthy and has space, or null if there is none.
+    private @Nullable PlannedNode keeperOfRacks(PlannedPartition partition, PlannedNode leaving) {
+        if (!partition.isInSync(leaving) || !allBrokersHaveRacks) {
+            return null;
+        }
+        return model.nodes.stream()
+                .filter(node -> model.image.node(node.id) != null && node.vacatedFor == null)
+                .filter(node -> node.space == null || node.capacityBytes > 0) // Not cordoned.
+                .filter(node -> !partition.isOn(node) && partition.keepsRacks(leaving, node))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static String fewerRacks(PlannedNode unavailable) {
+        return ("it would be in fewer racks, because node %s is offline, impaired or too full; repair"
+                        + " that node, or name the receiver with 'moldau nodes replace'")
+                .formatted(unavailable.id);
     }
 
     /// Returns true if a node could take a replica once it is online and has space.
@@ -167,9 +207,20 @@ final class RepairPlanner {
             return "all other nodes have a replica of it; add a node, or lower the replication"
                     + " factor";
         }
+        if (!NodeLoad.hasSize(model.request.loads(), partition.image)) {
+            return "its size is unknown, because the nodes %s do not report it; see their logs"
+                    .formatted(partition.image.isr());
+        }
         return receivers.stream().allMatch(partition::isOn)
-                ? "the nodes that could take it are offline or cordoned"
-                : "no node has enough free disk space for it";
+                ? "the nodes that could take it are offline, impaired or cordoned; see 'moldau"
+                        + " cluster health'"
+                : noSpace("no node");
+    }
+
+    private String noSpace(String subject) {
+        return ("%s has enough free disk space for it below the limit of %s%%; add nodes or disks,"
+                        + " delete data, or raise balancer.disk.limit.percent")
+                .formatted(subject, thresholds.diskLimitPercent());
     }
 
     private static String noLeader(PlannedPartition partition) {
@@ -197,7 +248,7 @@ final class RepairPlanner {
 
     /// Spreads each partition over as many racks as possible, provided that every broker has one.
     void repairRacks() {
-        if (model.image.brokers().stream().anyMatch(node -> node.rack() == null)) {
+        if (!allBrokersHaveRacks) {
             return;
         }
         var affected =
@@ -214,13 +265,16 @@ final class RepairPlanner {
                                 ? bestTarget(
                                         partition,
                                         node,
-                                        other ->
-                                                !partition.usesRack(other.rack, null)
-                                                        && hasMargin(other, partition))
+                                        MoveReason.RACK,
+                                        other -> !partition.usesRack(other.rack, null))
                                 : null;
                 if (target != null) {
                     partition.move(node, target, MoveReason.RACK);
                 }
+            }
+            if (repeatsRack(partition)
+                    && receivers.stream().anyMatch(node -> !partition.usesRack(node.rack, null))) {
+                block(partition, NO_NODE, MoveReason.RACK, noSpace("no node in another rack"));
             }
         }
     }
@@ -269,17 +323,16 @@ final class RepairPlanner {
                     bestTarget(
                             partition,
                             node,
-                            other ->
-                                    partition.keepsRacks(node, other)
-                                            && hasMargin(other, partition));
+                            MoveReason.DISK_FULL,
+                            other -> partition.keepsRacks(node, other));
             if (target != null) {
                 partition.move(node, target, MoveReason.DISK_FULL);
             }
         }
     }
 
-    private boolean hasMargin(PlannedNode node, PlannedPartition partition) {
-        return node.staysBelow(thresholds.diskTargetPercent(), partition.size);
+    private static boolean hasMargin(PlannedNode node, PlannedPartition partition) {
+        return node.hasSpaceFor(partition, MoveReason.BYTES);
     }
 
     /// Returns the best node for a new replica, or null if none can take it.
@@ -288,7 +341,11 @@ final class RepairPlanner {
     private @Nullable PlannedNode bestTarget(
             PlannedPartition partition,
             @Nullable PlannedNode leaving,
+            MoveReason reason,
             Predicate<PlannedNode> filter) {
+        if (!NodeLoad.hasSize(model.request.loads(), partition.image)) {
+            return null;
+        }
         var order =
                 Comparator.comparing((PlannedNode node) -> partition.usesRack(node.rack, leaving))
                         .thenComparing(node -> !hasMargin(node, partition))
@@ -298,7 +355,7 @@ final class RepairPlanner {
         PlannedNode best = null;
         for (var node : receivers) {
             if (!partition.isOn(node)
-                    && node.hasSpaceFor(partition.size)
+                    && node.hasSpaceFor(partition, reason)
                     && filter.test(node)
                     && (best == null || order.compare(node, best) < 0)) {
                 best = node;

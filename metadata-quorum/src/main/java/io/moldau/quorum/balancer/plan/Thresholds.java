@@ -1,5 +1,7 @@
 package io.moldau.quorum.balancer.plan;
 
+import io.moldau.metadata.MoveReason;
+
 /// The limits beyond which the balancer acts.
 ///
 /// @param tolerancePercent `balancer.tolerance.percent`: the accepted deviation from the mean
@@ -9,8 +11,16 @@ public record Thresholds(int tolerancePercent, long toleranceBytes, int diskLimi
     /// Keeps a disk that was relieved or has received replicas from reaching the limit at once.
     private static final int DISK_MARGIN_PERCENT = 5;
 
-    /// Returns the disk usage to which a node is relieved, and up to which it receives replicas.
+    /// Lets a partition grow a little during its copy, which is cancelled at the limit.
+    private static final int URGENT_MARGIN_PERCENT = 1;
+
+    /// Returns the disk usage to which a node is relieved.
     public int diskTargetPercent() {
         return diskLimitPercent - DISK_MARGIN_PERCENT;
+    }
+
+    /// Returns the disk usage up to which a move for `reason` starts.
+    public int receivePercent(MoveReason reason) {
+        return reason.isUrgent() ? diskLimitPercent - URGENT_MARGIN_PERCENT : diskTargetPercent();
     }
 }
