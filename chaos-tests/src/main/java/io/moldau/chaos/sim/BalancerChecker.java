@@ -13,6 +13,7 @@ import io.moldau.metadata.MoveReason;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.balancer.BalancerStatus.State;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the balancer's moves:
@@ -20,8 +21,10 @@ import org.jspecify.annotations.Nullable;
 /// - It does not change an operator's reassignment, or a pinned partition without a request.
 /// - It starts no move while it is paused.
 /// - It removes an in-sync replica only after the replacement is in sync.
+/// - A move that no partition or operator waits for does not reduce the racks of a partition.
 /// - No replica is added to a node that is being drained.
-/// - Without faults and under steady load, the moves end, and the requests are fulfilled.
+/// - Without faults and under steady load, the moves end, the requests are fulfilled, and each
+///   movable partition is in as many racks as possible.
 final class BalancerChecker {
     /// The balancer is idle once it has checked this many times without a move.
     private static final int IDLE_CHECKS = 3;
@@ -84,6 +87,11 @@ final class BalancerChecker {
             require(now.isr().containsAll(old.isr()), "%s removed an in-sync replica", move);
             return;
         }
+        require(
+                move.reason().isUrgent() || racks(move.target()) >= racks(old.targetReplicas()),
+                "%s reduced the racks of %s",
+                move,
+                old.targetReplicas());
         require(!state.paused(), "%s started during a pause", move);
         require(
                 move.reason().isRequested() || !state.isPinned(move.id().topicId(), index),
@@ -117,11 +125,29 @@ final class BalancerChecker {
         }
         for (int logIndex = 0; logIndex < cluster.scenario().logCount(); logIndex++) {
             var unmet = unmetRequest(cluster.topicOf(logIndex), cluster.partition(logIndex));
+            if (unmet == null && status.state() == State.BALANCED && !usesAllRacks(logIndex)) {
+                unmet = "is in fewer racks than possible";
+            }
             if (unmet != null) {
                 return "partition %s %s: %s".formatted(logIndex, unmet, status);
             }
         }
         return null;
+    }
+
+    private boolean usesAllRacks(int logIndex) {
+        var image = cluster.metadata().latestImage();
+        var state = image.balancer();
+        var replicas = cluster.partition(logIndex).replicas();
+        var receivers =
+                image.nodes().keySet().stream().filter(id -> !state.isDraining(id)).toList();
+        return state.isPinned(
+                        image.topic(cluster.topicOf(logIndex)).id(), cluster.partitionOf(logIndex))
+                || racks(replicas) >= Math.min(replicas.size(), racks(receivers));
+    }
+
+    private long racks(List<Integer> nodeIds) {
+        return nodeIds.stream().map(cluster.scenario()::rackOf).distinct().count();
     }
 
     /// A request cannot be fulfilled if the partition is already on all nodes that are not drained.

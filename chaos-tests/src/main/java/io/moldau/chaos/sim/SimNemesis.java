@@ -135,6 +135,7 @@ final class SimNemesis {
                     SLOW_CLUSTER,
                     VANISHED_MACHINE ->
                     timedFaults.inject(fault, node, random.between(20, 1500), random);
+            case RACK_LOSS -> loseRack(node, random);
             case SNAPSHOT -> installSnapshot(node, random);
             case COORDINATOR -> injectCoordinatorFault(groups.coordinator(random), random);
             case MEMBER_CRASH, MEMBER_PAUSE, MEMBER_LEAVE ->
@@ -287,6 +288,18 @@ final class SimNemesis {
         if (node.isAlive()) {
             node.kill();
             restartIn(node, random.chance(0.3) ? 1 : random.between(10, 800));
+        }
+    }
+
+    private void loseRack(SimNode member, SimRandom random) {
+        var scenario = cluster.scenario();
+        long ms = random.between(100, 2500);
+        boolean isOnlyOutage = cluster.nodes().stream().allMatch(SimNode::isAlive);
+        for (var node : cluster.nodes()) {
+            if (isOnlyOutage && scenario.rackOf(node.id()).equals(scenario.rackOf(member.id()))) {
+                node.kill();
+                restartIn(node, ms);
+            }
         }
     }
 

@@ -60,6 +60,12 @@ class MutantTest {
         assertDetected(mutant, OptionalWorkload.LASTING_FAULT::isIn);
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void detectsBalancerMutant(BalancerMutant mutant) {
+        assertDetected(mutant, Scenario::hasNearlyFullDisks);
+    }
+
     /// @param canExpose selects the scenarios that can expose the bug; other seeds are skipped, but
     ///   count toward the budget
     private static void assertDetected(MutationHooks mutant, Predicate<Scenario> canExpose) {

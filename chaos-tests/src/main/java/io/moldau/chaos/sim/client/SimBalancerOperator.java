@@ -43,6 +43,9 @@ public final class SimBalancerOperator {
         var scenario = cluster.scenario();
         int nodeId = 1 + random.below(scenario.nodes());
         var topicId = cluster.metadata().latestImage().topic(Scenario.TOPIC).id();
+        if (scenario.hasNearlyFullDisks() && random.chance(0.5)) {
+            cluster.nodes().forEach(node -> node.reportedDisk().shrinkTo(60 + random.below(25)));
+        }
         switch (random.below(8)) {
             case 0, 1 -> submit(new BalancerCommand.StartDrain(Drain.of(nodeId)));
             case 2 ->
@@ -73,6 +76,7 @@ public final class SimBalancerOperator {
             }
             default ->
                     cluster.node(nodeId)
+                            .reportedDisk()
                             .setOtherFilesPercent(random.chance(0.6) ? FULL_PERCENT : 0);
         }
     }
@@ -86,7 +90,7 @@ public final class SimBalancerOperator {
         stopped = true;
         if (cluster.scenario().hasBalancer()) {
             cluster.scheduler().schedule(5, () -> submit(new BalancerCommand.SetPaused(false)));
-            cluster.nodes().forEach(node -> node.setOtherFilesPercent(0));
+            cluster.nodes().forEach(node -> node.reportedDisk().setOtherFilesPercent(0));
         }
     }
 }

@@ -68,7 +68,7 @@ public final class SimStandaloneConsumer {
         random = new SimRandom(cluster.scenario().seed(), 700 + id);
         rack =
                 random.chance(0.5)
-                        ? SimNode.rackOf(1 + random.below(cluster.scenario().nodes()))
+                        ? cluster.scenario().rackOf(1 + random.below(cluster.scenario().nodes()))
                         : "";
         checker = new FetchResponseChecker(cluster);
         positions = new long[cluster.scenario().partitions()];

@@ -111,7 +111,7 @@ public final class SimCluster {
                             new Uuid(id, 1),
                             List.of(),
                             SimNode.addressOf(id),
-                            SimNode.rackOf(id),
+                            scenario.rackOf(id),
                             scenario.startsAtLevel4() ? 4 : FeatureLevel.NEWEST,
                             -1,
                             true);

@@ -67,7 +67,7 @@ public final class SimNode implements BrokerHost, ControlledNode {
     private @Nullable SimBroker broker;
     private long nodeEpoch = -1;
     private int applied;
-    private int otherFilesPercent;
+    private final SimNodeLoad reportedDisk = new SimNodeLoad();
     private @Nullable NodeCommittedOffsets offsets;
 
     SimNode(int id, NodeEnvironment environment) {
@@ -191,11 +191,6 @@ public final class SimNode implements BrokerHost, ControlledNode {
     /// Returns the endpoint for consumers, or null if the broker is not running.
     public @Nullable SimConsumerEndpoint endpoint() {
         return broker == null ? null : broker.endpoint();
-    }
-
-    /// Returns the node's rack. Each node is in a different rack.
-    public static String rackOf(int id) {
-        return "rack-" + id;
     }
 
     @Override
@@ -401,7 +396,7 @@ public final class SimNode implements BrokerHost, ControlledNode {
                         directoryId,
                         List.of(),
                         addressOf(id),
-                        rackOf(id),
+                        environment.context().scenario().rackOf(id),
                         FeatureLevel.NEWEST,
                         nodeImage == null ? -1 : nodeImage.nodeEpoch(),
                         clean || !hooks.reportsUncleanShutdown());
@@ -549,14 +544,13 @@ public final class SimNode implements BrokerHost, ControlledNode {
         return offsets.at(applied);
     }
 
-    /// Sets the part of the disk that the node reports as used by other files.
-    public void setOtherFilesPercent(int percent) {
-        otherFilesPercent = percent;
+    public SimNodeLoad reportedDisk() {
+        return reportedDisk;
     }
 
     @Override
     public @Nullable NodeLoad load() {
-        return broker == null ? null : SimNodeLoad.of(broker.replicaManager(), otherFilesPercent);
+        return broker == null ? null : reportedDisk.of(broker.replicaManager());
     }
 
     @Override

@@ -4,8 +4,12 @@ import io.moldau.broker.replica.ReplicationQuotas;
 import io.moldau.chaos.sim.metadata.SimMetadataQuorum;
 import io.moldau.chaos.sim.network.SimNetwork;
 import io.moldau.chaos.sim.world.EventScheduler;
+import io.moldau.chaos.sim.world.MutationHooks;
 import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.chaos.sim.world.SimRandom;
+import io.moldau.metadata.BalancerCommand.MoveReplicas;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.MetadataCommand.ChangeBalancer;
 import io.moldau.metadata.balancer.BalancerStatus;
 import io.moldau.quorum.balancer.BalancerCore;
 import io.moldau.quorum.balancer.BalancerEffect;
@@ -28,6 +32,9 @@ public final class SimBalancer {
     private final long incarnation;
     private final BalancerSettings settings;
     private final BalancerCore core;
+    private final MutationHooks hooks;
+    private final DiskLimitChecker diskLimit;
+    private ClusterImage image = ClusterImage.empty();
     private boolean isDeposed;
 
     SimBalancer(
@@ -36,7 +43,8 @@ public final class SimBalancer {
             SimMetadataQuorum metadata,
             List<ControlledNode> nodes,
             ControlledNode host,
-            BalancerSettings settings) {
+            BalancerSettings settings,
+            MutationHooks hooks) {
         this.scheduler = scheduler;
         this.network = network;
         this.metadata = metadata;
@@ -45,6 +53,8 @@ public final class SimBalancer {
         this.incarnation = host.incarnation();
         this.settings = settings;
         this.core = new BalancerCore(settings);
+        this.hooks = hooks;
+        this.diskLimit = new DiskLimitChecker(settings.thresholds().diskLimitPercent());
     }
 
     /// Draws settings whose periods and sizes are on the scale of a simulation.
@@ -68,7 +78,18 @@ public final class SimBalancer {
     }
 
     void tick() {
-        step(new BalancerEvent.Tick(host.image(), settings));
+        image = host.image();
+        diskLimit.onTick(image);
+        var used =
+                new BalancerSettings(
+                        settings.enable(),
+                        settings.movesLeaders(),
+                        settings.restoreAfterMs(),
+                        settings.intervalMs(),
+                        settings.movesPerNode(),
+                        settings.bytesPerSecond(),
+                        hooks.balancerThresholds(settings.thresholds(), image));
+        step(new BalancerEvent.Tick(image, used));
     }
 
     void depose() {
@@ -80,6 +101,9 @@ public final class SimBalancer {
     }
 
     private void step(BalancerEvent event) {
+        if (event instanceof BalancerEvent.LoadReported(int nodeId, var load)) {
+            diskLimit.onReported(nodeId, load);
+        }
         if (!isDeposed) {
             core.step(event, host.nowMs()).forEach(this::perform);
         }
@@ -88,8 +112,12 @@ public final class SimBalancer {
     private void perform(BalancerEffect effect) {
         switch (effect) {
             case BalancerEffect.RequestLoad(int nodeId) -> requestLoad(nodes.get(nodeId - 1));
-            case BalancerEffect.Submit(var command) ->
-                    metadata.submit(host, command, _ -> step(new BalancerEvent.CommandCompleted()));
+            case BalancerEffect.Submit(var command) -> {
+                if (command instanceof ChangeBalancer(MoveReplicas(var moves))) {
+                    diskLimit.onSubmitted(moves, image);
+                }
+                metadata.submit(host, command, _ -> step(new BalancerEvent.CommandCompleted()));
+            }
         }
     }
 

@@ -194,7 +194,8 @@ public final class SimController {
                             metadata,
                             nodes,
                             node,
-                            SimBalancer.settingsOf(scenario));
+                            SimBalancer.settingsOf(scenario),
+                            hooks);
         }
     }
 

@@ -16,6 +16,7 @@ import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.decision.PartitionRules;
 import io.moldau.metadata.streams.StreamsGroupImage;
+import io.moldau.quorum.balancer.plan.Thresholds;
 import io.moldau.quorum.controller.HealthSettings;
 import java.nio.file.Path;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -143,5 +144,10 @@ public interface MutationHooks extends ReplicaStateMachineFactory {
     /// Returns whether the controller waits indefinitely for the response to a lost command.
     default boolean waitsForLostResponses() {
         return false;
+    }
+
+    /// Returns the thresholds that the balancer uses.
+    default Thresholds balancerThresholds(Thresholds configured, ClusterImage image) {
+        return configured;
     }
 }

@@ -129,6 +129,7 @@ public record Scenario(
                             || fault == SimFault.BIT_ROT;
             boolean allowed = toleratesDataLoss || !(losesData || fault == SimFault.POWER_LOSS);
             boolean isApplicable = groups > 0 || !GROUP_FAULTS.contains(fault);
+            isApplicable &= fault != SimFault.RACK_LOSS || hasBalancer(seed);
             if (hasPartialFailures(seed)) {
                 drawn |= fault == drawLastingFault(seed);
             } else {
@@ -212,6 +213,17 @@ public record Scenario(
     /// Returns whether the balancer runs. It needs the current feature level from the start.
     public boolean hasBalancer() {
         return hasBalancer(seed);
+    }
+
+    /// Returns whether the disks that the balancer sees are small and close to its limit.
+    public boolean hasNearlyFullDisks() {
+        return hasBalancer() && new SimRandom(seed, 4960).chance(0.5);
+    }
+
+    /// Returns a node's rack. Only the first two nodes may share one, and only with the balancer.
+    public String rackOf(int nodeId) {
+        boolean isShared = nodeId == 2 && hasBalancer() && new SimRandom(seed, 4961).chance(0.5);
+        return "rack-" + (isShared ? 1 : nodeId);
     }
 
     private static boolean hasBalancer(long seed) {

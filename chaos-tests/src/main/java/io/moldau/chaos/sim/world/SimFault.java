@@ -94,7 +94,9 @@ public enum SimFault {
     /// All nodes are slow at once.
     SLOW_CLUSTER,
     /// A machine stops responding without resetting its connections, and restarts later.
-    VANISHED_MACHINE;
+    VANISHED_MACHINE,
+    /// All nodes of a rack are killed, often for so long that the balancer restores their replicas.
+    RACK_LOSS;
 
     /// Returns the name in earlier releases. `--without` still accepts it, and the JSON field
     /// `faults` still contains it.
