@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.grpc.util.AdvancedTlsX509KeyManager;
 import io.grpc.util.CertificateUtils;
 import io.moldau.env.HostPort;
+import io.moldau.env.RateLimitedLogger;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -31,12 +32,14 @@ import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// Creates TLS engines from the files of [PeerTls] and reloads the files when they change. New
 /// certificates apply to new connections. If the changed files are unusable, for example because
 /// only one of them has been replaced so far, the previous certificates remain in use.
 final class PeerCertificates implements PeerSslEngineFactory {
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerCertificates.class);
+    private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.WARN);
 
     private final PeerTls files;
     private volatile SSLContext context;
@@ -108,7 +111,7 @@ final class PeerCertificates implements PeerSslEngineFactory {
             context = load();
             LOGGER.atInfo().log("reloaded the inter-node TLS certificates");
         } catch (IOException | GeneralSecurityException invalid) {
-            LOGGER.atWarn()
+            FAILURES.event(invalid.toString())
                     .addKeyValue("reason", invalid.getMessage())
                     .log(
                             "cannot load the changed inter-node TLS certificates; keeping the"

@@ -9,8 +9,8 @@ import org.slf4j.event.Level;
 import org.slf4j.spi.LoggingEventBuilder;
 import org.slf4j.spi.NOPLoggingEventBuilder;
 
-/// A rate-limited logger for events that remote clients can trigger at will. Each line reports how
-/// many were suppressed before it.
+/// A rate-limited logger for events that remote clients can trigger at will, and for failures that
+/// recur with every retry. Each line reports how many were suppressed before it.
 public final class RateLimitedLogger {
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long KIND_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);

@@ -1,5 +1,6 @@
 package io.moldau.broker.coordinator;
 
+import io.moldau.env.RateLimitedLogger;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
@@ -8,6 +9,7 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// Submits one coordinator shard's commands to the metadata quorum. If the outcome of a command is
 /// unknown, the caller gets `COORDINATOR_NOT_AVAILABLE`, but the command may still commit later.
@@ -18,6 +20,7 @@ import org.slf4j.LoggerFactory;
 /// Must be called on the coordinator shard's serial executor.
 public final class CommandWriter<S extends CoordinatorEntry> {
     private static final Logger LOGGER = LoggerFactory.getLogger(CommandWriter.class);
+    private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.WARN);
 
     /// The delay before a command with an unknown outcome is retried.
     private static final long RETRY_BACKOFF_MS = 500;
@@ -94,7 +97,7 @@ public final class CommandWriter<S extends CoordinatorEntry> {
     }
 
     private static Outcome unknownOutcome(CoordinatorEntry entry, Throwable failure) {
-        LOGGER.atWarn()
+        FAILURES.event(failure.toString())
                 .addKeyValue("id", entry.id())
                 .addKeyValue("reason", failure.toString())
                 .log("coordinator command failed");

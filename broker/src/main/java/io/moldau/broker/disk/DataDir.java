@@ -3,6 +3,7 @@ package io.moldau.broker.disk;
 import io.moldau.env.Clock;
 import io.moldau.env.Disk;
 import io.moldau.env.DiskErrorType;
+import io.moldau.env.RateLimitedLogger;
 import io.moldau.log.LogDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,12 +14,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// Tracks the health and free space of one data directory.
 ///
 /// Any thread may read the state and report disk errors. A single thread calls [#check].
 public final class DataDir implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(DataDir.class);
+    private static final RateLimitedLogger SPACE_FAILURES =
+            new RateLimitedLogger(LOGGER, Level.WARN);
     private static final String PROBE = ".probe";
     private static final String TOUCHED = "meta.properties";
     private static final int PROBE_BYTES = 512;
@@ -267,7 +271,8 @@ public final class DataDir implements AutoCloseable {
             }
             return true;
         } catch (UncheckedIOException e) {
-            LOGGER.atWarn()
+            SPACE_FAILURES
+                    .event(root.toString())
                     .addKeyValue("directory", root)
                     .setCause(e)
                     .log("failed to read free disk space");

@@ -1,5 +1,6 @@
 package io.moldau.broker.kafkaimport;
 
+import io.moldau.env.RateLimitedLogger;
 import io.moldau.metadata.ImportCommand;
 import io.moldau.metadata.ImportCommand.LoadImportChunk;
 import io.moldau.metadata.ImportCommand.OfferImport;
@@ -17,11 +18,13 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// Performs this node's steps of an import at its first start; see [ImportImage]. Every step may be
 /// repeated, so the node may be restarted at any time.
 public final class ImportLoader {
     private static final Logger LOGGER = LoggerFactory.getLogger(ImportLoader.class);
+    private static final RateLimitedLogger RETRIES = new RateLimitedLogger(LOGGER, Level.INFO);
     private static final long POLL_INTERVAL_MS = 10;
     private static final long FIRST_REPORT_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long REPORT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -139,7 +142,7 @@ public final class ImportLoader {
             try {
                 return store.submit(new ImportFromKafka(command)).get();
             } catch (ExecutionException e) {
-                LOGGER.atInfo()
+                RETRIES.event(e.getCause().toString())
                         .addKeyValue("reason", e.getCause().getMessage())
                         .log("import step not committed; retrying");
                 pause();

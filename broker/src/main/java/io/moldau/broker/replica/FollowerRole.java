@@ -7,6 +7,7 @@ import io.moldau.broker.replication.FollowerReplica;
 import io.moldau.broker.replication.stream.FollowerPartition;
 import io.moldau.broker.replication.stream.LeaderStream;
 import io.moldau.broker.shard.Shard;
+import io.moldau.env.RateLimitedLogger;
 import io.moldau.log.AppendMode;
 import io.moldau.log.AppendResult;
 import io.moldau.metadata.PartitionImage;
@@ -18,11 +19,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// The role of a replica whose leader is another node. Feeds events to [FollowerReplica] and
 /// performs its effects.
 final class FollowerRole implements ReplicaRole, FollowerPartition {
     private static final Logger LOGGER = LoggerFactory.getLogger(FollowerRole.class);
+    private static final RateLimitedLogger APPEND_FAILURES =
+            new RateLimitedLogger(LOGGER, Level.WARN);
+    private static final RateLimitedLogger APPEND_FAILURES_ERRORS =
+            new RateLimitedLogger(LOGGER, Level.ERROR);
+    private static final RateLimitedLogger INVALID_RECORDS =
+            new RateLimitedLogger(LOGGER, Level.WARN);
     private static final int NO_HANDLE = -1;
     private static final long APPEND_RETRY_BACKOFF_MS = 1_000;
 
@@ -169,7 +177,8 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
 
     @Override
     public void onUpdateFailed(LeaderStream from, int updateHandle, RuntimeException cause) {
-        LOGGER.atError()
+        APPEND_FAILURES_ERRORS
+                .event(context.toString())
                 .addKeyValue("partition", context)
                 .setCause(cause)
                 .log("failed to append records from the leader");
@@ -375,7 +384,8 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
     /// copy is corrupt.
     private void onInvalidRecords(AppendResult.Rejected rejected, long endBefore) {
         long end = logHandle.log().logEndOffset();
-        LOGGER.atWarn()
+        INVALID_RECORDS
+                .event(context.toString())
                 .addKeyValue("partition", context)
                 .addKeyValue("leader", leaderId)
                 .addKeyValue("offset", end)
@@ -395,7 +405,8 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
             owner.onDiskFull();
             return;
         }
-        LOGGER.atWarn()
+        APPEND_FAILURES
+                .event(context.toString())
                 .addKeyValue("partition", context)
                 .setCause(cause)
                 .log("failed to append records from the leader");

@@ -5,6 +5,7 @@ import io.moldau.broker.replication.LeaderEvent;
 import io.moldau.broker.replication.LeaderReplica;
 import io.moldau.broker.replication.stream.FollowerCursor;
 import io.moldau.broker.replication.stream.FrameBuilder;
+import io.moldau.env.RateLimitedLogger;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.SalvageReader;
 import io.moldau.metadata.MetadataCommand.AlterPartition;
@@ -25,6 +26,7 @@ import org.slf4j.event.Level;
 /// [LeaderReplica] and performs its effects.
 final class LeaderRole implements ReplicaRole {
     private static final Logger LOGGER = LoggerFactory.getLogger(LeaderRole.class);
+    private static final RateLimitedLogger REJECTIONS = new RateLimitedLogger(LOGGER, Level.WARN);
 
     private static final long VERIFY_INTERVAL_MS = 1_000;
     private static final int VERIFY_BYTES = 256 * 1024;
@@ -179,7 +181,8 @@ final class LeaderRole implements ReplicaRole {
             logHandle.onCorruption(corruption, false);
             return;
         }
-        LOGGER.atWarn()
+        REJECTIONS
+                .event(context.toString())
                 .addKeyValue("partition", context)
                 .addKeyValue("follower", follower.nodeId())
                 .addKeyValue("offset", offset)

@@ -81,7 +81,7 @@ final class ShareStateWriter {
                 drivers.get(i).onSaveCompleted(outcomes.get(i));
             }
         } else {
-            FAILURES.event()
+            FAILURES.event("save")
                     .addKeyValue("reason", String.valueOf(failure == null ? outcome : failure))
                     .log("failed to save share partitions; retrying");
             var _ = shard.schedule(RETRY_BACKOFF_MS, this::write);

@@ -1,6 +1,7 @@
 package io.moldau.broker.storage;
 
 import io.moldau.env.DurableFiles;
+import io.moldau.env.RateLimitedLogger;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,6 +16,7 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// The replicas that this node's metadata has assigned to it and whose directories it has not
 /// deleted yet. A replica that is listed here and absent from later metadata was deleted or moved.
@@ -29,6 +31,7 @@ import org.slf4j.LoggerFactory;
 /// ```
 public final class AssignedReplicas implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(AssignedReplicas.class);
+    private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.WARN);
     private static final String FILE = "assigned-replicas";
     private static final long CLOSE_TIMEOUT_MS = 5_000;
 
@@ -157,7 +160,7 @@ public final class AssignedReplicas implements AutoCloseable {
             DurableFiles.write(file, metadataIndex + "\n" + lines);
         } catch (IOException e) {
             dirty = true;
-            LOGGER.atWarn()
+            FAILURES.event(file.toString())
                     .addKeyValue("file", file)
                     .setCause(e)
                     .log("failed to write the list of assigned replicas");

@@ -6,6 +6,7 @@ import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.DiskSpaceLevel;
 import io.moldau.broker.replica.LogProvider;
 import io.moldau.env.DiskErrorType;
+import io.moldau.env.RateLimitedLogger;
 import io.moldau.log.FutureLog;
 import io.moldau.log.LogConfig;
 import io.moldau.log.LogDirectory;
@@ -32,6 +33,7 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// Manages this node's data directories and the assignment of partitions to them.
 ///
@@ -41,6 +43,7 @@ import org.slf4j.LoggerFactory;
 /// failure of a directory affects only its own partitions.
 public final class LogManager implements LogProvider, AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(LogManager.class);
+    private static final RateLimitedLogger FILE_LIMIT = new RateLimitedLogger(LOGGER, Level.WARN);
 
     private static final int PREFERRED_DIRECTORIES_MAX = 10_000;
     private static final long STALLED_MS = 1_000;
@@ -299,7 +302,11 @@ public final class LogManager implements LogProvider, AutoCloseable {
         switch (errorType) {
             case FULL -> managed.dir.onFull();
             case FAILED -> managed.dir.requestProbe();
-            case TOO_MANY_FILES -> LOGGER.atWarn().setCause(error).log("too many open files");
+            case TOO_MANY_FILES ->
+                    FILE_LIMIT
+                            .event("too many open files")
+                            .setCause(error)
+                            .log("too many open files");
         }
         return errorType;
     }

@@ -1,6 +1,7 @@
 package io.moldau.broker.storage;
 
 import io.moldau.broker.disk.DataDir;
+import io.moldau.env.RateLimitedLogger;
 import io.moldau.log.LogDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -8,10 +9,12 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// A data directory with the executors for its disk and the number of its partitions.
 final class ManagedDirectory {
     private static final Logger LOGGER = LoggerFactory.getLogger(ManagedDirectory.class);
+    private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.WARN);
 
     /// Leaves the directory's other threads available for flushes.
     private static final int CONCURRENT_OPENS_MAX = 4;
@@ -65,7 +68,7 @@ final class ManagedDirectory {
         try {
             step.accept(logsOf(directory));
         } catch (UncheckedIOException error) {
-            LOGGER.atWarn()
+            FAILURES.event(directory.toString())
                     .addKeyValue("directory", directory)
                     .setCause(error)
                     .log("data directory maintenance failed");

@@ -1,5 +1,6 @@
 package io.moldau.quorum.session;
 
+import io.moldau.env.RateLimitedLogger;
 import io.moldau.env.Tasks;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.NodeImage;
@@ -27,6 +28,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// Registers this node and keeps a session with the current quorum leader for as long as the node
 /// runs, like Kafka's `BrokerLifecycleManager`.
@@ -38,6 +40,7 @@ import org.slf4j.LoggerFactory;
 /// All state is confined to one thread; the public methods may be called from any thread.
 public final class NodeSession implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(NodeSession.class);
+    private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.INFO);
     private static final long HEARTBEAT_INTERVAL_MS = 250;
     private static final long RETRY_MS = 50;
     private static final long SLOW_RETRY_MS = 400;
@@ -298,7 +301,9 @@ public final class NodeSession implements AutoCloseable {
                     schedule(this::register, RETRY_MS);
             case Outcome.Rejected(_, var message) -> onRejected.accept(message);
             case null, default -> {
-                LOGGER.atInfo().setCause(failure).log("node registration failed; retrying");
+                FAILURES.event(String.valueOf(failure))
+                        .setCause(failure)
+                        .log("node registration failed; retrying");
                 schedule(this::register, RETRY_MS);
             }
         }

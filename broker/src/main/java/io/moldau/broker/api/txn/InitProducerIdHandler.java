@@ -3,6 +3,7 @@ package io.moldau.broker.api.txn;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.txn.TransactionCoordinator;
+import io.moldau.env.RateLimitedLogger;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.ProducerEpoch;
 import java.util.concurrent.CompletableFuture;
@@ -12,6 +13,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// `InitProducerId`, API key 22, versions 0–5.
 ///
@@ -28,6 +30,7 @@ import org.slf4j.LoggerFactory;
 public final class InitProducerIdHandler
         implements RequestHandler<InitProducerIdRequestData, InitProducerIdResponseData> {
     private static final Logger LOGGER = LoggerFactory.getLogger(InitProducerIdHandler.class);
+    private static final RateLimitedLogger REJECTIONS = new RateLimitedLogger(LOGGER, Level.WARN);
     private static final short FENCED_VERSION = 4;
     private static final int NONE = -1;
 
@@ -65,7 +68,8 @@ public final class InitProducerIdHandler
                 return CompletableFuture.completedFuture(
                         rejection(Errors.COORDINATOR_LOAD_IN_PROGRESS));
             }
-            LOGGER.atWarn()
+            REJECTIONS
+                    .event("not finalized")
                     .addKeyValue("transactionalId", request.transactionalId())
                     .addKeyValue("clientId", context.clientId())
                     .log(

@@ -11,6 +11,7 @@ import io.moldau.broker.group.classic.GroupResponse;
 import io.moldau.broker.group.common.DeferredResponses;
 import io.moldau.broker.group.common.GroupContext;
 import io.moldau.broker.group.common.GroupEntry;
+import io.moldau.env.RateLimitedLogger;
 import io.moldau.metadata.GroupImage;
 import io.moldau.metadata.MetadataCommand.ChangeStreamsGroup;
 import io.moldau.metadata.Outcome;
@@ -20,11 +21,13 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// A loaded streams group. It saves the group's changes and holds responses until the changes that
 /// they report are saved.
 final class StreamsGroupEntry extends GroupEntry implements ClassicRequestHandler {
     private static final Logger LOGGER = LoggerFactory.getLogger(StreamsGroupEntry.class);
+    private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.ERROR);
 
     private final StreamsGroup group;
     private final GroupContext context;
@@ -209,7 +212,7 @@ final class StreamsGroupEntry extends GroupEntry implements ClassicRequestHandle
                     deferredResponses.fail(notCoordinator(id()));
             case Outcome.Rejected(var error, var message) -> {
                 if (error != Errors.COORDINATOR_NOT_AVAILABLE) {
-                    LOGGER.atError()
+                    FAILURES.event(id())
                             .addKeyValue("group", id())
                             .addKeyValue("reason", message)
                             .log("streams group could not be saved");

@@ -4,6 +4,7 @@ import io.moldau.broker.link.client.ClusterClient;
 import io.moldau.broker.link.client.RemoteMetadata.Leader;
 import io.moldau.broker.link.common.Signal;
 import io.moldau.env.HostPort;
+import io.moldau.env.RateLimitedLogger;
 import io.moldau.proto.link.Link;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -15,12 +16,14 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// A thread and a connection for the partitions that one broker of the source leads.
 ///
 /// @param <P> the state of a partition, which is discarded when its task is released
 abstract class BrokerSession<P extends BrokerSession.Assignment> {
     private static final Logger LOGGER = LoggerFactory.getLogger(BrokerSession.class);
+    private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.WARN);
     private static final long IDLE_WAIT_MS = 1_000;
 
     /// A task while this session has it.
@@ -107,7 +110,7 @@ abstract class BrokerSession<P extends BrokerSession.Assignment> {
             assignments.forEach(each -> release(each, context.source.describe(e)));
         } catch (RuntimeException | OutOfMemoryError e) {
             if (!signal.isStopped()) {
-                LOGGER.atWarn()
+                FAILURES.event(context.link.name() + e.getClass())
                         .addKeyValue("link", context.link.name())
                         .setCause(e)
                         .log("copying failed; retrying");
