@@ -115,7 +115,8 @@ public final class AdminServer implements AutoCloseable {
     }
 
     private void serve(CompletableFuture<Supplier<HttpHandler>> api) {
-        server.setExecutor(request -> Thread.ofVirtual().name("admin").start(request));
+        server.setExecutor(request ->
+                Thread.ofVirtual().name("admin").start(() -> NoReverseLookups.run(request)));
         server.createContext("/", exchange -> send(exchange, respond(exchange)));
         server.createContext(
                 "/api/",

@@ -1,7 +1,9 @@
 package io.moldau.broker.admin;
 
+import java.io.IOException;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Locale;
 import java.util.Set;
@@ -23,6 +25,8 @@ public final class AllowedHosts {
     private static final Pattern HOST_AND_PORT = Pattern.compile("(.*?)\\.?(:\\d*)?");
     private static final Pattern IP_ADDRESS =
             Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}|\\[[0-9a-f:.]+(%[^\\]]+)?]");
+
+    private static final Path LINUX_HOST_NAME = Path.of("/proc/sys/kernel/hostname");
 
     private final Set<String> names;
     private final boolean configured;
@@ -62,9 +66,16 @@ public final class AllowedHosts {
     /// Never resolves `host`: with rebinding it does resolve to this machine.
     private static boolean isMachineName(String host) {
         try {
-            return host.equalsIgnoreCase(InetAddress.getLocalHost().getHostName());
-        } catch (UnknownHostException _) {
+            return host.equalsIgnoreCase(machineName());
+        } catch (IOException _) {
             return false;
         }
+    }
+
+    /// `getLocalHost` resolves the name, so it waits for a name server that does not respond.
+    private static String machineName() throws IOException {
+        return Files.exists(LINUX_HOST_NAME)
+                ? Files.readString(LINUX_HOST_NAME).strip()
+                : InetAddress.getLocalHost().getHostName();
     }
 }
