@@ -10,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -68,27 +69,37 @@ final class FrameConnector {
             return false;
         }
         socket.config().setConnectTimeoutMillis(PeerTransport.CONNECT_TIMEOUT_MS);
-        if (!loop.register(socket).awaitUninterruptibly().isSuccess()) {
-            listener.onClosed("the node is shutting down");
-            return false;
-        }
-
         var established = new CompletableFuture<Boolean>();
-        socket.closeFuture().addListener(_ -> established.complete(false));
-        loop.execute(() -> {
-            socket.pipeline().addFirst(new FramePreamble(loopIndex));
-            // A single record batch can be as large as its topic allows.
-            var connection =
-                    new FrameConnection(
-                            socket, Integer.MAX_VALUE, new Attempt(listener, established));
-            socket.connect(resolved)
-                    .addListener(result -> {
-                        if (!result.isSuccess()) {
-                            connection.close(result.cause().toString());
-                        }
-                    });
-        });
+        var reporting = new Attempt(listener, established);
+        try {
+            // Does not wait for the event loop: if it is blocked, the others still get their turn.
+            loop.execute(() ->
+                    loop.register(socket)
+                            .addListener(registered -> {
+                                if (registered.isSuccess()) {
+                                    connectOnLoop(socket, loopIndex, resolved, reporting);
+                                } else {
+                                    reporting.onClosed("the node is shutting down");
+                                }
+                            }));
+        } catch (RejectedExecutionException _) {
+            socket.unsafe().closeForcibly();
+            reporting.onClosed("the node is shutting down");
+        }
         return established.completeOnTimeout(true, TURN_MS_MAX, TimeUnit.MILLISECONDS).join();
+    }
+
+    private static void connectOnLoop(
+            Channel socket, int loopIndex, InetSocketAddress target, Attempt attempt) {
+        socket.pipeline().addFirst(new FramePreamble(loopIndex));
+        // A single record batch can be as large as its topic allows.
+        var connection = new FrameConnection(socket, Integer.MAX_VALUE, attempt);
+        socket.connect(target)
+                .addListener(result -> {
+                    if (!result.isSuccess()) {
+                        connection.close(result.cause().toString());
+                    }
+                });
     }
 
     private record Attempt(FrameListener listener, CompletableFuture<Boolean> established)
@@ -111,6 +122,7 @@ final class FrameConnector {
 
         @Override
         public void onClosed(String reason) {
+            established.complete(false);
             listener.onClosed(reason);
         }
     }

@@ -32,6 +32,12 @@ import org.jspecify.annotations.Nullable;
 public final class PeerServer implements AutoCloseable {
     private static final long CLOSE_TIMEOUT_MS = 500;
 
+    /// Closes the connection and the streams of a node that has disappeared without closing them.
+    /// gRPC's default is two hours. A live node sends its own pings more often than this.
+    private static final long KEEP_ALIVE_MS = 15_000;
+
+    private static final long KEEP_ALIVE_TIMEOUT_MS = 5_000;
+
     private final MutableHandlerRegistry services = new MutableHandlerRegistry();
     private final Map<String, Executor> serviceExecutors = new ConcurrentHashMap<>();
     private final ExecutorService platformThreads =
@@ -56,6 +62,8 @@ public final class PeerServer implements AutoCloseable {
                         .fallbackHandlerRegistry(services)
                         .maxInboundMessageSize(PeerTransport.MAX_MESSAGE_BYTES)
                         .flowControlWindow(PeerTransport.WINDOW_BYTES)
+                        .keepAliveTime(KEEP_ALIVE_MS, TimeUnit.MILLISECONDS)
+                        .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                         .permitKeepAliveTime(1, TimeUnit.SECONDS)
                         .permitKeepAliveWithoutCalls(true)
                         .build();

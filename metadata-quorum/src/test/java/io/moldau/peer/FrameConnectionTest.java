@@ -12,6 +12,7 @@ import io.netty.channel.EventLoopGroup;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -130,6 +131,27 @@ class FrameConnectionTest {
 
         assertThat(connect().response.join()).startsWith(CLOSED);
         assertThat(connect().response.join()).doesNotStartWith(CLOSED);
+    }
+
+    @Test
+    void blockedEventLoopDoesNotKeepAnotherFromConnecting() {
+        start(OPEN, OPEN);
+        var blockedLoop = PeerTransport.eventLoop("test-blocked");
+        var resume = new CompletableFuture<Void>();
+        blockedLoop.execute(resume::join);
+        try {
+            var address = new HostPort("127.0.0.1", server.address().getPort());
+            channels.connectFrames(address, blockedLoop.next(), 0, new Client());
+
+            // The first of these may overtake the blocked attempt.
+            assertThat(connect().response).succeedsWithin(Duration.ofSeconds(20));
+            assertThat(connect().response)
+                    .succeedsWithin(Duration.ofSeconds(20))
+                    .isEqualTo(MESSAGE);
+        } finally {
+            resume.complete(null);
+            PeerTransport.close(blockedLoop);
+        }
     }
 
     @Test
