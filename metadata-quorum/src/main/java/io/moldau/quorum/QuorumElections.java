@@ -149,10 +149,8 @@ final class QuorumElections {
             RaftNode node, RaftPeerId candidate, StartLeaderElectionRequestProto request)
             throws IOException {
         var link = node.link();
-        if (!candidate.equals(node.id())) {
-            return link.calls().startLeaderElection(request);
-        }
-        link.checkMayBeCandidate();
-        return link.gate().callExclusively(() -> node.server().startLeaderElection(request));
+        return candidate.equals(node.id())
+                ? link.startElection(request)
+                : link.calls().startLeaderElection(request);
     }
 }

@@ -148,7 +148,7 @@ final class QuorumRuntime implements StateMachineContext.LifecycleListener {
                 CompletableFuture.delayedExecutor(
                         removed ? 0 : SHUTDOWN_REASON_DELAY_MS,
                         TimeUnit.MILLISECONDS,
-                        task -> Thread.ofVirtual().name("quorum-ended").start(task));
+                        task -> Thread.ofPlatform().name("quorum-ended").daemon(true).start(task));
         delayed.execute(this::checkShutdown);
     }
 

@@ -428,7 +428,7 @@ final class RaftCalls implements RaftLink.Calls {
                                 respond(
                                         request.getServerRequest(),
                                         reply,
-                                        server -> elect(server, request))))
+                                        _ -> link.startElection(request))))
                 .addMethod(
                         SNAPSHOT,
                         ServerCalls.asyncUnaryCall((request, reply) ->
@@ -448,12 +448,6 @@ final class RaftCalls implements RaftLink.Calls {
                         : link.gate().callExclusively(() -> server.requestVote(request));
         link.syncVote(request);
         return response;
-    }
-
-    private StartLeaderElectionReplyProto elect(
-            RaftServerProtocol server, StartLeaderElectionRequestProto request) throws IOException {
-        link.checkMayBeCandidate();
-        return link.gate().callExclusively(() -> server.startLeaderElection(request));
     }
 
     private interface Handler<A> {

@@ -17,6 +17,8 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
@@ -97,6 +99,20 @@ final class RaftLink {
         if (stalledMs() >= timeouts.stallMs() / 2) {
             throw new IOException("this node's metadata log or state machine is stalled");
         }
+    }
+
+    /// Makes this node start an election, unless it is stalled or the request's term has ended.
+    StartLeaderElectionReplyProto startElection(StartLeaderElectionRequestProto request)
+            throws IOException {
+        checkMayBeCandidate();
+        var target = serving();
+        return gate.callExclusively(() -> {
+            // Several nodes may send the same request, and Ratis would log a warning for each.
+            if (request.getLeaderLastEntry().getTerm() < target.info().getCurrentTerm()) {
+                throw new IOException("an election has already started");
+            }
+            return target.server().startLeaderElection(request);
+        });
     }
 
     /// Called if Ratis cannot take an append. Ratis learns of a leader only after it has written

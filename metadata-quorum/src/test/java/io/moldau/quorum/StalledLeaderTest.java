@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,6 +25,9 @@ class StalledLeaderTest {
     private static final Duration FAILOVER = Duration.ofSeconds(9);
 
     private static final long STALL_TIMEOUT_MS = QuorumConfig.Timeouts.DEFAULTS.stallMs();
+
+    /// Ratis calls this at the start of a vote, in which it writes its term file.
+    private static final String VOTE_HOOK = "RaftServerImpl.requestVote";
 
     @TempDir Path temp;
 
@@ -41,6 +46,7 @@ class StalledLeaderTest {
     @AfterEach
     void stop() {
         resume.complete(null);
+        CodeInjectionForTesting.remove(VOTE_HOOK);
         cluster.close();
     }
 
@@ -64,6 +70,21 @@ class StalledLeaderTest {
         await().atMost(TIMEOUT).until(() -> leader.quorum().stalledMs() == 0);
         assertThat(leader.quorum().leaderId()).hasValue(successor.id);
         assertThat(leader.quorum().term()).isEqualTo(term);
+    }
+
+    @Test
+    void leaderThatCannotWriteItsVoteStillLearnsOfItsSuccessor() {
+        var knownLeader = new AtomicInteger();
+        leader.quorum().onLeaderChanged((_, leaderId, _) -> knownLeader.set(leaderId));
+        var hung = PeerIds.of(leader.id, leader.member().directoryId());
+        CodeInjectionForTesting.put(
+                VOTE_HOOK, (local, _, _) -> hung.equals(local) && resume.join() == null);
+        leader.disk.hang();
+
+        submitAndWait(followers.getFirst(), commit("g", 0, 1));
+
+        int successorId = followers.getFirst().quorum().leaderId().orElseThrow();
+        await().atMost(TIMEOUT).until(() -> knownLeader.get() == successorId);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.moldau.quorum.progress;
 
 import io.moldau.env.DurableFiles;
+import io.moldau.env.Tasks;
 import io.moldau.quorum.progress.ProgressTracker.Sample;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,10 +12,14 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Samples the progress of this node's log and state machine on a thread of its own, so that
 /// appends pay nothing for it. No method waits for Ratis or the disk.
 public final class ProgressMonitor implements AutoCloseable {
+    private static final Logger LOGGER = LoggerFactory.getLogger(ProgressMonitor.class);
+
     private static final long NOT_SAMPLING = Long.MIN_VALUE;
     private static final String WRITE_CHECK_FILE = "write-check";
 
@@ -111,7 +116,10 @@ public final class ProgressMonitor implements AutoCloseable {
             long startMs = nowMs();
             samplingSinceMs = startMs;
             onSample(sampler.get(), startMs);
-            listener.accept(progress());
+            Tasks.runSafely(
+                    () -> listener.accept(progress()),
+                    LOGGER,
+                    "failed to check the controller's progress");
             LockSupport.parkNanos(
                     TimeUnit.MILLISECONDS.toNanos(ProgressTracker.SAMPLE_INTERVAL_MS));
         }
