@@ -209,6 +209,8 @@ final class QuorumDirectory implements AutoCloseable {
             return;
         }
         deleteTemporaries(current());
+        // Ratis creates it only at the first start, and a copy may omit an empty directory.
+        DurableFiles.createDirectories(snapshots());
         deleteTemporaries(snapshots());
         for (var segment : segments()) {
             if (segment.open()) {

@@ -128,6 +128,14 @@ class LostStateTest {
                 .contains(CrashFiles.file(dir, "log_inprogress"), group.resolve("current"));
     }
 
+    @Test
+    void createsAMissingSnapshotDirectory() throws IOException {
+        TestDisk.deleteRecursively(group.resolve("sm"));
+
+        assertThat(start()).isEqualTo(-1);
+        assertThat(group.resolve("sm")).isEmptyDirectory();
+    }
+
     /// Adds the files of the later snapshots to `target`.
     ///
     /// @return the index of the latest
