@@ -2,8 +2,8 @@
 /// committed offsets. It is the counterpart of Kafka's KRaft quorum.
 ///
 /// This package contains the state machine adapter, snapshot files, command submission, recovery of
-/// the Raft log and status reporting. It is the only package that uses Ratis. Other packages use it
-/// through [MetadataQuorum].
+/// the Raft log and status reporting. Only it and its subpackage `durability` use Ratis. Other
+/// packages use it through [MetadataQuorum].
 ///
 /// A member that replicates the log but does not vote is an observer, as in KRaft. Ratis calls this
 /// role `LISTENER`.
