@@ -17,6 +17,7 @@ import io.moldau.quorum.progress.StalledLeaderReplacer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -24,6 +25,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -369,6 +371,12 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
     /// other members.
     public QuorumStatus status() {
         return QuorumStatusReader.of(runtime.node().division(), System.currentTimeMillis());
+    }
+
+    /// Returns the highest commit index that each member has reported, by directory id. A member
+    /// commits only entries that it has synced.
+    public Map<Uuid, Long> commitIndexes() {
+        return QuorumStatusReader.commitsByDirectory(runtime.node().division());
     }
 
     /// Returns the commit latency totals of this node's batches.

@@ -5,9 +5,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.Uuid;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 
@@ -73,6 +75,14 @@ final class QuorumStatusReader {
                     follower.getId().getId().toStringUtf8(), follower.getLastRpcElapsedTimeMs());
         }
         return elapsed;
+    }
+
+    static Map<Uuid, Long> commitsByDirectory(RaftServer.Division division) {
+        var commits = new HashMap<Uuid, Long>();
+        commitsByPeer(division)
+                .forEach((id, index) ->
+                        commits.put(PeerIds.directoryId(RaftPeerId.valueOf(id)), index));
+        return commits;
     }
 
     private static Map<String, Long> commitsByPeer(RaftServer.Division division) {

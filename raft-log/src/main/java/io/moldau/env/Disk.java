@@ -32,6 +32,13 @@ public interface Disk {
 
     boolean isDirectory(Path path);
 
+    /// Returns a value that is equal for two paths only if they lead to the same file or directory,
+    /// such as its device and inode numbers. Returns null if the path does not exist, or if the
+    /// disk has no such values.
+    default @Nullable Object fileKey(Path path) {
+        return null;
+    }
+
     /// Returns the size of a file in bytes, or 0 if it is missing.
     long size(Path file);
 

@@ -225,20 +225,21 @@ public final class LogCopier {
     private boolean copyWhole(String file) {
         var original = log.directory.resolve(file);
         disk.delete(future.path().resolve(file));
-        return !disk.exists(original) || copyRange(file, 0, disk.size(original), _ -> {});
+        var source = log.disk();
+        return !source.exists(original) || copyRange(file, 0, source.size(original), _ -> {});
     }
 
     /// Copies and syncs a range of a file. Returns false if the original is missing or ends early.
     private boolean copyRange(String file, long from, long to, IoThrottler limit) {
         var original = log.directory.resolve(file);
         var target = future.path().resolve(file);
-        try (var in = disk.open(original);
+        try (var in = log.disk().open(original);
                 var out = disk.create(target)) {
             if (!transfer(in, out, from, to, limit)) {
                 return false;
             }
             // Retention uses this time for records without a timestamp.
-            disk.setLastModifiedMs(target, disk.lastModifiedMs(original));
+            disk.setLastModifiedMs(target, log.disk().lastModifiedMs(original));
             out.force(true);
             return true;
         } catch (IOException e) {

@@ -27,7 +27,7 @@ public final class LogDirectory implements AutoCloseable {
 
     private static final int CLOSING_THREADS = 8;
     private static final int LOCK_STRIPES = 1024;
-    private static final String LOCK = ".lock";
+    public static final String LOCK = ".lock";
 
     private final Path root;
     private final Disk disk;
@@ -173,6 +173,7 @@ public final class LogDirectory implements AutoCloseable {
         synchronized (lockFor(partition)) {
             var log = logs.get(partition);
             if (log == null) {
+                partitionDirectories.checkNotDisappeared(partition);
                 var previousOps = releasedLogOps.remove(partition);
                 if (previousOps != null) {
                     previousOps.awaitTermination();
@@ -213,7 +214,9 @@ public final class LogDirectory implements AutoCloseable {
     public void preloadLog(
             TopicPartition partition, Uuid topicId, LogConfig config, BooleanSupplier isWanted) {
         synchronized (lockFor(partition)) {
-            if (!logs.containsKey(partition) && isWanted.getAsBoolean()) {
+            if (!logs.containsKey(partition)
+                    && !partitionDirectories.hasDisappeared(partition)
+                    && isWanted.getAsBoolean()) {
                 openLog(partition, topicId, config);
             }
         }
@@ -386,9 +389,13 @@ public final class LogDirectory implements AutoCloseable {
         checkpoints.writeHighWatermarks(logs.values(), false);
     }
 
-    /// Closes files that have not been used recently. Call every few seconds.
+    /// Closes files that have not been used recently. If a log's directory has disappeared, closes
+    /// all, so that the log fails instead of writing to deleted files. Call every few seconds.
     public void closeIdleFiles() {
         files.closeIdle();
+        if (!partitionDirectories.existFor(List.copyOf(logs.keySet()))) {
+            files.close();
+        }
     }
 
     /// Returns true if any file is due for deletion.

@@ -5,8 +5,12 @@ import io.moldau.log.layout.PartitionDirectoryName;
 import io.moldau.log.layout.PartitionMetadata;
 import io.moldau.log.segment.AsyncFileDeleter;
 import io.moldau.log.segment.SegmentNames;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
@@ -41,6 +45,9 @@ final class PartitionDirectories {
     private final AtomicLong createdCount = new AtomicLong(1);
 
     private final Set<Path> strays = ConcurrentHashMap.newKeySet();
+
+    /// The partitions whose directory this process has seen, and has not renamed since.
+    private final Set<TopicPartition> seen = ConcurrentHashMap.newKeySet();
 
     private long syncedCount;
 
@@ -83,7 +90,29 @@ final class PartitionDirectories {
                     .filter(this::isLog)
                     .ifPresent(names::add);
         }
+        names.forEach(name -> seen.add(name.partition()));
         return names;
+    }
+
+    /// Returns true if something other than this process has removed the partition's directory.
+    boolean hasDisappeared(TopicPartition partition) {
+        return seen.contains(partition) && !disk.exists(of(partition));
+    }
+
+    /// Fails once for a directory that [has disappeared][#hasDisappeared], so that the replica
+    /// reports the loss before it continues with an empty log.
+    void checkNotDisappeared(TopicPartition partition) {
+        if (hasDisappeared(partition)) {
+            seen.remove(partition);
+            var message = "%s was removed while the node was running".formatted(of(partition));
+            throw new UncheckedIOException(message, new IOException(message));
+        }
+    }
+
+    /// Returns true if each of the partitions has a directory.
+    boolean existFor(Collection<TopicPartition> partitions) {
+        var names = new HashSet<>(disk.list(root));
+        return partitions.stream().map(PartitionDirectoryName::of).allMatch(names::contains);
     }
 
     /// Returns true if the directory has a topic id or a segment. A name such as `backup-2024`
@@ -148,6 +177,7 @@ final class PartitionDirectories {
         clearPreviousCheckpoints(partition);
         disk.createDirectories(directory);
         PartitionMetadata.write(disk, directory, topicId);
+        seen.add(partition);
         createdCount.incrementAndGet();
         return directory;
     }
@@ -232,6 +262,7 @@ final class PartitionDirectories {
 
     /// Removes the partition's offsets from the next checkpoint.
     void forget(TopicPartition partition) {
+        seen.remove(partition);
         checkpoints.remove(partition);
         removedSinceCheckpoint.add(partition);
     }
@@ -248,6 +279,7 @@ final class PartitionDirectories {
         }
         clearPreviousCheckpoints(partition);
         disk.rename(source, of(partition));
+        seen.add(partition);
         createdCount.incrementAndGet();
     }
 

@@ -1,5 +1,6 @@
 package io.moldau.log;
 
+import io.moldau.env.Disk;
 import io.moldau.log.batch.TxnEndMarker;
 import io.moldau.log.segment.LogCorruption;
 import io.moldau.log.segment.PooledFile;
@@ -78,6 +79,10 @@ public final class PartitionLog {
 
     public TopicPartition partition() {
         return partition;
+    }
+
+    Disk disk() {
+        return context.disk();
     }
 
     public Uuid topicId() {

@@ -108,10 +108,6 @@ public final class BrokerNode implements AutoCloseable {
         var plan = StartPlan.of(config);
         var directories = components.add(DataDirectories.open(config, plan.data(), clock));
         isFirstStart = directories.identity().isEmpty();
-        boolean isDataIntact =
-                UncleanShutdownDetector.isDataIntact(
-                                config.metadataDir(), directories.hadCleanShutdown())
-                        && directories.areUpToDate();
         admin = components.add(AdminEndpoint.open(config, authentication));
 
         var node = joinCluster(plan, directories);
@@ -165,7 +161,7 @@ public final class BrokerNode implements AutoCloseable {
                                         socketServer,
                                         config.stallTimeoutMs())
                                 ::check);
-        register(node, directories, storage.replicaManager().logManager(), isDataIntact);
+        register(node, directories, storage.replicaManager().logManager());
         coordinators.start();
         links.start();
         shareGroups.start();
@@ -202,16 +198,13 @@ public final class BrokerNode implements AutoCloseable {
         membership =
                 components.add(
                         ClusterMembership.start(
-                                config,
-                                plan,
-                                directories.identity(),
-                                failure,
-                                admin::onQuorumProblem));
+                                config, plan, directories, failure, admin::onQuorumProblem));
         config = membership.config().withNodeId(membership.nodeId());
         quorum = membership.quorum();
         directories.writeIdentity(
                 clusterId(), nodeId(), config.metadataDir(), membership.directoryId());
         plan.data().pendingImport().ifPresent(this::completeImport);
+        directories.checkAgainst(quorum.image(), nodeId());
         RoleEnforcement.checkReplicas(nodeId(), config.role(), quorum.image());
         var settings = new ConfigService(config);
         quorum.follow(settings::start, settings);
@@ -273,15 +266,15 @@ public final class BrokerNode implements AutoCloseable {
     }
 
     /// Registers the node and its bound listeners with the controller.
-    private void register(
-            NodeContext node, DataDirectories directories, LogManager logs, boolean isDataIntact) {
+    private void register(NodeContext node, DataDirectories directories, LogManager logs) {
         clusterServices.register(
                 NodeRegistrations.of(
                         config,
                         socketServer.listeners(),
+                        directories.newIncarnation(),
                         membership.directoryId(),
                         membership.address(),
-                        isDataIntact,
+                        directories.areUpToDate(),
                         logs::wasMissingAtStart,
                         RoleEnforcement.beforeSession(
                                 nodeId(),
@@ -291,7 +284,6 @@ public final class BrokerNode implements AutoCloseable {
                 socketServer);
         finalizeIfNewAndAlone();
         reportSettings(node.settings());
-        UncleanShutdownDetector.recordBootId(config.metadataDir());
         directories.onRegistered();
     }
 

@@ -62,6 +62,7 @@ final class ClusterMembership implements AutoCloseable {
     private final boolean hasMetadata;
     private final CompletableFuture<String> failure;
     private final boolean isRejoining;
+    private final RollbackCheck rollbackCheck;
     private final Consumer<String> onQuorumProblem;
     private final Deque<AutoCloseable> components = new ArrayDeque<>();
 
@@ -81,9 +82,11 @@ final class ClusterMembership implements AutoCloseable {
 
     private ClusterMembership(
             StartPlan plan,
-            Optional<MetaProperties> identity,
+            DataDirectories directories,
             CompletableFuture<String> failure,
             Consumer<String> onQuorumProblem) {
+        var identity = directories.identity();
+        this.rollbackCheck = new RollbackCheck(plan, directories.metadataMayBeCopy());
         this.isRejoining = plan.data().recovery().rejoining();
         this.onQuorumProblem = onQuorumProblem;
         this.plan = plan.cluster();
@@ -112,14 +115,13 @@ final class ClusterMembership implements AutoCloseable {
     /// Returns when the node belongs to a cluster and has caught up with its metadata. A node that
     /// bootstraps a cluster with other nodes waits for them without a timeout.
     ///
-    /// @param identity the identity stored in the data directories; empty for a new node
     /// @param failure completed on a fatal error
     /// @param onQuorumProblem receives the reason why the quorum has no majority, or an empty
     ///   string
     static ClusterMembership start(
             BrokerConfig config,
             StartPlan plan,
-            Optional<MetaProperties> identity,
+            DataDirectories directories,
             CompletableFuture<String> failure,
             Consumer<String> onQuorumProblem) {
         var listen = plan.cluster().config().cluster().listen();
@@ -130,7 +132,7 @@ final class ClusterMembership implements AutoCloseable {
                             "keeping the port between nodes that this data directory was created"
                                     + " with; set cluster.listen to change it");
         }
-        var membership = new ClusterMembership(plan, identity, failure, onQuorumProblem);
+        var membership = new ClusterMembership(plan, directories, failure, onQuorumProblem);
         try {
             membership.start();
             return membership;
@@ -186,6 +188,7 @@ final class ClusterMembership implements AutoCloseable {
         }
         if (isMember || hasMetadata) {
             verifyMembership();
+            link.ifPresent(peers -> rollbackCheck.run(identityOf(directory), peers.channels()));
         }
         if (isMember || hasMetadata || settings.join().isEmpty()) {
             startQuorum();
@@ -322,7 +325,8 @@ final class ClusterMembership implements AutoCloseable {
                 Optional.of(initialMembership().clusterId()),
                 Optional.of(self.address()),
                 new DiscoveryResponse.Formed(
-                        initialMembership(), members, running != null && running.isLeader()));
+                        initialMembership(), members, running != null && running.isLeader()),
+                running == null ? List.of() : RollbackCheck.progressIn(running));
     }
 
     /// Returns the cluster's initial membership. For a node that started standalone, that is the

@@ -2,20 +2,25 @@ package io.moldau.broker.app;
 
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.disk.DataDir;
+import io.moldau.broker.disk.DirectoryStamp;
 import io.moldau.broker.disk.DiskSpaceThresholds;
 import io.moldau.broker.storage.AssignedReplicas;
 import io.moldau.broker.storage.LogManager;
 import io.moldau.env.Clock;
 import io.moldau.env.Disk;
 import io.moldau.env.DurableFiles;
+import io.moldau.env.PinnedDisk;
 import io.moldau.log.DirectoryInUseException;
 import io.moldau.log.LogDirectory;
+import io.moldau.metadata.ClusterImage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -26,12 +31,16 @@ import org.slf4j.LoggerFactory;
 ///
 /// A node that has run before starts without an unusable directory, unless it holds the metadata.
 /// The partitions in that directory are offline, and all others are served.
+///
+/// Each directory is [pinned][PinnedDisk] and [stamped][DirectoryStamp] while the node runs. At
+/// startup, this class decides whether the directories still have all acknowledged records.
 final class DataDirectories implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(DataDirectories.class);
 
     private static final long RESERVE_BYTES_MAX = 16L << 20;
     private static final long RESERVE_BYTES_MIN = 4L << 20;
     private static final int RESERVE_DIVISOR = 50;
+    private static final String QUORUM_LOCK = "lock";
 
     private final BrokerConfig config;
     private final Clock clock;
@@ -41,7 +50,13 @@ final class DataDirectories implements AutoCloseable {
     private final DataInspection inspection;
     private AssignedReplicas assigned = AssignedReplicas.inMemory();
     private Optional<DirectoryGeneration> generation;
+    private final Map<Path, PinnedDisk> disks = new HashMap<>();
     private boolean registered;
+    private boolean hasUnreportedLoss;
+    private boolean metadataMayBeCopy;
+
+    /// The generation that the cluster knows of these directories.
+    private long registeredGeneration;
 
     private DataDirectories(BrokerConfig config, DataInspection inspection, Clock clock) {
         this.config = config;
@@ -80,15 +95,72 @@ final class DataDirectories implements AutoCloseable {
         directories.stream()
                 .filter(dir -> dir.isOnline() && inspection.isOutdated(dir.root()))
                 .forEach(DataDir::markOutdated);
+        checkLastShutdown();
         readAssignedReplicas();
         watched.addAll(directories);
         watchMetadata();
+        usable().forEach(dir -> stamp(dir, dir.root(), LogDirectory.LOCK));
         for (var dir : watched) {
             dir.check(0);
             if (!dir.problem().isEmpty()) {
                 LOGGER.atError().log(dir.problem());
             }
         }
+    }
+
+    /// Must run before the directories are stamped again.
+    private void checkLastShutdown() {
+        boolean isSameBoot = UncleanShutdownDetector.isSameBoot(config.metadataDir());
+        metadataMayBeCopy = !isSameBoot || mayBeCopy(config.quorumDir(), QUORUM_LOCK);
+        for (var dir : directories) {
+            var logs = dir.logs();
+            boolean wasClosed = logs != null && logs.cleanShutdown();
+            if (dir.isOutdated()) {
+                onPossibleLoss(dir.root(), "it is empty or an older copy");
+            } else if (!wasClosed && !isSameBoot) {
+                onPossibleLoss(dir.root(), "the machine may have restarted after a crash");
+            } else if (!wasClosed && logs != null && mayBeCopy(dir.root(), LogDirectory.LOCK)) {
+                onPossibleLoss(dir.root(), "it may have been copied or remounted after a crash");
+            }
+        }
+    }
+
+    private static boolean mayBeCopy(Path directory, String lock) {
+        return DirectoryFingerprint.mayBeCopy(directory, directory.resolve(lock));
+    }
+
+    private void stamp(DataDir dir, Path root, String lock) {
+        dir.watch(new DirectoryStamp(disks.get(root), DirectoryFingerprint.of(root.resolve(lock))));
+    }
+
+    /// Makes this start, and each later one until the node has registered, report a loss.
+    private void onPossibleLoss(Path directory, String reason) {
+        hasUnreportedLoss = true;
+        UncleanShutdownDetector.forgetBootId(config.metadataDir());
+        if (identity().isPresent()) {
+            LOGGER.atInfo()
+                    .addKeyValue("directory", directory)
+                    .addKeyValue("reason", reason)
+                    .log("data directory may lack records; its replicas do not count as in sync");
+        }
+    }
+
+    /// Compares the directories with what the cluster knows of them. Must be called after
+    /// [#writeIdentity] and before any log is created.
+    void checkAgainst(ClusterImage image, int nodeId) {
+        var own = generation.orElseThrow();
+        var node = image.node(nodeId);
+        if (node != null && node.directoryId().equals(own.metadataId())) {
+            registeredGeneration = DirectoryGeneration.numberIn(node.incarnation());
+            if (registeredGeneration > own.number()) {
+                onPossibleLoss(config.metadataDir(), "the node has run with a newer copy of it");
+            }
+        }
+        MissingLogs.findAny(directories, assigned, image, nodeId)
+                .ifPresent(partition ->
+                        onPossibleLoss(
+                                config.logDirs().getFirst(),
+                                "no log directory has the partition " + partition));
     }
 
     /// Must run before the quorum starts and appends to its log.
@@ -125,8 +197,10 @@ final class DataDirectories implements AutoCloseable {
             return DataDir.unusable(path, "it is not writable");
         }
         try {
-            var logs = LogDirectory.open(path, clock, Math.max(1, openFilesMax / logDirCount()));
-            return DataDir.of(logs, Disk.system(), watermarks(path), reserveBytes(path));
+            var disk = pin(path);
+            var logs =
+                    LogDirectory.open(path, disk, clock, Math.max(1, openFilesMax / logDirCount()));
+            return DataDir.of(logs, disk, watermarks(path), reserveBytes(path));
         } catch (DirectoryInUseException e) {
             throw startupError(
                     "the data directory %s is in use by another process: stop that one, or choose another directory with --data"
@@ -140,6 +214,10 @@ final class DataDirectories implements AutoCloseable {
                             e));
             return DataDir.unusable(path, e.getMessage());
         }
+    }
+
+    private PinnedDisk pin(Path directory) {
+        return disks.computeIfAbsent(directory, _ -> new PinnedDisk(Disk.system(), directory));
     }
 
     private static StartupException startupError(String message, @Nullable Throwable cause) {
@@ -160,7 +238,7 @@ final class DataDirectories implements AutoCloseable {
             DurableFiles.createDirectories(metadata);
             watched.add(
                     DataDir.withoutLogs(
-                            metadata, Disk.system(), watermarks(metadata), reserveBytes(metadata)));
+                            metadata, pin(metadata), watermarks(metadata), reserveBytes(metadata)));
         } catch (IOException e) {
             throw new StartupException(
                     ExitReason.DATA_DIRECTORY,
@@ -185,8 +263,15 @@ final class DataDirectories implements AutoCloseable {
                         RESERVE_BYTES_MAX);
     }
 
-    private List<Path> usable() {
-        return directories.stream().filter(DataDir::isOnline).map(DataDir::root).toList();
+    private List<DataDir> usable() {
+        return directories.stream().filter(DataDir::isUnchanged).toList();
+    }
+
+    private DataDir metadataDirectory() {
+        return watched.stream()
+                .filter(dir -> dir.root().equals(config.metadataDir()))
+                .findFirst()
+                .orElseThrow();
     }
 
     Optional<MetaProperties> identity() {
@@ -208,17 +293,14 @@ final class DataDirectories implements AutoCloseable {
         return List.copyOf(watched);
     }
 
-    /// Returns true if the previous process shut down all log directories cleanly.
-    boolean hadCleanShutdown() {
-        return directories.stream()
-                .map(DataDir::logs)
-                .allMatch(logs -> logs != null && logs.cleanShutdown());
+    /// Returns true if the directories have all records that the node has acknowledged.
+    boolean areUpToDate() {
+        return !hasUnreportedLoss;
     }
 
-    /// Returns true if no directory was replaced by an empty disk or an older copy, which would
-    /// lack acknowledged records.
-    boolean areUpToDate() {
-        return directories.stream().noneMatch(DataDir::isOutdated);
+    /// Returns false if the quorum's directory is certainly the one that the last process has left.
+    boolean metadataMayBeCopy() {
+        return metadataMayBeCopy;
     }
 
     /// Returns the reason why the node must stop because `directory` is offline, or empty if it can
@@ -245,6 +327,9 @@ final class DataDirectories implements AutoCloseable {
     /// @param metadataId its directory id in the quorum; tools that add and remove voters read it
     ///   from this file
     void writeIdentity(String clusterId, int nodeId, Path metadata, Uuid metadataId) {
+        verifyUnchanged();
+        pin(config.quorumDir());
+        stamp(metadataDirectory(), config.quorumDir(), QUORUM_LOCK);
         var previousIds = inspection.recovery().previousIds();
         generation =
                 generation.map(current ->
@@ -255,7 +340,8 @@ final class DataDirectories implements AutoCloseable {
         if (generation.filter(current -> current.metadataId().equals(metadataId)).isEmpty()) {
             generation = Optional.of(new DirectoryGeneration(metadataId, 0, 0));
         }
-        for (var root : usable()) {
+        for (var directory : usable()) {
+            var root = directory.root();
             var stored = MetaProperties.read(root);
             if (stored.isEmpty()) {
                 deleteGeneration(root);
@@ -267,9 +353,27 @@ final class DataDirectories implements AutoCloseable {
         }
     }
 
+    /// The node may have waited for the quorum for a long time, without a disk monitor.
+    private void verifyUnchanged() {
+        try {
+            disks.get(config.metadataDir()).verify();
+        } catch (UncheckedIOException e) {
+            throw startupError(e.getMessage(), e);
+        }
+    }
+
     /// Deletes a generation file that is left from before an operator deleted `meta.properties`.
     private static void deleteGeneration(Path root) {
         Disk.system().delete(root.resolve(DirectoryGeneration.FILE));
+    }
+
+    /// Returns the incarnation id to register with. No earlier copy of the directories has its
+    /// generation.
+    Uuid newIncarnation() {
+        var next =
+                generation.orElseThrow().begin(disks.get(config.quorumDir()), registeredGeneration);
+        generation = Optional.of(next);
+        return next.newIncarnation();
     }
 
     /// The cluster now knows whether the node has lost records, so the directories count as current
@@ -277,6 +381,11 @@ final class DataDirectories implements AutoCloseable {
     void onRegistered() {
         registered = true;
         advanceGeneration();
+        hasUnreportedLoss = false;
+        if (!metadataDirectory().isUnchanged()) {
+            return; // The disk monitor stops the node.
+        }
+        UncleanShutdownDetector.recordBootId(config.metadataDir());
         if (inspection.recovery().rejoining()) {
             new RecoveryMarker(inspection.recovery().previousIds(), false)
                     .write(config.quorumDir());
@@ -284,7 +393,12 @@ final class DataDirectories implements AutoCloseable {
     }
 
     private void advanceGeneration() {
-        generation = generation.map(current -> current.advance(config.quorumDir(), usable()));
+        if (metadataDirectory().isUnchanged()) {
+            var logDirs = usable().stream().map(dir -> disks.get(dir.root())).toList();
+            generation =
+                    generation.map(
+                            current -> current.advance(disks.get(config.quorumDir()), logDirs));
+        }
     }
 
     @Override
@@ -293,6 +407,6 @@ final class DataDirectories implements AutoCloseable {
             registered = false;
             advanceGeneration(); // Marks any copy taken while the node ran as outdated.
         }
-        directories.forEach(DataDir::close);
+        directories.forEach(hasUnreportedLoss ? DataDir::abandon : DataDir::close);
     }
 }

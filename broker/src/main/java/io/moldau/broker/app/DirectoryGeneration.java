@@ -1,8 +1,11 @@
 package io.moldau.broker.app;
 
-import io.moldau.env.DurableFiles;
+import io.moldau.env.AtomicFile;
+import io.moldau.env.PinnedDisk;
 import io.moldau.env.TextFile;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// `generation.properties`: a counter in the metadata directory and in each log directory, used to
-/// detect that one of them is an older copy than the others. It advances when the node has
-/// registered and when it stops.
+/// detect that one of them is an older copy than the others. It advances before and after the node
+/// registers, and when it stops. The registration tells it to the cluster, which can therefore
+/// detect that all of the directories are an older copy.
 ///
 /// @param metadataId the id of the metadata directory that the directory was last used with
 /// @param number the latest generation
@@ -44,11 +48,30 @@ record DirectoryGeneration(Uuid metadataId, long number, long completed) {
         }
     }
 
+    /// Returns a new incarnation id whose low half is the generation. That half is negative in a
+    /// random UUID, which earlier releases register with.
+    Uuid newIncarnation() {
+        return new Uuid(Uuid.randomUuid().getMostSignificantBits(), number);
+    }
+
+    /// Returns the generation that a node has registered with, or a negative number if it is
+    /// unknown.
+    static long numberIn(Uuid incarnation) {
+        return incarnation.getLeastSignificantBits();
+    }
+
+    /// Writes a generation above this one and `floor`, to the metadata directory only. Returns this
+    /// one if the write fails.
+    DirectoryGeneration begin(PinnedDisk quorum, long floor) {
+        var started = new DirectoryGeneration(metadataId, Math.max(number, floor) + 1, completed);
+        return started.write(quorum) ? started : this;
+    }
+
     /// Writes the next generation. The metadata directory is written first and last, so that a
     /// crash or a failed write in between makes no directory look older than it is.
-    DirectoryGeneration advance(Path quorum, List<Path> logDirs) {
-        var started = new DirectoryGeneration(metadataId, number + 1, completed);
-        if (!started.write(quorum)) {
+    DirectoryGeneration advance(PinnedDisk quorum, List<PinnedDisk> logDirs) {
+        var started = begin(quorum, number);
+        if (started.equals(this)) {
             return this;
         }
         var next = new DirectoryGeneration(metadataId, started.number, started.number);
@@ -61,7 +84,7 @@ record DirectoryGeneration(Uuid metadataId, long number, long completed) {
 
     /// Returns false instead of throwing, because a node must be able to start and stop on a full
     /// disk.
-    private boolean write(Path directory) {
+    private boolean write(PinnedDisk directory) {
         var text =
                 """
                 metadata.directory.id=%s
@@ -70,11 +93,12 @@ record DirectoryGeneration(Uuid metadataId, long number, long completed) {
                 """
                         .formatted(metadataId, number, completed);
         try {
-            DurableFiles.write(directory.resolve(FILE), text);
+            var content = StandardCharsets.UTF_8.encode(text);
+            AtomicFile.replace(directory, directory.root().resolve(FILE), content, true);
             return true;
-        } catch (IOException e) {
+        } catch (UncheckedIOException e) {
             LOGGER.atWarn()
-                    .addKeyValue("directory", directory)
+                    .addKeyValue("directory", directory.root())
                     .addKeyValue("reason", e.getMessage())
                     .log("failed to write generation.properties");
             return false;

@@ -22,6 +22,7 @@ final class NodeRegistrations {
     static NodeRegistration of(
             BrokerConfig config,
             List<BoundListener> listeners,
+            Uuid incarnation,
             Uuid directoryId,
             HostPort clusterAddress,
             boolean clean,
@@ -29,7 +30,7 @@ final class NodeRegistrations {
             List<MetadataCommand> beforeSession) {
         return new NodeRegistration(
                 config.nodeId(),
-                Uuid.randomUuid(),
+                incarnation,
                 directoryId,
                 config.role() == NodeRole.CONTROLLER
                         ? List.of(controllerEndpoint(config, clusterAddress))

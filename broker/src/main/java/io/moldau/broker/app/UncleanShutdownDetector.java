@@ -1,5 +1,6 @@
 package io.moldau.broker.app;
 
+import io.moldau.env.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,24 +19,31 @@ final class UncleanShutdownDetector {
 
     private UncleanShutdownDetector() {}
 
-    /// @param cleanShutdown whether the logs were shut down cleanly
-    /// @return true if no data was lost since the node last ran
-    static boolean isDataIntact(Path directory, boolean cleanShutdown) {
+    /// Returns true if the machine has kept running since the node last registered.
+    static boolean isSameBoot(Path directory) {
         try {
-            if (!Files.isReadable(BOOT_ID)) {
-                return cleanShutdown;
-            }
-            var bootId = Files.readString(BOOT_ID).strip();
             var file = directory.resolve(FILE);
-            boolean sameBoot = Files.exists(file) && Files.readString(file).strip().equals(bootId);
-            return cleanShutdown || sameBoot;
+            return Files.isReadable(BOOT_ID)
+                    && Files.exists(file)
+                    && Files.readString(file).strip().equals(Files.readString(BOOT_ID).strip());
         } catch (IOException e) {
             LOGGER.atWarn()
                     .setCause(e)
                     .log(
                             "failed to read the boot id; cannot determine whether the machine was"
                                     + " restarted");
-            return cleanShutdown;
+            return false;
+        }
+    }
+
+    /// Makes the next start assume a loss, unless it follows a clean shutdown or [#recordBootId].
+    static void forgetBootId(Path directory) {
+        try {
+            if (Files.deleteIfExists(directory.resolve(FILE))) {
+                DurableFiles.sync(directory);
+            }
+        } catch (IOException e) {
+            LOGGER.atWarn().setCause(e).log("failed to delete the boot id");
         }
     }
 

@@ -10,6 +10,8 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,6 +46,7 @@ public final class DataDir implements AutoCloseable {
     private final DiskReserveFile reserve;
     private final AtomicLong estimatedFreeBytes = new AtomicLong(Long.MAX_VALUE);
     private final DiskProgress progress = new DiskProgress();
+    private final List<DirectoryStamp> stamps = new CopyOnWriteArrayList<>();
     private volatile @Nullable String failure;
     private volatile DiskSpaceLevel diskSpaceLevel = DiskSpaceLevel.ENOUGH;
     private volatile boolean probeRequested;
@@ -107,6 +110,39 @@ public final class DataDir implements AutoCloseable {
     /// Returns the log directory, or null if it failed to open or holds no partitions.
     public @Nullable LogDirectory logs() {
         return logs;
+    }
+
+    /// Writes a stamp, and takes this directory offline when the stamp no longer matches.
+    public void watch(DirectoryStamp stamp) {
+        stamp.renew();
+        stamps.add(stamp);
+    }
+
+    /// Returns true if the directory is online, and was not replaced since the last [#check].
+    public boolean isUnchanged() {
+        return isOnline() && stampsMatch();
+    }
+
+    private boolean stampsMatch() {
+        try {
+            stamps.forEach(DirectoryStamp::verify);
+            return true;
+        } catch (UncheckedIOException e) {
+            LOGGER.atDebug()
+                    .addKeyValue("directory", root)
+                    .setCause(e)
+                    .log("failed to verify the directory stamp");
+            return false;
+        }
+    }
+
+    /// Returns false if a stamp does not match.
+    private boolean renewStamps() {
+        if (!stampsMatch()) {
+            return false;
+        }
+        stamps.forEach(DirectoryStamp::renew);
+        return true;
     }
 
     /// Records that the node has run without this directory, or with a newer copy of it.
@@ -241,7 +277,7 @@ public final class DataDir implements AutoCloseable {
             if (logs != null && nowMs >= retryAtMs) {
                 probeOfflineDisk(nowMs);
             }
-        } else if (probeRequested || !measure(nowMs)) {
+        } else if (probeRequested || !renewStamps() || !measure(nowMs)) {
             probeRequested = false;
             probeOnlineDisk(nowMs);
         }
@@ -282,6 +318,9 @@ public final class DataDir implements AutoCloseable {
 
     private void probeOnlineDisk(long nowMs) {
         var error = probe();
+        if (Thread.currentThread().isInterrupted()) {
+            return; // The node is stopping, and the interrupt has closed the file.
+        }
         switch (error == null ? null : classify(error)) {
             case null -> measure(nowMs);
             case FULL -> {
@@ -312,6 +351,7 @@ public final class DataDir implements AutoCloseable {
     private @Nullable UncheckedIOException probe() {
         var file = root.resolve(PROBE);
         try {
+            stamps.forEach(DirectoryStamp::verify);
             try (FileChannel channel = disk.create(file)) {
                 channel.write(ByteBuffer.allocate(PROBE_BYTES), 0);
                 channel.force(true);
@@ -366,11 +406,20 @@ public final class DataDir implements AutoCloseable {
     /// Closes the logs cleanly if the directory is online, and otherwise releases them without I/O.
     @Override
     public void close() {
+        close(logs != null && isUnchanged());
+    }
+
+    /// Releases the logs as a killed process does, so that the shutdown does not count as clean.
+    public void abandon() {
+        close(false);
+    }
+
+    private void close(boolean cleanly) {
         if (logs == null) {
             return;
         }
         try {
-            if (isOnline()) {
+            if (cleanly) {
                 logs.close();
             } else {
                 logs.abandon();

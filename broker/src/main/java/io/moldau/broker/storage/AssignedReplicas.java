@@ -117,6 +117,10 @@ public final class AssignedReplicas implements AutoCloseable {
         metadataIndex = index;
     }
 
+    public boolean contains(Uuid topicId, int partition) {
+        return contains(new Id(topicId, partition));
+    }
+
     boolean contains(Id replica) {
         return replicas.contains(replica);
     }

@@ -1,6 +1,8 @@
 package io.moldau.broker.app;
 
 import static io.moldau.broker.app.DataFixture.admin;
+import static io.moldau.broker.app.DataFixture.consume;
+import static io.moldau.broker.app.DataFixture.copy;
 import static io.moldau.broker.app.DataFixture.createTopic;
 import static io.moldau.broker.app.DataFixture.delete;
 import static io.moldau.broker.app.DataFixture.produce;
@@ -10,15 +12,19 @@ import static io.moldau.broker.app.DataFixture.strays;
 import static io.moldau.broker.app.DataFixture.value;
 import static io.moldau.broker.app.ThreeNodes.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.metadata.PartitionImage;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
@@ -28,14 +34,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Three real nodes, one of which restarts after the cluster has changed.
+/// Three real nodes, one of which restarts after the cluster or its own directories have changed.
 class ReturningNodeTest {
     @TempDir Path root;
+    private final List<Path> moreLogDirs = new ArrayList<>();
     private ThreeNodes nodes;
 
     @BeforeEach
     void startCluster() throws IOException {
-        nodes = new ThreeNodes(root, Map.of(), id -> List.of(logs(id)));
+        nodes = new ThreeNodes(root, Map.of(), this::logDirs);
     }
 
     @AfterEach
@@ -45,6 +52,18 @@ class ReturningNodeTest {
 
     private Path logs(int id) {
         return root.resolve("logs" + id);
+    }
+
+    private List<Path> logDirs(int id) {
+        return Stream.concat(Stream.of(logs(id)), moreLogDirs.stream()).toList();
+    }
+
+    private Path metadata(int id) {
+        return root.resolve("metadata" + id);
+    }
+
+    private PartitionImage partition(String topic) {
+        return nodes.get(1).image().topic(topic).partitions().getFirst();
     }
 
     private void fill(String topic, Integer... replicas) throws Exception {
@@ -83,6 +102,110 @@ class ReturningNodeTest {
                 .contains(value("own", "kept", 0))
                 .doesNotContain(value("own", "deleted", 0), value("own", "moved", 0));
         assertThat(strays(logs(3))).isEmpty();
+    }
+
+    /// Creates `orders` on nodes 3 and 2. Both must have a record before it is acknowledged.
+    private void createOrders() throws Exception {
+        createTopic(
+                nodes.get(1),
+                new NewTopic("orders", Map.of(0, List.of(3, 2)))
+                        .configs(Map.of("min.insync.replicas", "2")));
+        produce(nodes.get(1), "orders", 0, "first");
+    }
+
+    /// Stops node 2 and then node 3, which leaves the quorum without a majority.
+    private void stopWithNode3AsLastLeader() {
+        nodes.remove(2).close();
+        await().atMost(TIMEOUT).until(() -> partition("orders").isr().equals(List.of(3)));
+        nodes.remove(3).closeAbruptly();
+    }
+
+    private void assertNode3IsNotElected() {
+        nodes.start(3);
+        await().atMost(TIMEOUT).until(() -> isUnfencedAsItself(3));
+        assertThat(partition("orders").leader()).isEqualTo(PartitionImage.NO_LEADER);
+        nodes.start(2);
+        await().atMost(TIMEOUT).until(() -> partition("orders").isr().size() == 2);
+    }
+
+    private boolean isUnfencedAsItself(int id) {
+        var node = nodes.get(1).image().node(id);
+        return !node.fenced() && node.nodeEpoch() == nodes.get(id).image().node(id).nodeEpoch();
+    }
+
+    @Test
+    void createsNothingInTheMountPointOfAnUnmountedDisk() throws Exception {
+        nodes.remove(3).close();
+        moreLogDirs.add(root.resolve("second-disk"));
+        nodes.start(3);
+        await().atMost(TIMEOUT).until(() -> isUnfencedAsItself(3));
+        createOrders();
+        assertThat(logs(3).resolve("orders-0")).exists();
+        var disk = Files.move(logs(3), root.resolve("disk"));
+        Files.createDirectory(logs(3));
+
+        await().atMost(TIMEOUT).until(() -> partition("orders").isr().equals(List.of(2)));
+        nodes.remove(3).close();
+
+        assertThat(logs(3)).isEmptyDirectory();
+        Files.delete(logs(3));
+        Files.move(disk, logs(3));
+        nodes.start(3);
+        await().atMost(TIMEOUT).until(() -> partition("orders").isr().size() == 2);
+        assertThat(consume(nodes.get(1), "orders", 0)).containsExactly("first");
+    }
+
+    @Test
+    @Tag(Tier.FULL)
+    void isNotElectedIfItsPartitionDirectoryHasDisappeared() throws Exception {
+        createOrders();
+        stopWithNode3AsLastLeader();
+
+        remove(logs(3).resolve("orders-0"));
+
+        assertNode3IsNotElected();
+        assertThat(consume(nodes.get(1), "orders", 0)).containsExactly("first");
+    }
+
+    @Test
+    @Tag(Tier.FULL)
+    void isRejectedIfAllOfItsDirectoriesAreFromAnEarlierStop() throws Exception {
+        createOrders();
+        nodes.remove(3).close();
+        copy(logs(3), root.resolve("old-logs"));
+        copy(metadata(3), root.resolve("old-metadata"));
+        nodes.start(3);
+        await().atMost(TIMEOUT).until(() -> partition("orders").isr().size() == 2);
+        produce(nodes.get(1), "orders", 0, "second");
+        nodes.remove(3).close();
+
+        copy(root.resolve("old-logs"), logs(3));
+        copy(root.resolve("old-metadata"), metadata(3));
+
+        assertThatThrownBy(() -> nodes.start(3)).hasMessageContaining("has run with generation");
+        remove(metadata(3).resolve("quorum"));
+        Files.delete(logs(3).resolve("meta.properties"));
+        nodes.start(3);
+        await().atMost(TIMEOUT).until(() -> partition("orders").isr().size() == 2);
+        assertThat(consume(nodes.get(1), "orders", 0)).containsExactly("first", "second");
+    }
+
+    @Test
+    @Tag(Tier.FULL)
+    void isRejectedIfAllOfItsDirectoriesAreFromEarlierInTheSameRun() throws Exception {
+        await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(() -> {
+                    copy(logs(3), root.resolve("old-logs"));
+                    copy(metadata(3), root.resolve("old-metadata"));
+                });
+        createOrders();
+        nodes.remove(3).close();
+
+        copy(root.resolve("old-logs"), logs(3));
+        copy(root.resolve("old-metadata"), metadata(3));
+
+        assertThatThrownBy(() -> nodes.start(3)).hasMessageContaining("its log ends before offset");
     }
 
     @Test

@@ -12,12 +12,29 @@ import org.apache.kafka.common.Uuid;
 /// @param nodeId its assigned or configured id; empty if the cluster is to assign one
 /// @param clusterId the cluster that it belongs to or is configured for
 /// @param address its advertised address; empty while it is unknown
+/// @param progress what it knows of each registered member; empty until it has caught up
 public record DiscoveryResponse(
         Uuid directoryId,
         OptionalInt nodeId,
         Optional<String> clusterId,
         Optional<HostPort> address,
-        State state) {
+        State state,
+        List<MemberProgress> progress) {
+
+    public DiscoveryResponse(
+            Uuid directoryId,
+            OptionalInt nodeId,
+            Optional<String> clusterId,
+            Optional<HostPort> address,
+            State state) {
+        this(directoryId, nodeId, clusterId, address, state, List.of());
+    }
+
+    /// What a member has certainly stored.
+    ///
+    /// @param incarnation the incarnation id of its last registration
+    /// @param commitIndex the highest commit index that it has reported, or -1
+    public record MemberProgress(Uuid directoryId, Uuid incarnation, long commitIndex) {}
 
     /// The node's bootstrap state.
     public sealed interface State {}

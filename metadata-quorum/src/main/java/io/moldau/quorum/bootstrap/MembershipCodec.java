@@ -4,6 +4,7 @@ import io.moldau.env.HostPort;
 import io.moldau.proto.membership.Address;
 import io.moldau.proto.membership.Formed;
 import io.moldau.proto.membership.Member;
+import io.moldau.proto.membership.MemberProgress;
 import io.moldau.proto.membership.Waiting;
 import java.util.List;
 import java.util.Optional;
@@ -83,6 +84,13 @@ final class MembershipCodec {
         response.nodeId().ifPresent(wire::setNodeId);
         response.clusterId().ifPresent(wire::setClusterId);
         response.address().ifPresent(address -> wire.setAddress(of(address)));
+        for (var member : response.progress()) {
+            wire.addProgress(
+                    MemberProgress.newBuilder()
+                            .setDirectoryId(of(member.directoryId()))
+                            .setIncarnation(of(member.incarnation()))
+                            .setCommitIndex(member.commitIndex()));
+        }
         switch (response.state()) {
             case DiscoveryResponse.Waiting(var seen, var addresses, var brokerOnly) ->
                     wire.setWaiting(
@@ -107,7 +115,14 @@ final class MembershipCodec {
                 wire.hasNodeId() ? OptionalInt.of(wire.getNodeId()) : OptionalInt.empty(),
                 wire.hasClusterId() ? Optional.of(wire.getClusterId()) : Optional.empty(),
                 wire.hasAddress() ? Optional.of(from(wire.getAddress())) : Optional.empty(),
-                state(wire));
+                state(wire),
+                wire.getProgressList().stream()
+                        .map(member ->
+                                new DiscoveryResponse.MemberProgress(
+                                        from(member.getDirectoryId()),
+                                        from(member.getIncarnation()),
+                                        member.getCommitIndex()))
+                        .toList());
     }
 
     private static DiscoveryResponse.State state(io.moldau.proto.membership.Greeting wire) {

@@ -1,0 +1,88 @@
+package io.moldau.broker.app;
+
+import io.moldau.broker.disk.DirectoryStamp;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Distinguishes the directory that a killed process has left from a copy of it, which lacks the
+/// records that were acknowledged after it was taken.
+///
+/// | Operation | What differs |
+/// |---|---|
+/// | A copy of the files, also over the original ones | The inode or the change time of the lock file |
+/// | A copy of the changed files only, as by `rsync` | The stamp's change time and its modification time |
+/// | A snapshot of the block device, or a detached disk | The file system's entry in `/sys/fs`, which each mount of a device creates anew |
+///
+/// None of these changes when a container restarts with the same volume.
+final class DirectoryFingerprint {
+    private static final Logger LOGGER = LoggerFactory.getLogger(DirectoryFingerprint.class);
+    private static final String UNKNOWN = "unknown";
+
+    /// File systems that can be rolled back while they stay mounted, which leaves no trace.
+    private static final Set<String> REVERTIBLE = Set.of("zfs", "nfs", "nfs4", "cifs", "ceph");
+
+    private DirectoryFingerprint() {}
+
+    /// Returns the label for the directory's stamp.
+    ///
+    /// @param lock a file in the directory that is never written
+    static String of(Path lock) {
+        try {
+            var store = Files.getFileStore(lock);
+            if (REVERTIBLE.contains(store.type())) {
+                return UNKNOWN;
+            }
+            var file = Files.readAttributes(lock, "unix:dev,ino,ctime");
+            return "device=%s inode=%s changed=%s mount=%s"
+                    .formatted(
+                            file.get("dev"),
+                            file.get("ino"),
+                            file.get("ctime"),
+                            mountOf(store.type(), (long) file.get("dev")));
+        } catch (IOException | UnsupportedOperationException e) {
+            LOGGER.atDebug().addKeyValue("file", lock).setCause(e).log("failed to identify file");
+            return UNKNOWN;
+        }
+    }
+
+    /// Returns 0 for a file system without an entry in `/sys/fs`; ext4 and XFS have one.
+    private static Object mountOf(String type, long device) throws IOException {
+        // See makedev(3).
+        long major = ((device >>> 8) & 0xfff) | ((device >>> 32) & 0xfffff000L);
+        long minor = (device & 0xff) | ((device >>> 12) & 0xffffff00L);
+        try {
+            var name = Path.of("/sys/dev/block", major + ":" + minor).toRealPath().getFileName();
+            return Files.getAttribute(Path.of("/sys/fs", type).resolve(name), "unix:ino");
+        } catch (NoSuchFileException _) {
+            return 0;
+        }
+    }
+
+    /// Returns true if the directory may be a copy of the one that the previous process stamped. A
+    /// directory without a stamp, as earlier releases leave it, does not count as one.
+    static boolean mayBeCopy(Path directory, Path lock) {
+        var stamp = directory.resolve(DirectoryStamp.FILE);
+        try {
+            var label =
+                    DirectoryStamp.labelIn(Files.readString(stamp, StandardCharsets.ISO_8859_1));
+            if (label.isEmpty()) {
+                return false; // The disk was full.
+            }
+            var times = Files.readAttributes(stamp, "unix:ctime,lastModifiedTime");
+            return label.equals(UNKNOWN)
+                    || !label.equals(of(lock))
+                    || !times.get("ctime").equals(times.get("lastModifiedTime"));
+        } catch (NoSuchFileException _) {
+            return false;
+        } catch (IOException | UnsupportedOperationException e) {
+            LOGGER.atDebug().addKeyValue("file", stamp).setCause(e).log("failed to read the stamp");
+            return true;
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package io.moldau.broker.app;
+
+import io.moldau.broker.disk.DataDir;
+import io.moldau.broker.storage.AssignedReplicas;
+import io.moldau.log.LogTrash;
+import io.moldau.log.layout.PartitionDirectoryName;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.PartitionImage;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+
+/// Finds replicas whose partition directory has disappeared while the node was stopped.
+final class MissingLogs {
+    private MissingLogs() {}
+
+    /// Returns a partition for which the node could be elected instead of another replica, although
+    /// it no longer has the log that the previous process had. While a directory is offline, a
+    /// missing log is assumed to be there, and is not created.
+    static Optional<TopicPartition> findAny(
+            List<DataDir> directories, AssignedReplicas assigned, ClusterImage image, int nodeId) {
+        for (var topic : image.topics()) {
+            for (int i = 0; i < topic.partitions().size(); i++) {
+                var name = new TopicPartition(topic.name(), i);
+                if (isCandidate(topic.partitions().get(i), nodeId)
+                        && assigned.contains(topic.id(), i)
+                        && directories.stream().noneMatch(dir -> mayHave(dir, name, topic.id()))) {
+                    return Optional.of(name);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean isCandidate(PartitionImage partition, int nodeId) {
+        return partition.replicas().size() > 1
+                && (partition.isr().contains(nodeId) || partition.elr().contains(nodeId));
+    }
+
+    private static boolean mayHave(DataDir directory, TopicPartition name, Uuid topicId) {
+        var logs = directory.logs();
+        return logs == null
+                || Files.isDirectory(directory.root().resolve(PartitionDirectoryName.of(name)))
+                || logs.trash().entries().contains(new LogTrash.Entry(topicId, name.partition()));
+    }
+}

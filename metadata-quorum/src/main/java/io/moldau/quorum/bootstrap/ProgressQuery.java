@@ -1,0 +1,55 @@
+package io.moldau.quorum.bootstrap;
+
+import io.moldau.env.HostPort;
+import io.moldau.peer.PeerChannels;
+import io.moldau.quorum.bootstrap.DiscoveryResponse.MemberProgress;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.Uuid;
+
+/// Asks the running nodes what they know of a member's progress.
+public final class ProgressQuery {
+    private static final long RESPONSE_TIMEOUT_MS = 2_000;
+
+    /// How long the other nodes may take once one has responded.
+    private static final long GRACE_MS = 200;
+
+    private ProgressQuery() {}
+
+    /// Returns the progress that each responding node knows. It does not wait for nodes that are
+    /// down, because this node may be the first to start after an outage.
+    public static List<MemberProgress> of(
+            Uuid directoryId, Collection<HostPort> addresses, PeerChannels channels) {
+        var client = new DiscoveryClient(channels);
+        var known = new CopyOnWriteArrayList<MemberProgress>();
+        var done = new CompletableFuture<Void>();
+        var requests =
+                addresses.stream()
+                        .map(address ->
+                                client.discover(address, RESPONSE_TIMEOUT_MS)
+                                        .thenAccept(reply -> {
+                                            if (known.addAll(progressIn(reply, directoryId))) {
+                                                var _ =
+                                                        done.completeOnTimeout(
+                                                                null,
+                                                                GRACE_MS,
+                                                                TimeUnit.MILLISECONDS);
+                                            }
+                                        }))
+                        .toArray(CompletableFuture[]::new);
+        var _ = CompletableFuture.allOf(requests).whenComplete((_, _) -> done.complete(null));
+        done.completeOnTimeout(null, 2 * RESPONSE_TIMEOUT_MS, TimeUnit.MILLISECONDS).join();
+        return List.copyOf(known);
+    }
+
+    private static List<MemberProgress> progressIn(DiscoveryClient.Reply reply, Uuid directoryId) {
+        return reply instanceof DiscoveryClient.Reply.Received(var response)
+                ? response.progress().stream()
+                        .filter(member -> member.directoryId().equals(directoryId))
+                        .toList()
+                : List.of();
+    }
+}
