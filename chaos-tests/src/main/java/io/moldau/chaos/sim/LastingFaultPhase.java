@@ -131,10 +131,13 @@ final class LastingFaultPhase {
                 partition);
     }
 
-    /// Prefers the nodes that have a role.
+    /// Prefers the controller and the leaders; for a hung metadata disk, those that are
+    /// coordinators.
     private SimNode chooseNode() {
         var controller = cluster.controller().host();
-        int leader = cluster.partition(random.below(cluster.scenario().logCount())).leader();
+        int firstLog = fault == SimFault.HUNG_METADATA_DISK ? cluster.scenario().partitions() : 0;
+        int logIndex = (int) random.between(firstLog, cluster.scenario().logCount() - 1);
+        int leader = cluster.partition(logIndex).leader();
         int role = random.below(4);
         if (role == 0 && controller != null) {
             return cluster.node(controller.id());

@@ -20,8 +20,7 @@ public enum ImpairmentMutant implements MutationHooks {
     IGNORES_HUNG_METADATA_DISK {
         @Override
         public MetadataCommand controllerCommand(MetadataCommand command) {
-            // Its metadata is also late, which alone would move the groups.
-            return without(Cause.NODE_SLOW, without(Cause.METADATA_STALLED, command));
+            return without(Cause.METADATA_STALLED, command);
         }
     },
 

@@ -82,7 +82,13 @@ public record Scenario(
             settings = settings.withLagTimeMaxMs(ReplicationSettings.DEFAULT.lagTimeMaxMs());
         }
         var groupRandom = new SimRandom(seed, 11);
-        int groups = groupRandom.chance(GROUPS_PROBABILITY) ? 1 + groupRandom.below(2) : 0;
+        // A hung metadata disk mainly affects coordinators.
+        boolean needsGroups =
+                hasPartialFailures(seed) && drawLastingFault(seed) == SimFault.HUNG_METADATA_DISK;
+        int groups =
+                groupRandom.chance(GROUPS_PROBABILITY) || needsGroups
+                        ? 1 + groupRandom.below(2)
+                        : 0;
         // The balancer needs a spare node and more partitions to have a choice.
         var balancerRandom = new SimRandom(seed, 95);
         boolean hasBalancer = hasBalancer(seed);
