@@ -2,6 +2,10 @@ package io.moldau.quorum.session;
 
 import io.moldau.env.Tasks;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.MetadataCommand.FenceNode;
+import io.moldau.metadata.MetadataCommand.SetImpairments;
+import io.moldau.metadata.Outcome;
 import io.moldau.metadata.decision.LeadershipCounts;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.ProbeResult;
@@ -288,17 +292,7 @@ public final class QuorumController implements SessionHost, AutoCloseable {
 
     private void perform(ControllerEffect effect, ControllerCore requester) {
         switch (effect) {
-            case Submit(long id, var command) -> {
-                LOGGER.atDebug()
-                        .addKeyValue("command", command)
-                        .log("submitting a controller command");
-                var _ =
-                        quorum.submit(command)
-                                .whenComplete((outcome, _) ->
-                                        deliver(
-                                                requester,
-                                                new ControllerEvent.CommandCompleted(id, outcome)));
-            }
+            case Submit submit -> submit(submit, requester);
             case ControllerEffect.Probe probe -> probe(probe, requester);
             case CloseSession(long session, var reason) -> {
                 var hosted = sessions.remove(session);
@@ -331,6 +325,36 @@ public final class QuorumController implements SessionHost, AutoCloseable {
                     awaitMembershipChange(
                             quorum.membership().remove(toQuorumMember(member)), "removed", member);
         }
+    }
+
+    private void submit(Submit submit, ControllerCore requester) {
+        var command = submit.command();
+        LOGGER.atDebug().addKeyValue("command", command).log("submitting a controller command");
+        var submitted =
+                command instanceof FenceNode || command instanceof SetImpairments
+                        ? submitIfStillLeader(command)
+                        : quorum.submit(command);
+        var _ =
+                submitted.whenComplete((outcome, _) ->
+                        deliver(
+                                requester,
+                                new ControllerEvent.CommandCompleted(submit.id(), outcome)));
+    }
+
+    /// A slow controller may have been replaced without knowing it. All nodes have then left it,
+    /// and its commands would be forwarded to the new leader and fence them. It therefore first
+    /// commits an entry in its own term.
+    private CompletableFuture<Outcome> submitIfStillLeader(MetadataCommand command) {
+        long term = quorum.term();
+        return quorum.readBarrier()
+                .thenComposeAsync(
+                        _ ->
+                                quorum.isLeader() && quorum.term() == term
+                                        ? quorum.submit(command)
+                                        : CompletableFuture.failedFuture(
+                                                new IllegalStateException(
+                                                        "this node is no longer the controller")),
+                        thread);
     }
 
     private void probe(ControllerEffect.Probe probe, ControllerCore requester) {
