@@ -4,6 +4,7 @@ import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.DiskSpaceLevel;
 import io.moldau.broker.net.SocketServer;
 import io.moldau.broker.partition.ReplicaManager;
+import io.moldau.env.Clock;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.PartitionId;
 import io.moldau.quorum.controller.ProgressReport;
@@ -11,6 +12,7 @@ import io.moldau.quorum.session.LocalNode;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,11 +28,17 @@ final class LocalBroker implements LocalNode {
     /// blocked.
     private static final long BLOCKED_MS = 1_000;
 
+    /// How long the node accepts no clients after it has lost a role. A client that can connect
+    /// keeps asking this node for metadata, because it prefers an idle connection.
+    private static final long REDIRECT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final Clock clock = Clock.system();
     private final Supplier<ClusterImage> image;
     private final ReplicaManager replicas;
     private final SocketServer server;
     private final List<DataDir> directories;
     private @Nullable Set<PartitionId> remaining;
+    private long lostRolesNanos;
     private boolean suspended;
 
     LocalBroker(Supplier<ClusterImage> image, ReplicaManager replicas, SocketServer server) {
@@ -79,15 +87,16 @@ final class LocalBroker implements LocalNode {
     @Override
     public void onMetadataStale(Set<PartitionId> remainingLeaderships) {
         boolean hasLostRoles = remaining == null || !remainingLeaderships.containsAll(remaining);
+        if (hasLostRoles) {
+            lostRolesNanos = clock.monotonicNanos();
+        }
         remaining = remainingLeaderships;
         replicas.setRemainingLeaderships(remainingLeaderships);
         setSuspended(
                 remainingLeaderships.isEmpty()
+                        || clock.monotonicNanos() - lostRolesNanos < REDIRECT_NANOS
                         || directories.stream()
                                 .allMatch(directory -> directory.stalledMs() >= BLOCKED_MS));
-        if (hasLostRoles && !suspended) {
-            server.disconnectClients(); // Their requests in progress would never complete.
-        }
     }
 
     @Override

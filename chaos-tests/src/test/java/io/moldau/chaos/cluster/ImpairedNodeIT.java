@@ -13,8 +13,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -117,10 +115,9 @@ class ImpairedNodeIT {
         var node = cluster.node(impaired);
         long startNanos = System.nanoTime();
 
-        try (var timer = Executors.newSingleThreadScheduledExecutor()) {
-            var _ = timer.scheduleAtFixedRate(node::pause, 0, 1_000, TimeUnit.MILLISECONDS);
-            var _ = timer.scheduleAtFixedRate(node::resume, 900, 1_000, TimeUnit.MILLISECONDS);
-
+        var script = "while kill -STOP $0; do sleep 0.9; kill -CONT $0; sleep 0.1; done";
+        var pauses = new ProcessBuilder("sh", "-c", script, Long.toString(node.pid())).start();
+        try {
             assertDemoted();
             System.out.printf(
                     "slow %s: demoted after %s%n",
@@ -130,6 +127,7 @@ class ImpairedNodeIT {
                     .during(Duration.ofSeconds(1))
                     .until(() -> committer.currentGap().toMillis() < 500);
         } finally {
+            pauses.destroyForcibly().onExit().join();
             node.resume();
         }
         assertRecovers();
