@@ -77,7 +77,7 @@ final class LastingFaultPhase {
         var scheduler = cluster.scheduler();
         scheduler.runUntil(scheduler.nowMs() + random.between(50, 300));
         var node = chooseNode();
-        List<Integer> available = fault == SimFault.SLOW_CLUSTER ? List.of() : availableLogs(node);
+        var available = availableLogs(TimedFaults.affectedNodes(cluster, fault, node));
         long startMs = scheduler.nowMs();
         long deadlineMs = deadlineMs();
         long durationMs = deadlineMs + OBSERVATION_MS;
@@ -146,14 +146,17 @@ final class LastingFaultPhase {
                 role > 1 && leader > 0 ? leader : 1 + random.below(cluster.scenario().nodes()));
     }
 
-    /// Returns the logs that have enough in-sync replicas without the node. Offsets are stored in
-    /// the quorum, so a coordinator needs no follower.
-    private List<Integer> availableLogs(SimNode node) {
+    /// Returns the logs that have enough in-sync replicas on other nodes. Offsets are stored in the
+    /// quorum, so a coordinator needs no follower.
+    private List<Integer> availableLogs(List<SimNode> faulty) {
         var available = new ArrayList<Integer>();
         int minIsr = PartitionRules.of(Scenario.TOPIC, cluster.metadata().latestImage()).minIsr();
         for (int logIndex = 0; logIndex < cluster.scenario().logCount(); logIndex++) {
             var partition = cluster.partition(logIndex);
-            long healthy = partition.isr().stream().filter(id -> id != node.id()).count();
+            long healthy =
+                    partition.isr().stream()
+                            .filter(id -> !faulty.contains(cluster.node(id)))
+                            .count();
             int needed = isDataLog(logIndex) ? ImpairmentChecker.effective(minIsr, partition) : 1;
             if (healthy >= needed) {
                 available.add(logIndex);

@@ -37,9 +37,11 @@ final class TimedFaults {
                 endIn(durationMs, node.disk()::repair);
             }
             case VANISHED_MACHINE -> vanish(node, durationMs);
-            case KILL -> {
-                node.kill();
-                endIn(durationMs, node::start);
+            case KILL, RACK_LOSS -> {
+                for (var affected : affectedNodes(cluster, fault, node)) {
+                    affected.kill();
+                    endIn(durationMs, affected::start);
+                }
             }
             case ISOLATION -> {
                 node.setIsolated(true);
@@ -47,6 +49,20 @@ final class TimedFaults {
             }
             default -> throw new IllegalArgumentException(fault + " has no duration");
         }
+    }
+
+    /// Returns the nodes that are not healthy during a fault that is injected at the given node.
+    static List<SimNode> affectedNodes(SimCluster cluster, SimFault fault, SimNode node) {
+        var scenario = cluster.scenario();
+        var rack = scenario.rackOf(node.id());
+        return switch (fault) {
+            case SLOW_CLUSTER -> cluster.nodes();
+            case RACK_LOSS ->
+                    cluster.nodes().stream()
+                            .filter(other -> scenario.rackOf(other.id()).equals(rack))
+                            .toList();
+            default -> List.of(node);
+        };
     }
 
     /// Draws how long a slow node stops at a time. It is long enough to count as a delay, and too

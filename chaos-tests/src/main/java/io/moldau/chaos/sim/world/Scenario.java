@@ -253,7 +253,8 @@ public record Scenario(
     }
 
     private static SimFault drawLastingFault(long seed) {
-        return LASTING_FAULTS.get(new SimRandom(seed, 4901).below(LASTING_FAULTS.size()));
+        var fault = LASTING_FAULTS.get(new SimRandom(seed, 4901).below(LASTING_FAULTS.size()));
+        return fault == SimFault.KILL && hasBalancer(seed) ? SimFault.RACK_LOSS : fault;
     }
 
     /// Returns whether a share group consumes the data topic.
