@@ -310,8 +310,10 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
     /// process of the given leader has terminated. The election needs a majority as usual, but it
     /// deposes the leader if that is still alive. Does nothing if this node is not a voter, is
     /// stalled or already follows another leader. Does not block.
-    public void forceElection(int failedLeaderId) {
-        QuorumElections.force(runtime.node(), failedLeaderId);
+    ///
+    /// @return a future that completes when the election has started or was refused
+    public CompletableFuture<Void> forceElection(int failedLeaderId) {
+        return QuorumElections.force(runtime.node(), failedLeaderId);
     }
 
     /// Fetches the log end offsets of the other voters. Completes within

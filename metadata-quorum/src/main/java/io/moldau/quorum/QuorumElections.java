@@ -85,16 +85,16 @@ final class QuorumElections {
 
     /// Starts an election to replace the failed leader. Does nothing if a later term has started:
     /// another voter is then a candidate or has won, and Ratis would reject the request.
-    static void force(RaftNode node, int failedLeaderId) {
+    static CompletableFuture<Void> force(RaftNode node, int failedLeaderId) {
         var division = node.division();
         var info = division.getInfo();
         long term = info.getCurrentTerm();
         var leader = info.getLeaderId();
         if (!info.isFollower() || leader == null || PeerIds.nodeId(leader) != failedLeaderId) {
             // This node is an observer, the leader or a candidate, or follows another leader.
-            return;
+            return CompletableFuture.completedFuture(null);
         }
-        start(node, leader, node.id(), term, division.getRaftLog().getNextIndex() - 1);
+        return start(node, leader, node.id(), term, division.getRaftLog().getNextIndex() - 1);
     }
 
     /// Asks `successor` to replace the stalled leader that it has reported.
@@ -106,13 +106,14 @@ final class QuorumElections {
         node.division().getRaftConf().getCurrentPeers().stream()
                 .map(RaftPeer::getId)
                 .filter(voter -> PeerIds.nodeId(voter) == successor.nodeId())
-                .forEach(voter ->
-                        start(node, leader, voter, successor.term(), successor.lastIndex()));
+                .forEach(voter -> {
+                    var _ = start(node, leader, voter, successor.term(), successor.lastIndex());
+                });
     }
 
     /// Does not wait, because the candidate writes its vote to disk. The candidate ignores the
     /// request if `term` has ended.
-    private static void start(
+    private static CompletableFuture<Void> start(
             RaftNode node, RaftPeerId leader, RaftPeerId candidate, long term, long lastIndex) {
         var header =
                 RaftRpcRequestProto.newBuilder()
@@ -127,10 +128,8 @@ final class QuorumElections {
                         .setLeaderLastEntry(
                                 TermIndexProto.newBuilder().setTerm(term).setIndex(lastIndex))
                         .build();
-        Thread.ofPlatform()
-                .name("quorum-election")
-                .daemon(true)
-                .start(() -> {
+        return CompletableFuture.runAsync(
+                () -> {
                     try {
                         var reply = send(node, candidate, request);
                         LOGGER.atInfo()
@@ -142,7 +141,8 @@ final class QuorumElections {
                                 .addKeyValue("reason", rejected.getMessage())
                                 .log("failed to force an election");
                     }
-                });
+                },
+                task -> Thread.ofPlatform().name("quorum-election").daemon(true).start(task));
     }
 
     private static StartLeaderElectionReplyProto send(

@@ -109,7 +109,7 @@ class QuorumChaosTest {
                 victim.stop();
                 if (forced) {
                     var survivor = cluster.running().get(random.nextInt(2)).quorum();
-                    survivor.forceElection(survivor.leaderId().orElse(victim.node.id));
+                    survivor.forceElection(survivor.leaderId().orElse(victim.node.id)).join();
                 }
                 awaitProgress(loads, victim, 50 + random.nextInt(400));
                 victim.node.restart();

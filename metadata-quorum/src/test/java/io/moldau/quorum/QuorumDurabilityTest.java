@@ -141,7 +141,7 @@ class QuorumDurabilityTest {
         submitSome(anyOf(followers));
         attempt(() -> followers.stream().allMatch(follower -> follower.disk.isHoldingASync()));
         leader.losePower();
-        anyOf(followers).quorum().forceElection(leader.id);
+        anyOf(followers).quorum().forceElection(leader.id).join();
         attempt(() -> followers.stream().anyMatch(node -> followsAnother(node, leader)));
         anyOf(followers).disk.release();
         observe();

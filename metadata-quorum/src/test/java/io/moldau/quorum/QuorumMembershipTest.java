@@ -58,7 +58,7 @@ class QuorumMembershipTest {
                     .extracting(QuorumMember::nodeId)
                     .containsExactlyInAnyOrder(1, 2, 3);
             first.kill();
-            cluster.node(2).quorum().forceElection(1);
+            cluster.node(2).quorum().forceElection(1).join();
             submitAndWait(cluster.node(3), topic("u", 2, 1, 1));
             assertThat(cluster.node(3).quorum().image().topic("t")).isNotNull();
             first.restart();

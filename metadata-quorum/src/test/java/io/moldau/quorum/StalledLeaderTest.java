@@ -129,7 +129,8 @@ class StalledLeaderTest {
         awaitStall(hung, STALL_TIMEOUT_MS);
         long term = leader.quorum().term();
 
-        hung.quorum().forceElection(leader.id);
+        hung.quorum().forceElection(leader.id).join();
+        assertThat(hung.quorum().term()).isEqualTo(term);
         leader.quorum().transferLeadership().join();
 
         await().atMost(TIMEOUT).until(() -> followers.getLast().quorum().isLeader());

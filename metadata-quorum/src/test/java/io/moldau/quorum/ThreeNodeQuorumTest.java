@@ -118,7 +118,7 @@ class ThreeNodeQuorumTest {
             leader.kill();
 
             long killed = System.nanoTime();
-            follower.quorum().forceElection(leader.id);
+            follower.quorum().forceElection(leader.id).join();
             submitAndWait(follower, node(2, 1, null));
 
             assertThat(System.nanoTime() - killed).isLessThan(500_000_000L);
@@ -132,12 +132,12 @@ class ThreeNodeQuorumTest {
             var failed = cluster.leader();
             failed.kill();
             var survivors = cluster.running();
-            survivors.getFirst().quorum().forceElection(failed.id);
+            survivors.getFirst().quorum().forceElection(failed.id).join();
             var successor = cluster.leader();
             long term = successor.quorum().term();
 
-            survivors.getLast().quorum().forceElection(failed.id);
-            survivors.getFirst().quorum().forceElection(failed.id);
+            survivors.getLast().quorum().forceElection(failed.id).join();
+            survivors.getFirst().quorum().forceElection(failed.id).join();
 
             submitAndWait(survivors.getLast(), node(1, 1, null));
             assertThat(successor.quorum().isLeader()).isTrue();
@@ -208,7 +208,7 @@ class ThreeNodeQuorumTest {
             await().atMost(TIMEOUT).until(() -> leaders.contains(leader.id));
 
             leader.kill();
-            follower.quorum().forceElection(leader.id);
+            follower.quorum().forceElection(leader.id).join();
 
             await().atMost(TIMEOUT).until(() -> leaders.contains(-follower.id));
             assertThat(follower.quorum().isLeader()).isTrue();

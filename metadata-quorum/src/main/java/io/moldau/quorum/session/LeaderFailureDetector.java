@@ -108,7 +108,7 @@ final class LeaderFailureDetector {
 
     private void startElection(int host) {
         if (isUnresponsive.test(host)) {
-            quorum.forceElection(host);
+            var _ = quorum.forceElection(host);
         }
     }
 
