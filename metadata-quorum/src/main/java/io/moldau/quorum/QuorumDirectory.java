@@ -173,7 +173,9 @@ final class QuorumDirectory implements AutoCloseable {
 
     /// Whether the log or a snapshot in `group` reaches `index`. Reads only.
     static boolean reaches(Path group, long index) throws IOException {
-        for (var file : list(group.resolve("sm"))) {
+        var files = new ArrayList<>(list(group.resolve("sm")));
+        files.addAll(ReceivedSnapshots.completeFiles(group));
+        for (var file : files) {
             var snapshot = SNAPSHOT.matcher(file.getFileName().toString());
             if (snapshot.matches() && number(snapshot, 2) >= index) {
                 return true;

@@ -158,6 +158,7 @@ class LostStateTest {
         long index = addSnapshots(group.resolve("tmp/snapshot-1"));
         Files.createDirectories(group.resolve("sm.tmp20260101"));
 
+        assertThat(QuorumDirectory.reaches(group, index)).isTrue();
         assertThat(start()).isEqualTo(index);
         assertThat(group.resolve("tmp")).isEmptyDirectory();
         assertThat(group.resolve("sm.tmp20260101")).doesNotExist();

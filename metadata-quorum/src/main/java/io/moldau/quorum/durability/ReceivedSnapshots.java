@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.util.FileUtils;
@@ -16,6 +17,7 @@ import org.apache.ratis.util.MD5FileUtil;
 /// sync. A snapshot that was synced before these steps is in one of the two places after any crash.
 public final class ReceivedSnapshots {
     private static final String SNAPSHOTS = "sm";
+    private static final String TEMPORARY = "tmp";
     private static final String REPLACED = "sm.tmp";
 
     private final Path group;
@@ -25,7 +27,7 @@ public final class ReceivedSnapshots {
     /// @param group Ratis's directory, which contains `current` and `sm`
     public ReceivedSnapshots(Path group, Syncer syncer) {
         this.group = group;
-        this.temporary = group.resolve("tmp");
+        this.temporary = group.resolve(TEMPORARY);
         this.syncer = syncer;
     }
 
@@ -63,14 +65,19 @@ public final class ReceivedSnapshots {
                 Files.move(replaced, snapshots, StandardCopyOption.ATOMIC_MOVE);
             }
         }
-        for (var transfer : list(temporary)) {
-            for (var file : list(transfer)) {
-                if (isComplete(file)) {
-                    install(file, snapshots);
-                }
-            }
+        for (var file : completeFiles(group)) {
+            install(file, snapshots);
         }
         discard();
+    }
+
+    /// Returns the snapshots that [#recover()] would install. Reads only.
+    public static List<Path> completeFiles(Path group) throws IOException {
+        var files = new ArrayList<Path>();
+        for (var transfer : list(group.resolve(TEMPORARY))) {
+            list(transfer).stream().filter(ReceivedSnapshots::isComplete).forEach(files::add);
+        }
+        return files;
     }
 
     private static boolean isComplete(Path file) {
