@@ -130,8 +130,8 @@ final class PipelinedAppender extends LogAppenderBase {
 
     private void catchUp() throws InterruptedException, IOException {
         var snapshot = shouldInstallSnapshot();
-        if (snapshot != null && machine().getStateMachineStorage().isLatestCorrupt()) {
-            machine().replaceCorruptSnapshot();
+        if (snapshot != null && snapshots().isLatestCorrupt()) {
+            snapshots().replaceLatest();
             var _ = send(newAppendEntriesRequest(CallId.getAndIncrement(), true));
             getEventAwaitForSignal().await(getHeartbeatWaitTimeMs(), TimeUnit.MILLISECONDS);
             return;
@@ -147,8 +147,8 @@ final class PipelinedAppender extends LogAppenderBase {
         }
     }
 
-    private QuorumStateMachine machine() {
-        return (QuorumStateMachine) getServer().getStateMachine();
+    private SnapshotStorage snapshots() {
+        return (SnapshotStorage) getServer().getStateMachine().getStateMachineStorage();
     }
 
     /// Returns true if the follower has acknowledged everything before its next index.
@@ -289,7 +289,7 @@ final class PipelinedAppender extends LogAppenderBase {
             throw interrupted;
         } catch (IOException | RuntimeException failed) {
             if (suggestsCorruption(failed)) {
-                machine().getStateMachineStorage().verifyLatest();
+                snapshots().verifyLatest();
             }
             onUnreachable(
                     failed instanceof IOException ioFailure ? ioFailure : new IOException(failed));

@@ -61,7 +61,7 @@ final class QuorumStateMachine extends BaseStateMachine {
     private final StateMachineContext context;
     private final QuorumDirectory directory;
     private final RaftStorageSync storageSync;
-    private final SnapshotStorage storage = new SnapshotStorage();
+    private final SnapshotStorage storage = new SnapshotStorage(this::replaceCorruptSnapshot);
     private final ClientId snapshotClient = ClientId.randomId();
     private final AtomicLong purgeRequests = new AtomicLong();
     private final int snapshotThreshold;
@@ -248,7 +248,7 @@ final class QuorumStateMachine extends BaseStateMachine {
     /// Starts to write a snapshot in place of a corrupt one, unless one is being written or an
     /// attempt has failed recently. This does not wait for another entry, because the follower that
     /// needs the snapshot may be needed to commit it.
-    void replaceCorruptSnapshot() throws InterruptedException {
+    private void replaceCorruptSnapshot() throws InterruptedException {
         if (!stateLock.tryLock(STATE_LOCK_WAIT_MS, TimeUnit.MILLISECONDS)) {
             return;
         }

@@ -15,9 +15,19 @@ final class SnapshotStorage extends SimpleStateMachineStorage {
     private static final Logger LOGGER = LoggerFactory.getLogger(SnapshotStorage.class);
     private static final int RETAINED_SNAPSHOTS = 2;
 
+    /// Writes a snapshot in place of a corrupt one.
+    interface Replacer {
+        void replace() throws InterruptedException;
+    }
+
+    private final Replacer replacer;
     private final Object verifyLock = new Object();
     private volatile @Nullable SingleFileSnapshotInfo latest;
     private volatile @Nullable SingleFileSnapshotInfo corrupt;
+
+    SnapshotStorage(Replacer replacer) {
+        this.replacer = replacer;
+    }
 
     @Override
     public void init(RaftStorage storage) throws IOException {
@@ -86,6 +96,11 @@ final class SnapshotStorage extends SimpleStateMachineStorage {
     boolean isLatestCorrupt() {
         var found = corrupt;
         return found != null && found.equals(latest);
+    }
+
+    /// To be called repeatedly while [#isLatestCorrupt()].
+    void replaceLatest() throws InterruptedException {
+        replacer.replace();
     }
 
     /// Returns the size of the latest snapshot, or 0 if there is none.

@@ -71,7 +71,7 @@ class FollowerSyncTest {
 
     /// Has no state besides its last applied entry.
     private final class Machine extends BaseStateMachine {
-        private final SnapshotStorage storage = new SnapshotStorage();
+        private final SnapshotStorage storage = new SnapshotStorage(() -> {});
 
         @Override
         public void initialize(RaftServer started, RaftGroupId group, RaftStorage raftStorage)
