@@ -2,10 +2,13 @@ package io.moldau.cli.admin;
 
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.text.Table;
+import io.moldau.metadata.MoveReason;
+import io.moldau.metadata.balancer.BalancerStatus.Blocked;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -15,6 +18,7 @@ import org.apache.kafka.common.TopicPartitionInfo;
 /// The problems of a cluster, the most severe first.
 record ClusterHealth(List<Problem> problems) {
     private static final int NAMES_MAX = 5;
+    private static final String UNDER_REPLICATED = "under-replicated-partitions";
 
     /// In order of severity.
     enum Status {
@@ -88,7 +92,7 @@ record ClusterHealth(List<Problem> problems) {
         add(
                 problems,
                 Status.DEGRADED,
-                "under-replicated-partitions",
+                UNDER_REPLICATED,
                 "Partitions have an out-of-sync replica",
                 partitions(
                         cluster,
@@ -113,6 +117,30 @@ record ClusterHealth(List<Problem> problems) {
                                 "controller",
                                 1,
                                 "The metadata quorum does not respond, so no leader can be elected and no offset committed: start a majority of the voters")));
+    }
+
+    boolean lacksReplicas() {
+        return problems.stream().anyMatch(problem -> problem.check().equals(UNDER_REPLICATED));
+    }
+
+    /// Adds a problem for each cause that keeps the balancer from restoring replicas.
+    ClusterHealth withBlockedRestores(List<Blocked> blocked) {
+        var byCause = new TreeMap<String, List<String>>();
+        for (var move : blocked) {
+            if (move.reason() == MoveReason.RESTORE) {
+                byCause.computeIfAbsent(move.cause(), _ -> new ArrayList<>())
+                        .add(move.topic() + "-" + move.partition());
+            }
+        }
+        var all = new ArrayList<>(problems);
+        byCause.forEach((cause, names) ->
+                add(
+                        all,
+                        Status.DEGRADED,
+                        "blocked-restores",
+                        "A replica cannot be restored (%s)".formatted(cause),
+                        names));
+        return new ClusterHealth(List.copyOf(all));
     }
 
     Status status() {

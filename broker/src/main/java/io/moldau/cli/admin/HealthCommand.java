@@ -53,6 +53,11 @@ final class HealthCommand extends AdminCommand {
             Thread.sleep(POLL_INTERVAL);
             health = check(admin);
         }
+        if (health.lacksReplicas()) {
+            try (var balancer = new BalancerClient(client())) {
+                health = health.withBlockedRestores(balancer.blockedMoves());
+            }
+        }
         status = health.status();
         print(health);
     }

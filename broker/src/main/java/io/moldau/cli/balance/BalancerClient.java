@@ -58,6 +58,20 @@ public final class BalancerClient implements AutoCloseable {
         return send(request.build()).map(BalancerResponse::getImpairmentsList).orElse(List.of());
     }
 
+    /// Returns the blocked moves, or none if the controller does not respond to one request.
+    public List<BalancerStatus.Blocked> blockedMoves() {
+        var request =
+                BalancerRequest.newBuilder().setDescribe(DescribeRequest.getDefaultInstance());
+        try {
+            return sendOnce(request.build())
+                    .filter(response -> response.getError().isEmpty())
+                    .map(response -> BalancerStatusCodec.decode(response.getStatus()).blocked())
+                    .orElse(List.of());
+        } catch (IOException unavailable) {
+            return List.of();
+        }
+    }
+
     BalancerStatus status(boolean preview) throws InterruptedException {
         return describe(preview).orElseThrow(BalancerClient::unavailable);
     }
