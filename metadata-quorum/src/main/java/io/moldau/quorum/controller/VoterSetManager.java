@@ -7,6 +7,7 @@ import io.moldau.quorum.controller.ControllerEffect.Promote;
 import io.moldau.quorum.controller.ControllerEffect.Remove;
 import io.moldau.quorum.controller.ControllerEvent.Member;
 import io.moldau.quorum.controller.ControllerEvent.Membership;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -98,7 +99,9 @@ final class VoterSetManager {
     void tick(ClusterImage image, long nowMs, List<ControllerEffect> effects) {
         health.update(membership, image, nowMs);
         updateOffline(image, nowMs);
-        if (membership.voters().isEmpty() || nowMs < busyUntilMs) {
+        // A member has both roles until its promotion is committed.
+        boolean isChanging = !Collections.disjoint(membership.voters(), membership.observers());
+        if (membership.voters().isEmpty() || isChanging || nowMs < busyUntilMs) {
             return;
         }
         var change = nextChange(image, nowMs);
