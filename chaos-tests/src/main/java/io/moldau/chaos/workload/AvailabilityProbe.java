@@ -36,6 +36,7 @@ public final class AvailabilityProbe implements AutoCloseable {
     private static final int PARTITIONS_PER_NODE = 4;
     private static final int GROUPS_PER_NODE = 3;
     private static final Duration INTERVAL = Duration.ofMillis(500);
+    private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(30);
 
     private final RunClock clock;
     private final Consumer<String> failures;
@@ -66,7 +67,8 @@ public final class AvailabilityProbe implements AutoCloseable {
         }
     }
 
-    /// Creates the topic and starts the clients.
+    /// Creates the topic, starts the clients, and waits until they work, so that their startup is
+    /// not counted for the first fault.
     ///
     /// @param failures receives a line for each failed attempt
     /// @throws IllegalStateException if the topic cannot be created
@@ -75,7 +77,16 @@ public final class AvailabilityProbe implements AutoCloseable {
         WorkloadTopicCreator.create(config, List.of(TOPIC), PARTITIONS_PER_NODE * nodes);
         var probe = new AvailabilityProbe(config, nodes, clock, failures);
         probe.thread.start();
+        probe.awaitFirstSuccesses();
         return probe;
+    }
+
+    private void awaitFirstSuccesses() {
+        long deadlineNanos = clock.nanos() + STARTUP_TIMEOUT.toNanos();
+        while (writes.succeeded() + commits.succeeded() < partitions + committers.size()
+                && clock.nanos() < deadlineNanos) {
+            Threads.pause(INTERVAL.dividedBy(10));
+        }
     }
 
     private void run() {

@@ -3,8 +3,10 @@ package io.moldau.chaos.workload;
 import io.moldau.chaos.timeline.Outage;
 import io.moldau.chaos.timeline.Outage.Service;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
@@ -15,6 +17,7 @@ final class OutageTracker {
 
     private final Service service;
     private final Map<String, Long> waitingSinceNanos = new TreeMap<>();
+    private final Set<String> succeeded = new HashSet<>();
     private final List<Outage> ended = new ArrayList<>();
 
     OutageTracker(Service service) {
@@ -26,10 +29,16 @@ final class OutageTracker {
     }
 
     synchronized void onSuccess(String name, long nowNanos) {
+        succeeded.add(name);
         var sinceNanos = waitingSinceNanos.remove(name);
         if (sinceNanos != null && nowNanos - sinceNanos >= OUTAGE_MIN_NANOS) {
             ended.add(new Outage(service, name, sinceNanos, nowNanos));
         }
+    }
+
+    /// Returns how many partitions or groups have succeeded at least once.
+    synchronized int succeeded() {
+        return succeeded.size();
     }
 
     /// Returns the outages that have not ended, however short.
