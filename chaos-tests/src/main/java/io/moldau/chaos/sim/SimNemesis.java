@@ -124,6 +124,7 @@ final class SimNemesis {
             case CLOCK -> node.setClock(0.3 + random.below(300) / 100.0, random.below(300));
             case CRASH_LOOP -> crashLoop(node, random, random.between(2, 6));
             case FAILED_SYNC -> failSyncs(node, random);
+            case SWAPPED_DISK -> swapDisk(node, random);
             case BIT_ROT -> injectBitRot(node, random);
             case FULL_DISK -> fillDisk(node, random);
             case SLOW_DISK -> node.slowDisk(random.between(100, 2000));
@@ -163,6 +164,7 @@ final class SimNemesis {
     private boolean canFailSyncs(SimNode node) {
         boolean losesDisks =
                 cluster.scenario().has(SimFault.DISK_LOSS)
+                        || cluster.scenario().has(SimFault.SWAPPED_DISK)
                         || cluster.scenario().has(SimFault.TRUNCATION)
                         || cluster.scenario().has(SimFault.BIT_ROT);
         return (cluster.scenario().flushesBeforeAck() && !losesDisks) || canLoseData(node.id());
@@ -176,6 +178,31 @@ final class SimNemesis {
         cluster.scheduler()
                 .schedule(
                         random.between(100, 1500),
+                        () -> {
+                            activeDiskFaults[node.id()]--;
+                            if (node.isRunning(incarnation)) {
+                                kill(node, random);
+                            }
+                        });
+    }
+
+    /// Swaps the node's log directory for long enough that a failed log is opened again. The
+    /// replicas report a loss of records, so the node counts toward the data loss limit.
+    private void swapDisk(SimNode node, SimRandom random) {
+        if (node.broker() == null || activeDiskFaults[node.id()] > 0 || !canLoseData(node.id())) {
+            return;
+        }
+        Arrays.fill(mayLackData[node.id()], true);
+        activeDiskFaults[node.id()]++;
+        node.disk().swap(random.chance(0.3));
+        long incarnation = node.incarnation();
+        long ms = random.between(20, 2500);
+        if (random.chance(0.2)) {
+            cluster.scheduler().schedule(random.between(0, ms), node.disk()::endSwap);
+        }
+        cluster.scheduler()
+                .schedule(
+                        ms,
                         () -> {
                             activeDiskFaults[node.id()]--;
                             if (node.isRunning(incarnation)) {

@@ -104,6 +104,14 @@ public enum ReplicationMutant implements MutationHooks {
             return true;
         }
     },
+    /// Creates its replicas again in the empty mount point of an unmounted disk, and trusts that
+    /// disk when it is back.
+    USES_AN_EMPTY_MOUNT_POINT(null, null) {
+        @Override
+        public boolean pinsDirectories() {
+            return false;
+        }
+    },
     /// Acknowledges a produce when only the leader has the record.
     ACKNOWLEDGES_BEFORE_COMMIT(null, null) {
         @Override

@@ -30,6 +30,19 @@ final class SimDirectory {
         }
     }
 
+    /// Returns a durable copy of the cached entries and their content.
+    SimDirectory copy() {
+        var copy = new SimDirectory();
+        entries.forEach((name, node) ->
+                copy.entries.put(
+                        name,
+                        node instanceof SimDirectory directory
+                                ? directory.copy()
+                                : ((SimFile) node).copy()));
+        copy.durable.putAll(copy.entries);
+        return copy;
+    }
+
     /// Recursively discards the changes that are not durable.
     void crash() {
         entries = new TreeMap<>(durable);

@@ -66,6 +66,18 @@ public final class SimDisk implements Disk {
         return this;
     }
 
+    /// Makes the path of a directory lead to another one. Open files stay in the original.
+    ///
+    /// @param isCopy whether the other directory is a copy of the original, or empty
+    /// @return puts the original back; it must run before a [#crash]
+    public Runnable swap(Path directory, boolean isCopy) {
+        var parent = parentOf(directory);
+        var name = directory.getFileName().toString();
+        var original = (SimDirectory) parent.entries.get(name);
+        parent.entries.put(name, isCopy ? original.copy() : new SimDirectory());
+        return () -> parent.entries.put(name, original);
+    }
+
     /// Simulates a machine crash and restart. Closes all files and releases all locks.
     public void crash() {
         operationsUntilPowerFailure = Integer.MAX_VALUE;
@@ -329,6 +341,11 @@ public final class SimDisk implements Disk {
     @Override
     public boolean isDirectory(Path path) {
         return node(path) instanceof SimDirectory;
+    }
+
+    @Override
+    public @Nullable Object fileKey(Path path) {
+        return node(path);
     }
 
     @Override

@@ -67,6 +67,14 @@ final class SimFile {
     private Content durable = new Content(new byte[0], 0);
     private final List<Change> unsynced = new ArrayList<>();
 
+    /// Returns a durable copy of the cached content.
+    SimFile copy() {
+        var copy = new SimFile();
+        copy.content = content.copy();
+        copy.durable = content.copy();
+        return copy;
+    }
+
     int size() {
         return content.size;
     }

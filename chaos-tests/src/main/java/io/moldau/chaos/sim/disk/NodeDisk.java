@@ -7,6 +7,7 @@ import io.moldau.chaos.sim.world.SimFault;
 import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.env.Clock;
 import io.moldau.env.Disk;
+import io.moldau.env.PinnedDisk;
 import io.moldau.env.sim.SimDisk;
 import io.moldau.log.LogConfig;
 import io.moldau.log.LogDirectory;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// A node's simulated disk, and the effects on it of process, machine and disk failures.
 public final class NodeDisk {
@@ -32,6 +34,7 @@ public final class NodeDisk {
     private SimDisk disk;
     private Disk visibleDisk;
     private int flips;
+    private @Nullable Runnable undoSwap;
 
     public NodeDisk(int nodeId, Scenario scenario, MutationHooks hooks) {
         this.hooks = hooks;
@@ -75,11 +78,31 @@ public final class NodeDisk {
     /// @throws UncheckedIOException if a disk operation fails
     public LogDirectory open(Clock clock) {
         hooks.beforeRecovery(disk, ROOT);
+        disk.createDirectories(ROOT);
+        visibleDisk =
+                hooks.pinsDirectories() ? new PinnedDisk(hooks.disk(disk), ROOT) : hooks.disk(disk);
         return LogDirectory.open(ROOT, visibleDisk, clock, OPEN_FILES);
+    }
+
+    /// Leaves an empty mount point or a copy in place of the log directory, until [#endSwap] or the
+    /// end of the process.
+    public void swap(boolean isCopy) {
+        if (undoSwap == null) {
+            undoSwap = disk.swap(ROOT, isCopy);
+        }
+    }
+
+    /// Mounts the original log directory again.
+    public void endSwap() {
+        if (undoSwap != null) {
+            undoSwap.run();
+            undoSwap = null;
+        }
     }
 
     /// Replaces the disk with an empty one.
     public void replace() {
+        endSwap();
         disk = new SimDisk(random.next());
         visibleDisk = hooks.disk(disk);
     }
@@ -146,18 +169,20 @@ public final class NodeDisk {
 
     /// Simulates a process crash, which keeps all written data.
     public void kill() {
+        endSwap();
         disk.kill();
     }
 
     /// Simulates a power loss, which drops some or all unsynced data.
     public void losePower() {
+        endSwap();
         disk.crash();
     }
 
     /// Simulates a power loss after which each log is truncated at a random position and its later
     /// segments are deleted. Checkpoints and other files stay unchanged.
     public void truncateLogs(SimRandom faultRandom) {
-        disk.crash();
+        losePower();
         disk.failSyncs(0);
         if (disk.exists(ROOT)) {
             for (var name : disk.list(ROOT)) {

@@ -66,6 +66,11 @@ public interface MutationHooks extends ReplicaStateMachineFactory {
         return production;
     }
 
+    /// Returns whether a node rejects a log directory that was replaced while it runs.
+    default boolean pinsDirectories() {
+        return true;
+    }
+
     /// Returns the disk that the logs use.
     default Disk disk(SimDisk disk) {
         return disk;

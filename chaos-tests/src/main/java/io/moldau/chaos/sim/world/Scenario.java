@@ -131,6 +131,7 @@ public record Scenario(
             boolean losesData =
                     fault == SimFault.TRUNCATION
                             || fault == SimFault.DISK_LOSS
+                            || fault == SimFault.SWAPPED_DISK
                             || fault == SimFault.FAILED_SYNC
                             || fault == SimFault.BIT_ROT;
             boolean allowed = toleratesDataLoss || !(losesData || fault == SimFault.POWER_LOSS);
@@ -149,6 +150,7 @@ public record Scenario(
             // All machines may lose power at once, which leaves no tolerance for further data loss.
             faultIntervalsMs.remove(SimFault.TRUNCATION);
             faultIntervalsMs.remove(SimFault.DISK_LOSS);
+            faultIntervalsMs.remove(SimFault.SWAPPED_DISK);
             faultIntervalsMs.remove(SimFault.FAILED_SYNC);
             faultIntervalsMs.remove(SimFault.BIT_ROT);
         }
@@ -276,6 +278,7 @@ public record Scenario(
     /// Returns whether a node may lose data.
     public boolean mayLoseData() {
         return has(SimFault.DISK_LOSS)
+                || has(SimFault.SWAPPED_DISK)
                 || has(SimFault.TRUNCATION)
                 || has(SimFault.POWER_LOSS)
                 || has(SimFault.FAILED_SYNC)

@@ -96,7 +96,10 @@ public enum SimFault {
     /// A machine stops responding without resetting its connections, and restarts later.
     VANISHED_MACHINE,
     /// All nodes of a rack are killed, often for so long that the balancer restores their replicas.
-    RACK_LOSS;
+    RACK_LOSS,
+    /// A running node's log directory is unmounted, or replaced with a copy. The node is killed
+    /// later, and restarts with the original.
+    SWAPPED_DISK;
 
     /// Returns the name in earlier releases. `--without` still accepts it, and the JSON field
     /// `faults` still contains it.
