@@ -115,6 +115,11 @@ public final class BrokerProcess implements AutoCloseable {
         return broker;
     }
 
+    /// Adds command-line arguments to all later starts.
+    public void addArguments(String... arguments) {
+        launch = launch.withArguments(arguments);
+    }
+
     /// Sets the executable of all later starts.
     public void replaceExecutable(Path executable) {
         launch =
