@@ -1,5 +1,6 @@
 package io.moldau.chaos.sim;
 
+import java.util.ArrayList;
 import io.moldau.chaos.sim.client.SimAdmin;
 import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.cluster.SimNode;
@@ -51,6 +52,8 @@ final class SimNemesis {
 
     /// By node ID: the number of active disk faults that the node may not have detected yet.
     private final int[] activeDiskFaults;
+
+    private final List<Runnable> swapEnds = new ArrayList<>();
 
     private Uuid topicId;
     private boolean healed;
@@ -194,21 +197,38 @@ final class SimNemesis {
         }
         Arrays.fill(mayLackData[node.id()], true);
         activeDiskFaults[node.id()]++;
-        node.disk().swap(random.chance(0.3));
+        node.disk().swap(random.chance(0.5));
         long incarnation = node.incarnation();
-        long ms = random.between(20, 2500);
+        long ms = random.chance(0.3) ? random.between(20, 1000) : random.between(1500, 3000);
         if (random.chance(0.2)) {
             cluster.scheduler().schedule(random.between(0, ms), node.disk()::endSwap);
         }
+        Runnable end = () -> endSwap(node, incarnation, random);
+        swapEnds.add(end);
         cluster.scheduler()
                 .schedule(
                         ms,
                         () -> {
-                            activeDiskFaults[node.id()]--;
-                            if (node.isRunning(incarnation)) {
-                                kill(node, random);
+                            if (swapEnds.remove(end)) {
+                                end.run();
                             }
                         });
+    }
+
+    /// Kills the node. It remains eligible for election if the other nodes have left the ISR first.
+    private void endSwap(SimNode node, long incarnation, SimRandom random) {
+        activeDiskFaults[node.id()]--;
+        if (!node.isRunning(incarnation)) {
+            return;
+        }
+        if (random.chance(0.7)) {
+            for (var other : cluster.nodes()) {
+                if (other.id() != node.id()) {
+                    kill(other, random);
+                }
+            }
+        }
+        kill(node, random);
     }
 
     private void deleteRecords(SimNode node, SimRandom random) {
@@ -511,6 +531,8 @@ final class SimNemesis {
     /// Stops injecting faults and ends the active ones.
     void heal() {
         healed = true;
+        swapEnds.forEach(Runnable::run);
+        swapEnds.clear();
         timedFaults.endAll();
         cluster.network().heal();
         cluster.metadata().heal();
