@@ -200,7 +200,8 @@ final class RoleManager implements RoleOwner {
             }
             return new FollowerRole(context, logHandle, highWatermark, this, listener, image);
         } catch (KafkaStorageException e) {
-            LOGGER.atWarn()
+            // This repeats on every tick. The failure itself was logged when it occurred.
+            LOGGER.atDebug()
                     .addKeyValue("partition", context)
                     .setCause(e)
                     .log("replica is offline: log is unavailable");
