@@ -1,6 +1,5 @@
 package io.moldau.chaos.sim;
 
-import java.util.ArrayList;
 import io.moldau.chaos.sim.client.SimAdmin;
 import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.cluster.SimNode;
@@ -16,6 +15,7 @@ import io.moldau.metadata.MetadataCommand.FenceNode;
 import io.moldau.metadata.MetadataCommand.Reassignment;
 import io.moldau.metadata.PartitionImage;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.EnumSet;
