@@ -12,6 +12,8 @@ import io.grpc.util.MutableHandlerRegistry;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollChannelOption;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -52,7 +54,7 @@ public final class PeerServer implements AutoCloseable {
 
     private PeerServer(InetSocketAddress listen, PeerProtection protection) {
         this.protection = protection;
-        this.server =
+        var builder =
                 NettyServerBuilder.forAddress(listen, InsecureServerCredentials.create())
                         .channelFactory(this::newServerChannel)
                         .bossEventLoopGroup(eventLoop)
@@ -65,8 +67,12 @@ public final class PeerServer implements AutoCloseable {
                         .keepAliveTime(KEEP_ALIVE_MS, TimeUnit.MILLISECONDS)
                         .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                         .permitKeepAliveTime(1, TimeUnit.SECONDS)
-                        .permitKeepAliveWithoutCalls(true)
-                        .build();
+                        .permitKeepAliveWithoutCalls(true);
+        if (Epoll.isAvailable()) {
+            // The kernel closes a connection whose data is not acknowledged, whatever gRPC does.
+            builder.withChildOption(EpollChannelOption.TCP_USER_TIMEOUT, (int) KEEP_ALIVE_MS);
+        }
+        this.server = builder.build();
     }
 
     private ServerChannel newServerChannel() {
