@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,6 +39,10 @@ class ImpairedNodeIT {
     }
 
     private final List<LoopDisk> disks = new ArrayList<>();
+
+    /// Checked last, so that a slow machine does not hide the result of the recovery.
+    private final SoftAssertions gaps = new SoftAssertions();
+
     private ReplicatedTopicCluster cluster;
     private IdempotentProducers producers;
     private SteadyCommitter committer;
@@ -188,8 +193,8 @@ class ImpairedNodeIT {
         System.out.printf(
                 "%s: writes paused for %s, commits for %s%n",
                 fault, producers.longestGap(), committer.longestGap());
-        assertThat(producers.longestGap()).isLessThan(GAP_MAX);
-        assertThat(committer.longestGap()).isLessThan(GAP_MAX);
+        gaps.assertThat(producers.longestGap()).isLessThan(GAP_MAX);
+        gaps.assertThat(committer.longestGap()).isLessThan(GAP_MAX);
     }
 
     private void assertDemoted() {
@@ -230,5 +235,6 @@ class ImpairedNodeIT {
         } finally {
             disks.forEach(LoopDisk::close);
         }
+        gaps.assertAll();
     }
 }
