@@ -67,6 +67,10 @@ final class RatisSettings {
         // The calling thread writes the append. SyncedAppends serializes the callers, and keeps a
         // repeated append from being acknowledged before its sync.
         Log.setAppendEntriesComposeEnabled(properties, false);
+        // A full queue of the log writer blocks the appending thread, which on a follower is the
+        // event loop of the inter-node port. The queue's limit of 64 MB still applies, and the
+        // leader sends less than that before it waits for a response.
+        Log.setQueueElementLimit(properties, Integer.MAX_VALUE);
         Log.setPurgeGap(properties, 1);
         Log.setPurgeUptoSnapshotIndex(properties, true);
         // Partial writes have already been truncated. Any other corruption must not be ignored.

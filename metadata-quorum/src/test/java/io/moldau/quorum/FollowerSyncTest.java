@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import org.apache.kafka.common.Uuid;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -32,6 +33,7 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -210,6 +212,20 @@ class FollowerSyncTest {
 
         assertThat(append.join().getResult()).isEqualTo(AppendResult.NOT_LEADER);
         assertThat(append.join().getTerm()).isEqualTo(2);
+    }
+
+    /// The thread is the event loop of the inter-node port, and the lock is that of the whole log.
+    @Test
+    void blocksNoThreadWhileManyEntriesWaitForTheDisk() throws Exception {
+        blockTheLogWriter();
+        long last = 7 + RaftServerConfigKeys.Log.QUEUE_ELEMENT_LIMIT_DEFAULT;
+        var sending = new FutureTask<>(() -> send(after(1, 6, entries(1, 7, last))));
+
+        Thread.ofPlatform().daemon().start(sending);
+
+        assertThat(sending).succeedsWithin(TIMEOUT);
+        disk.release();
+        assertSucceeds(sending.get());
     }
 
     @Test
