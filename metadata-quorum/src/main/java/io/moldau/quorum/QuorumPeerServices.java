@@ -45,10 +45,10 @@ final class QuorumPeerServices {
         this.addresses = addresses;
         this.clusterId = clusterId;
         this.local = local;
-        var calls = new RaftCalls(channels, addresses, link, ownAddress);
-        link.open(calls);
-        server.serveOnPlatformThreads(calls.service());
-        server.serveOnEventLoop(calls.streams());
+        link.open(new RaftCalls(channels, addresses, link, ownAddress));
+        var raft = new RaftService(addresses, link);
+        server.serveOnPlatformThreads(raft.unaryCalls());
+        server.serveOnEventLoop(raft.streams());
         server.serveOnEventLoop(new ForwardService().bindService());
         server.serve(new QuorumStatusService(clusterId, status).bindService());
         server.serve(new ProgressService(clusterId, progress).bindService());

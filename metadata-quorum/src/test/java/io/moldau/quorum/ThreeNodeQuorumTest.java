@@ -267,8 +267,8 @@ class ThreeNodeQuorumTest {
             for (var node : cluster.running()) {
                 node.server()
                         .serve(
-                                ServerServiceDefinition.builder(RaftCalls.STREAMS)
-                                        .addMethod(RaftCalls.APPENDS, rejecting)
+                                ServerServiceDefinition.builder(RaftService.STREAMS)
+                                        .addMethod(RaftService.APPENDS, rejecting)
                                         .build());
             }
 
