@@ -5,6 +5,7 @@ import io.moldau.chaos.sim.world.Scenario;
 /// A workload that only some scenarios have, in addition to producers and standalone consumers.
 public enum OptionalWorkload {
     BALANCER,
+    COMPACTION,
     GROUPS,
     LASTING_FAULT,
     SHARE_GROUPS,
@@ -14,6 +15,7 @@ public enum OptionalWorkload {
     boolean isIn(Scenario scenario) {
         return switch (this) {
             case BALANCER -> scenario.hasBalancer();
+            case COMPACTION -> scenario.hasCompaction();
             case GROUPS -> scenario.groups() > 0;
             case LASTING_FAULT -> scenario.lastingFault().isPresent();
             case STREAMS_GROUPS -> scenario.hasStreamsGroup();

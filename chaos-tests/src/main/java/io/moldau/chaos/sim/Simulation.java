@@ -81,6 +81,7 @@ public final class Simulation {
     private final TransactionAtomicityChecker atomicityChecker;
     private final TransactionTimeoutChecker timeoutChecker;
     private final CompetingCommitter competingCommitter;
+    private final SimCompaction compaction;
 
     private Simulation(Scenario scenario, MutationHooks hooks, boolean tracing) {
         cluster = new SimCluster(scenario, hooks, tracing);
@@ -95,6 +96,8 @@ public final class Simulation {
         for (int id = 0; id < scenario.producers(); id++) {
             producers.add(new SimProducer(id, cluster));
         }
+        compaction = new SimCompaction(cluster);
+        producers.addAll(compaction.start());
         atomicityChecker = new TransactionAtomicityChecker(cluster);
         timeoutChecker = new TransactionTimeoutChecker(cluster);
         competingCommitter = new CompetingCommitter(cluster);
@@ -169,6 +172,7 @@ public final class Simulation {
         producers.forEach(SimProducer::stop);
         transactionalProducers.forEach(SimTransactionalProducer::stop);
         competingCommitter.stop();
+        compaction.stop();
         if (cluster.scenario().lastingFault().isPresent()) {
             // The controller must also have forgotten the delays that the earlier faults caused.
             long windowMs = 3 * cluster.controller().healthSettings().stallTimeoutMs();
@@ -182,6 +186,7 @@ public final class Simulation {
                 cluster.replicationChecker().checkDisk(cluster.node(id).replica(logIndex));
             }
         }
+        compaction.checkReplicas();
         groups.checkStates();
         if (!transactionalProducers.isEmpty()) {
             atomicityChecker.check();
@@ -267,7 +272,8 @@ public final class Simulation {
                 return unmetCondition;
             }
         }
-        return admin.unmetCondition();
+        var openTransaction = compaction.unmetCondition();
+        return openTransaction != null ? openTransaction : admin.unmetCondition();
     }
 
     private @Nullable String unmetCondition(int logIndex) {

@@ -2,6 +2,7 @@ package io.moldau.chaos.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.replication.CompactionMutant;
 import io.moldau.broker.replication.ReplicationMutant;
 import io.moldau.chaos.sim.world.MutationHooks;
 import io.moldau.chaos.sim.world.Scenario;
@@ -64,6 +65,12 @@ class MutantTest {
     @EnumSource
     void detectsBalancerMutant(BalancerMutant mutant) {
         assertDetected(mutant, Scenario::hasNearlyFullDisks);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void detectsCompactionMutant(CompactionMutant mutant) {
+        assertDetected(mutant, OptionalWorkload.COMPACTION::isIn);
     }
 
     /// @param canExpose selects the scenarios that can expose the bug; other seeds are skipped, but

@@ -48,6 +48,14 @@ public enum TransactionMutant implements MutationHooks {
     MARKS_THE_WRONG_EPOCH(TransactionMutant::reusePreviousMarkers),
     /// Skips the marker of a partition whose leader has changed.
     SKIPS_A_MARKER_ON_LEADER_CHANGE(TransactionMutant::skipMarkersAfterLeaderChange),
+    /// Accepts any sequence for the first batch of a transaction, so that the second batch can
+    /// overtake it.
+    ACCEPTS_ANY_FIRST_SEQUENCE(MetadataStore::submit) {
+        @Override
+        public boolean checksFirstSequence() {
+            return false;
+        }
+    },
     /// Loses the aborted transaction indexes at each restart.
     LOSES_TRANSACTION_INDEXES(MetadataStore::submit) {
         @Override

@@ -3,6 +3,7 @@ package io.moldau.chaos.sim.client;
 import io.moldau.broker.partition.AppendJob;
 import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.cluster.SimNode;
+import io.moldau.chaos.sim.disk.KeyedBatches;
 import io.moldau.chaos.sim.disk.SimBatches;
 import io.moldau.chaos.sim.disk.SimRecords;
 import io.moldau.chaos.sim.world.InvariantViolation;
@@ -117,7 +118,9 @@ public final class SimProducer {
                         boolean idempotent = acksAll && cluster.hooks().deduplicatesRetries();
                         broker.append(
                                 partition,
-                                SimBatches.of(record, idempotent),
+                                isCompacted()
+                                        ? KeyedBatches.of(record, idempotent)
+                                        : SimBatches.of(record, idempotent),
                                 waitsForCommit,
                                 (int) TIMEOUT_MS,
                                 item ->
@@ -125,6 +128,10 @@ public final class SimProducer {
                                                 node, topic, record, attemptId, offsetOf(item)));
                     }
                 });
+    }
+
+    private boolean isCompacted() {
+        return partition == cluster.scenario().compactedLog();
     }
 
     /// Returns the base offset, or a negative code if the batch was rejected.
@@ -180,7 +187,7 @@ public final class SimProducer {
 
     /// Handles an acknowledgement, which may belong to an earlier attempt.
     private void onAcknowledged(Uuid topic, long record, int attemptId, long offset) {
-        for (int i = 0; i < SimBatches.recordCountFor(record); i++) {
+        for (int i = 0; !isCompacted() && i < SimBatches.recordCountFor(record); i++) {
             cluster.replicationChecker().onAcknowledged(partition, topic, record + i, offset + i);
         }
         boolean isCurrentBatch =

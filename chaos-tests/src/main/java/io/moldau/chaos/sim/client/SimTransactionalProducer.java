@@ -2,8 +2,10 @@ package io.moldau.chaos.sim.client;
 
 import static io.moldau.chaos.sim.world.InvariantViolation.require;
 
+import io.moldau.broker.partition.AppendOptions;
 import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.cluster.SimTransactionApis;
+import io.moldau.chaos.sim.disk.KeyedBatches;
 import io.moldau.chaos.sim.disk.SimBatches;
 import io.moldau.chaos.sim.disk.SimRecords;
 import io.moldau.chaos.sim.world.Scenario;
@@ -12,6 +14,7 @@ import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.ProducerEpoch;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Set;
@@ -55,7 +58,10 @@ public final class SimTransactionalProducer {
     private final SimRandom random;
     private final SimRandom offsetRandom;
     private final TransactionalOffsetChecker offsetChecker;
+    private final SimRandom batchRandom;
     private final int[] sequences;
+    private int compactedSequence;
+    private long compactedRecords;
     private @Nullable ProducerEpoch producer;
     private long records;
     private int transaction;
@@ -81,6 +87,7 @@ public final class SimTransactionalProducer {
         this.atomicityChecker = atomicityChecker;
         random = new SimRandom(cluster.scenario().seed(), 900 + id);
         offsetRandom = new SimRandom(cluster.scenario().seed(), 950 + id);
+        batchRandom = new SimRandom(cluster.scenario().seed(), 4920 + id);
         offsetChecker = new TransactionalOffsetChecker("moved-by-" + id, atomicityChecker);
         transactionTimeoutMs =
                 random.chance(0.5)
@@ -119,6 +126,7 @@ public final class SimTransactionalProducer {
         }
         if (!current.equals(producer)) {
             Arrays.fill(sequences, 0);
+            compactedSequence = 0;
         }
         producer = current;
         timeoutChecker.onInitialized(current, transactionTimeoutMs);
@@ -214,14 +222,62 @@ public final class SimTransactionalProducer {
             return;
         }
         var shortLived = cluster.metadata().latestImage().topic(Scenario.SHORT_LIVED_TOPIC);
-        if (shortLived != null && random.chance(shortLivedProbability)) {
+        if (cluster.scenario().hasCompaction() && batchRandom.chance(0.7)) {
+            appendToCompactedTopic();
+        } else if (shortLived != null && random.chance(shortLivedProbability)) {
             // Always sequence 0, so the broker treats any further batch as a retry.
-            append(new PartitionId(shortLived.id(), 0), SimRecords.of(200 + id, 0, 1, true), 0);
+            append(
+                    new PartitionId(shortLived.id(), 0),
+                    SimRecords.of(200 + id, 0, 1, true),
+                    0,
+                    this::send);
         } else {
             int partition = random.below(sequences.length);
             int sequence = sequences[partition];
-            append(idOf(partition), nextBatch(partition), sequence);
+            if (sequence == 0 && batchRandom.chance(0.1)) {
+                appendOutOfOrder(partition);
+            } else {
+                append(idOf(partition), nextBatch(partition), sequence, this::send);
+            }
         }
+    }
+
+    private void appendToCompactedTopic() {
+        var topic = cluster.metadata().latestImage().topic(Scenario.COMPACTED_TOPIC);
+        long first = SimRecords.of(200 + id, 0, compactedRecords + 1, true);
+        int sequence = compactedSequence;
+        compactedRecords += SimBatches.recordCountFor(first);
+        compactedSequence += SimBatches.recordCountFor(first);
+        append(new PartitionId(topic.id(), 0), first, sequence, this::send);
+    }
+
+    /// Sends two batches as a producer with several requests in flight does when the first one
+    /// fails: the second arrives alone, and then both are retried in order.
+    private void appendOutOfOrder(int number) {
+        var partition = idOf(number);
+        long first = nextBatch(number);
+        int sequence = sequences[number];
+        long second = nextBatch(number);
+        int attemptId = ++attempt;
+        sendBatch(
+                partition,
+                second,
+                sequence,
+                error ->
+                        require(
+                                attemptId != attempt || error != Errors.NONE,
+                                "a batch of %s with sequence %s was appended before the batch with sequence 0",
+                                transactionalId,
+                                sequence));
+        cluster.scheduler()
+                .schedule(
+                        batchRandom.between(10, 100),
+                        () ->
+                                append(
+                                        partition,
+                                        first,
+                                        0,
+                                        () -> append(partition, second, sequence, this::send)));
     }
 
     private PartitionId idOf(int partition) {
@@ -275,20 +331,36 @@ public final class SimTransactionalProducer {
                         });
     }
 
-    private void append(PartitionId partition, long first, int sequence) {
-        var topic = cluster.metadata().latestImage().topic(partition.topicId());
-        if (topic == null) {
-            scheduleStep(this::send);
+    /// @param next the step after the batch is acknowledged
+    private void append(PartitionId partition, long first, int sequence, Runnable next) {
+        if (cluster.metadata().latestImage().topic(partition.topicId()) == null) {
+            scheduleStep(next);
             return;
         }
-        var current = producer;
         int attemptId = ++attempt;
+        Runnable retry = () -> append(partition, first, sequence, next);
+        sendBatch(
+                partition,
+                first,
+                sequence,
+                error -> sendResponse(() -> onAppended(attemptId, partition, error, next, retry)));
+        cluster.scheduler()
+                .schedule(
+                        random.between(TIMEOUT_MS, 2 * TIMEOUT_MS),
+                        () -> {
+                            if (attemptId == attempt) {
+                                retry.run();
+                            }
+                        });
+    }
+
+    private void sendBatch(
+            PartitionId partition, long first, int sequence, Consumer<Errors> reply) {
+        var topic = cluster.metadata().latestImage().topic(partition.topicId());
+        var current = producer;
         int leader = topic.partitions().get(partition.partition()).leader();
         int node = leader < 0 || random.chance(0.1) ? anyNode() : leader;
-        Consumer<Errors> reply =
-                error ->
-                        sendResponse(
-                                () -> onAppended(attemptId, partition, first, sequence, error));
+        var options = new AppendOptions(true, TIMEOUT_MS, cluster.hooks().checksFirstSequence());
         sendTo(
                 node,
                 transactions ->
@@ -296,22 +368,22 @@ public final class SimTransactionalProducer {
                                 transactionalId,
                                 current,
                                 partition,
-                                SimBatches.inTransaction(
-                                        first, current.producerId(), current.epoch(), sequence),
-                                TIMEOUT_MS,
+                                batchOf(topic.name(), first, current, sequence),
+                                options,
                                 reply));
-        cluster.scheduler()
-                .schedule(
-                        random.between(TIMEOUT_MS, 2 * TIMEOUT_MS),
-                        () -> {
-                            if (attemptId == attempt) {
-                                append(partition, first, sequence);
-                            }
-                        });
+    }
+
+    private static ByteBuffer batchOf(
+            String topic, long first, ProducerEpoch producer, int sequence) {
+        return topic.equals(Scenario.COMPACTED_TOPIC)
+                ? KeyedBatches.inTransaction(
+                        first, producer.producerId(), producer.epoch(), sequence)
+                : SimBatches.inTransaction(
+                        first, producer.producerId(), producer.epoch(), sequence);
     }
 
     private void onAppended(
-            int attemptId, PartitionId partition, long first, int sequence, Errors error) {
+            int attemptId, PartitionId partition, Errors error, Runnable next, Runnable retry) {
         if (attemptId != attempt) {
             return;
         }
@@ -319,12 +391,12 @@ public final class SimTransactionalProducer {
         if (error == Errors.NONE) {
             hasAcknowledgedBatch = true;
             timeoutChecker.onAcknowledged(producer, partition);
-            scheduleStep(this::send);
+            scheduleStep(next);
         } else if (FATAL.contains(error)) {
             atomicityChecker.onAbandoned(transaction);
             initProducerId();
         } else {
-            scheduleStep(() -> append(partition, first, sequence));
+            scheduleStep(retry);
         }
     }
 

@@ -43,6 +43,7 @@ public final class SimCluster {
     public static final String MIN_ISR = "min.insync.replicas";
     private static final Uuid FIRST_TOPIC_ID = new Uuid(7, 7);
     private static final Uuid OFFSETS_TOPIC_ID = new Uuid(8, 8);
+    private static final Uuid COMPACTED_TOPIC_ID = new Uuid(11, 11);
     private static final Uuid TRANSACTIONS_TOPIC_ID = new Uuid(9, 9);
 
     private final SimContext context;
@@ -134,6 +135,9 @@ public final class SimCluster {
         if (scenario.groups() > 0) {
             commands.add(offsetsTopicCommand(scenario));
         }
+        if (scenario.hasCompaction()) {
+            commands.add(compactedTopicCommand(scenario));
+        }
         if (scenario.hasTransactionsTopic()) {
             commands.add(
                     singleReplicaTopicCommand(
@@ -174,12 +178,31 @@ public final class SimCluster {
     private static CreateTopic offsetsTopicCommand(Scenario scenario) {
         var random = new SimRandom(scenario.seed(), 6);
         var assignment = new ArrayList<List<Integer>>();
-        for (int partition = scenario.partitions(); partition < scenario.logCount(); partition++) {
+        for (int partition = 0; partition < scenario.groups(); partition++) {
             assignment.add(randomReplicas(scenario, random));
         }
         var configs = Map.of(MIN_ISR, Integer.toString(scenario.minIsr()));
         return new CreateTopic(
                 Scenario.OFFSETS_TOPIC, OFFSETS_TOPIC_ID, -1, (short) -1, assignment, configs, 1);
+    }
+
+    /// Returns the command that creates a compacted topic whose tombstones expire during most
+    /// faults.
+    private static CreateTopic compactedTopicCommand(Scenario scenario) {
+        var random = new SimRandom(scenario.seed(), 4911);
+        var configs = new TreeMap<String, String>();
+        configs.put(MIN_ISR, Integer.toString(scenario.minIsr()));
+        configs.put("cleanup.policy", "compact");
+        configs.put("delete.retention.ms", Integer.toString(random.below(100)));
+        var assignment = List.of(randomReplicas(scenario, random));
+        return new CreateTopic(
+                Scenario.COMPACTED_TOPIC,
+                COMPACTED_TOPIC_ID,
+                -1,
+                (short) -1,
+                assignment,
+                configs,
+                1);
     }
 
     private static CreateTopic dataTopicCommand(

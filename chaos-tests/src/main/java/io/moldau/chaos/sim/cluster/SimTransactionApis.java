@@ -1,6 +1,7 @@
 package io.moldau.chaos.sim.cluster;
 
 import io.moldau.broker.partition.AppendJob;
+import io.moldau.broker.partition.AppendOptions;
 import io.moldau.broker.partition.PartitionLookup;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.broker.shard.Shard;
@@ -167,7 +168,7 @@ public final class SimTransactionApis {
             ProducerEpoch producer,
             PartitionId id,
             ByteBuffer batch,
-            int timeoutMs,
+            AppendOptions options,
             Consumer<Errors> reply) {
         var lookup = partitions.findLeader(id.topicId(), id.partition(), -1);
         if (lookup instanceof PartitionLookup.Unavailable(var error, _, _)) {
@@ -182,9 +183,7 @@ public final class SimTransactionApis {
                                 true,
                                 error ->
                                         error == Errors.NONE
-                                                ? append(
-                                                        new AppendJob.Item(lookup, batch),
-                                                        timeoutMs)
+                                                ? append(new AppendJob.Item(lookup, batch), options)
                                                 : CompletableFuture.completedFuture(error))
                         .thenAccept(reply);
         drive.run();
@@ -212,8 +211,8 @@ public final class SimTransactionApis {
         }
     }
 
-    private static CompletableFuture<Errors> append(AppendJob.Item item, int timeoutMs) {
-        return new AppendJob(List.of(item), true, timeoutMs)
+    private static CompletableFuture<Errors> append(AppendJob.Item item, AppendOptions options) {
+        return new AppendJob(List.of(item), options)
                 .start()
                 .thenApply(items ->
                         items.getFirst().result() instanceof AppendResult.Rejected rejected

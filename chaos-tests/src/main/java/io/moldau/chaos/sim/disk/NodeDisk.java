@@ -12,6 +12,7 @@ import io.moldau.env.sim.SimDisk;
 import io.moldau.log.LogConfig;
 import io.moldau.log.LogDirectory;
 import io.moldau.log.PartitionLog;
+import io.moldau.log.batch.BatchLayout;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeDisk {
     private static final Path ROOT = Path.of("/logs");
     private static final int OPEN_FILES = 64;
+    private static final int FIRST_CHECKSUMMED_BYTE = 21;
     private static final DiskSpaceThresholds DEFAULT_THRESHOLDS =
             DiskSpaceThresholds.of(-1, Long.MAX_VALUE);
 
@@ -146,7 +148,12 @@ public final class NodeDisk {
         long bytes =
                 Math.min(disk.size(file), (durable - baseOffset(file)) * SimBatches.RECORD_BYTES);
         if (bytes > 0) {
-            disk.flip(file, random.below((int) bytes), 1 << random.below(8));
+            // In a compacted log, a base offset that has moved within a gap cannot be detected.
+            long position =
+                    log.config().compacts()
+                            ? random.between(FIRST_CHECKSUMMED_BYTE, BatchLayout.HEADER_BYTES - 1)
+                            : random.below((int) bytes);
+            disk.flip(file, position, 1 << random.below(8));
             flips++;
         }
     }

@@ -1,6 +1,7 @@
 package io.moldau.chaos.sim.invariant;
 
 import io.moldau.chaos.sim.disk.SimBatches;
+import io.moldau.chaos.sim.disk.SimRecords;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.batch.BatchLayout;
 import io.moldau.log.segment.CorruptLogException;
@@ -14,6 +15,7 @@ final class LogContentCache {
     /// The value of a record that is unreadable because of corruption.
     static final long UNREADABLE = -1;
 
+    private static final long PLACEHOLDER = SimRecords.of(0, 0, 0, false);
     private static final int NO_EPOCH = -1;
     private static final int READ_BYTES = 1_000 * SimBatches.BYTES;
 
@@ -79,6 +81,13 @@ final class LogContentCache {
         records[count] = record;
         epochs[count] = epoch;
         count++;
+    }
+
+    /// Extends the cache with equal placeholders, for a log whose records are checked elsewhere.
+    void padTo(long end) {
+        while (end() < end) {
+            add(PLACEHOLDER, NO_EPOCH);
+        }
     }
 
     /// Reads the records that the log has beyond the end of this cache.

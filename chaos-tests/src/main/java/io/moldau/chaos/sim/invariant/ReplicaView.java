@@ -1,6 +1,7 @@
 package io.moldau.chaos.sim.invariant;
 
 import io.moldau.broker.partition.Partition;
+import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.chaos.sim.world.SimContext;
 import io.moldau.log.LogConfig;
 import io.moldau.log.PartitionLog;
@@ -18,6 +19,10 @@ public final class ReplicaView {
     private final int nodeId;
     private final int partition;
     private final String topic;
+
+    /// Only the offsets of a compacted log are observed; [CompactionChecker] checks its records.
+    private final boolean isCompacted;
+
     private final SimContext context;
     private final Supplier<ClusterImage> latestImage;
     private final Listener listener;
@@ -58,6 +63,7 @@ public final class ReplicaView {
         this.nodeId = nodeId;
         this.partition = partition;
         this.topic = topic;
+        this.isCompacted = topic.equals(Scenario.COMPACTED_TOPIC);
         this.context = context;
         this.latestImage = latestImage;
         this.listener = listener;
@@ -148,6 +154,9 @@ public final class ReplicaView {
     /// Reads the log again and describes the first record that differs from what was written, or
     /// returns null if all match.
     @Nullable String diskMismatch() {
+        if (isCompacted) {
+            return null;
+        }
         var onDisk = new LogContentCache();
         onDisk.reset(logStartOffset());
         onDisk.catchUp(log);
@@ -223,7 +232,7 @@ public final class ReplicaView {
         if (end < contents.end()) {
             trace(6, end, "truncates to offset");
             boolean isFullTruncation = start == end;
-            if (!isFullTruncation && !corrupt) {
+            if (!isFullTruncation && !corrupt && !isCompacted) {
                 listener.onTruncation(this, end);
             }
             contents.truncate(end);
@@ -233,7 +242,11 @@ public final class ReplicaView {
         }
         if (end > contents.end()) {
             trace(5, end, "appends up to offset");
-            contents.catchUp(log);
+            if (isCompacted) {
+                contents.padTo(end);
+            } else {
+                contents.catchUp(log);
+            }
         }
         corrupt = observed.replica().logHandle().corruption() != null;
         mayHaveLostRecords |= corrupt;

@@ -60,6 +60,16 @@ public interface MutationHooks extends ReplicaStateMachineFactory {
         return true;
     }
 
+    /// Returns whether the broker requires sequence 0 for a transaction's first batch (KIP-890).
+    default boolean checksFirstSequence() {
+        return true;
+    }
+
+    /// Returns the offset from which compaction retains tombstones and markers.
+    default long replicatedEndOffset(long production) {
+        return production;
+    }
+
     /// Returns the handler that serves consumer fetches.
     default RequestHandler<FetchRequestData, FetchResponseData> fetchHandler(
             FetchHandler production) {

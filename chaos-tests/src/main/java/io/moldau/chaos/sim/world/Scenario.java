@@ -39,9 +39,13 @@ public record Scenario(
     /// The topic of [SimFault#TOPIC_DELETION]. It has one replica, and its records are not checked.
     public static final String SHORT_LIVED_TOPIC = "short-lived";
 
+    /// The topic of [#hasCompaction()]. It has one partition.
+    public static final String COMPACTED_TOPIC = "table";
+
     public static final String OFFSETS_TOPIC = "__consumer_offsets";
 
     private static final long TICK_MS = 50;
+    private static final double COMPACTION_PROBABILITY = 0.2;
     private static final double GROUPS_PROBABILITY = 0.4;
     private static final double BALANCER_PROBABILITY = 0.15;
     private static final double PARTIAL_FAILURES_PROBABILITY = 0.15;
@@ -269,10 +273,19 @@ public record Scenario(
         return groups > 0 && new SimRandom(seed, 12).chance(0.3);
     }
 
-    /// Returns the number of partitions of the data topic and the offsets topic together. See
-    /// [SimLogLayout].
-    public int logCount() {
+    /// Returns whether producers also write to [#COMPACTED_TOPIC], and the nodes compact it.
+    public boolean hasCompaction() {
+        return !hasPartialFailures() && new SimRandom(seed, 4910).chance(COMPACTION_PROBABILITY);
+    }
+
+    /// Returns the log index of [#COMPACTED_TOPIC], if the scenario has it.
+    public int compactedLog() {
         return partitions + groups;
+    }
+
+    /// Returns the number of partitions that have a log index. See [SimLogLayout].
+    public int logCount() {
+        return partitions + groups + (hasCompaction() ? 1 : 0);
     }
 
     /// Returns whether a node may lose data.
