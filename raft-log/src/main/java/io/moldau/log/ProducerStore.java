@@ -4,6 +4,7 @@ import io.moldau.env.AtomicFile;
 import io.moldau.env.Disk;
 import io.moldau.log.batch.BatchLayout;
 import io.moldau.log.batch.TxnEndMarker;
+import io.moldau.log.layout.ExpiredOffsetFile;
 import io.moldau.log.segment.AbortedTransaction;
 import io.moldau.log.segment.BatchScanner;
 import io.moldau.log.segment.CorruptLogException;
@@ -110,6 +111,9 @@ final class ProducerStore {
                 offset != null && offset >= oldest;
                 offset = snapshots.lower(offset)) {
             var entries = ProducerSnapshot.read(disk, file(offset));
+            if (entries.isPresent() && mayLackMarker(entries.get(), offset)) {
+                continue;
+            }
             if (entries.isPresent()) {
                 entries.get().forEach(entry -> into.restore(entry, nowMs));
                 return offset;
@@ -119,6 +123,13 @@ final class ProducerStore {
                     .log("ignoring corrupt producer snapshot");
         }
         return 0;
+    }
+
+    /// Returns true if the snapshot at `offset` has an open transaction whose marker compaction may
+    /// have removed since. A replay from that snapshot would leave the transaction open.
+    private boolean mayLackMarker(List<ProducerEntry> entries, long offset) {
+        return entries.stream().anyMatch(entry -> entry.currentTxnFirstOffset >= 0)
+                && offset < ExpiredOffsetFile.read(disk, directory).orElse(Long.MAX_VALUE);
     }
 
     /// Applies a batch read from disk to the state, unless it starts before `from`.

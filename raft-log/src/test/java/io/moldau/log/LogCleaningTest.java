@@ -105,8 +105,9 @@ class LogCleaningTest {
         }
         CompactionTestUtils.clean(fixture);
 
-        for (long start : new long[] {0, 1, 7, 30, 59}) {
-            var follower = new LogFixture(Path.of("/sim/f" + start), disk, CONFIG);
+        for (long offset : new long[] {0, 1, 7, 30, 59}) {
+            long start = fixture.log.batchStart(offset); // As the leader requires.
+            var follower = new LogFixture(Path.of("/sim/f" + offset), disk, CONFIG);
             follower.log.truncateFullyAndStartAt(start);
             for (long next = start; next < fixture.log.logEndOffset(); ) {
                 var batches = fixture.log.readWhole(next, 200);
@@ -266,6 +267,31 @@ class LogCleaningTest {
                 .anyMatch(text -> text.equals("2:y=committed"))
                 .anyMatch(text -> text.equals("5:z=committed"))
                 .noneMatch(text -> text.contains("aborted"));
+    }
+
+    @Test
+    void truncationDoesNotReopenATransactionWhoseMarkerWasRemoved() {
+        appendAsFollower(transactional(7, "x", "aborted"));
+        putDistinct(3);
+        appendAsFollower(marker(7, false)); // The snapshot of its segment has the transaction open.
+        putDistinct(3);
+        for (int i = 0; i < 3; i++) {
+            fixture.clock.advance(CONFIG.producerIdExpirationMs());
+            fixture.log.maintain(fixture.clock.wallMs(), fixture.log.logEndOffset());
+            putDistinct(5);
+            CompactionTestUtils.clean(fixture);
+        }
+        assertThat(fixture.log.cleaning().expiredUpTo()).isEqualTo(5);
+
+        fixture.log.truncateTo(6);
+
+        assertThat(fixture.log.lastStableOffset(6)).isEqualTo(6);
+    }
+
+    private void putDistinct(int count) {
+        for (int i = 0; i < count; i++) {
+            put("k" + fixture.log.logEndOffset());
+        }
     }
 
     @Test

@@ -80,13 +80,17 @@ final class BatchFilter {
                 : outcome;
     }
 
-    /// The empty batch has no producer, so that it keeps no marker and no producer state alive.
+    /// The empty batch has no producer, so that it keeps no marker and no producer state alive. It
+    /// has the original's offsets, so that a copy that ends with it can continue from any replica.
     private Outcome markEpochStart(ByteBuffer batch, int at) {
         if (BatchLayout.recordCount(batch, at) == 0 && BatchLayout.producerId(batch, at) < 0) {
             return Outcome.KEPT;
         }
-        long offset = BatchLayout.baseOffset(batch, at);
-        rewritten = BatchLayout.withoutRecords(offset, offset, leaderEpoch);
+        rewritten =
+                BatchLayout.withoutRecords(
+                        BatchLayout.baseOffset(batch, at),
+                        BatchLayout.lastOffset(batch, at),
+                        leaderEpoch);
         return Outcome.REWRITTEN;
     }
 
