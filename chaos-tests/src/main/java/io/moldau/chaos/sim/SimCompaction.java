@@ -52,7 +52,7 @@ final class SimCompaction {
         if (!scenario.hasCompaction()) {
             return List.of();
         }
-        cluster.nodes().forEach(node -> schedule(node, random.between(40, 200)));
+        cluster.nodes().forEach(node -> schedule(node, random.between(20, 80)));
         return List.of(new SimProducer(PRODUCER_ID, cluster, scenario.compactedLog()));
     }
 

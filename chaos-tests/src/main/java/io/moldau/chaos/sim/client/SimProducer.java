@@ -50,7 +50,7 @@ public final class SimProducer {
         boolean isFixed = fixedPartition != ANY_PARTITION;
         partition = isFixed ? fixedPartition : random.below(cluster.scenario().partitions());
         acksAll = isFixed || id == 0 || random.chance(0.6);
-        intervalMs = random.between(4, 40);
+        intervalMs = random.between(4, isCompacted() ? 10 : 40);
         sendNextBatch();
     }
 

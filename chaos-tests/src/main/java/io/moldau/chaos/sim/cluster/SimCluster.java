@@ -193,7 +193,7 @@ public final class SimCluster {
         var configs = new TreeMap<String, String>();
         configs.put(MIN_ISR, Integer.toString(scenario.minIsr()));
         configs.put("cleanup.policy", "compact");
-        configs.put("delete.retention.ms", Integer.toString(random.below(100)));
+        configs.put("delete.retention.ms", Integer.toString(random.below(30)));
         var assignment = List.of(randomReplicas(scenario, random));
         return new CreateTopic(
                 Scenario.COMPACTED_TOPIC,

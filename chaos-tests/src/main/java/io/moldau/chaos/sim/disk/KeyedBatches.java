@@ -8,12 +8,13 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /// Builds the batches of the compacted topic. They have the same record counts and values as
-/// [SimBatches], but each record has a key, and a third are tombstones.
+/// [SimBatches], but each record has a key, and two thirds are tombstones.
 ///
 /// A producer uses each key only for a while, so that a wrong value is not always overwritten.
 public final class KeyedBatches {
-    private static final int RECORDS_PER_NEW_KEY = 12;
-    private static final int KEYS_IN_USE = 4;
+    private static final int RECORDS_PER_NEW_KEY = 4;
+    private static final int KEYS_IN_USE = 5;
+    private static final long FIRST_TRANSACTIONAL_KEY = 1_000_000;
     private static final long TIMESTAMP_MS = 1_000;
 
     private KeyedBatches() {}
@@ -41,10 +42,13 @@ public final class KeyedBatches {
         for (int i = 0; i < records.length; i++) {
             long value = first + i;
             int hash = (int) ((value * 0xbf58476d1ce4e5b9L) >>> 40);
-            long key = SimRecords.sequence(value) / RECORDS_PER_NEW_KEY + hash % KEYS_IN_USE;
+            long key =
+                    (transactional ? FIRST_TRANSACTIONAL_KEY : 0)
+                            + SimRecords.sequence(value) / RECORDS_PER_NEW_KEY
+                            + hash % KEYS_IN_USE;
             records[i] =
                     new SimpleRecord(
-                            TIMESTAMP_MS, bytesOf(key), hash % 3 == 0 ? null : bytesOf(value));
+                            TIMESTAMP_MS, bytesOf(key), hash % 3 != 0 ? null : bytesOf(value));
         }
         return MemoryRecords.withRecords(
                         BatchLayout.MAGIC,

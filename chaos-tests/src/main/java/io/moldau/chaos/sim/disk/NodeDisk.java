@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
 public final class NodeDisk {
     private static final Path ROOT = Path.of("/logs");
     private static final int OPEN_FILES = 64;
+
+    /// A few batches, so that tombstones expire while a replica is away.
+    private static final String COMPACTED_SEGMENT_BYTES = "400";
+
     private static final int FIRST_CHECKSUMMED_BYTE = 21;
     private static final DiskSpaceThresholds DEFAULT_THRESHOLDS =
             DiskSpaceThresholds.of(-1, Long.MAX_VALUE);
@@ -56,7 +60,9 @@ public final class NodeDisk {
         var flushMessages = scenario.flushesBeforeAck() ? "1" : Long.toString(Long.MAX_VALUE);
         var deleteDelayMs = Long.toString(random.between(0, 800));
         return config ->
-                config.with("segment.bytes", segmentBytes)
+                config.with(
+                                "segment.bytes",
+                                config.compacts() ? COMPACTED_SEGMENT_BYTES : segmentBytes)
                         .with("index.interval.bytes", intervalBytes)
                         .with("flush.messages", flushMessages)
                         .with("file.delete.delay.ms", deleteDelayMs);

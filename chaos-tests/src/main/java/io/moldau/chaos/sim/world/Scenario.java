@@ -275,7 +275,9 @@ public record Scenario(
 
     /// Returns whether producers also write to [#COMPACTED_TOPIC], and the nodes compact it.
     public boolean hasCompaction() {
-        return !hasPartialFailures() && new SimRandom(seed, 4910).chance(COMPACTION_PROBABILITY);
+        return !hasPartialFailures()
+                && !hasNearlyFullDisks()
+                && new SimRandom(seed, 4910).chance(COMPACTION_PROBABILITY);
     }
 
     /// Returns the log index of [#COMPACTED_TOPIC], if the scenario has it.
