@@ -9,6 +9,7 @@ import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.PartitionId;
 import io.moldau.quorum.controller.ProgressReport;
 import io.moldau.quorum.session.LocalNode;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -56,14 +57,13 @@ final class LocalBroker implements LocalNode {
     @Override
     public List<ProgressReport.Directory> directories() {
         return directories.stream()
-                .filter(directory ->
-                        isLow(directory) || directory.stalledMs() >= REPORTED_STALL_MS_MIN)
+                .filter(directory -> isLow(directory) || isStalled(directory))
                 .map(directory ->
                         new ProgressReport.Directory(
                                 directory.root().toString(),
                                 directory.stalledMs(),
                                 isLow(directory),
-                                directories.size() == 1 ? null : partitionsIn(directory)))
+                                directories.size() == 1 ? null : partitionsAffectedBy(directory)))
                 .toList();
     }
 
@@ -71,10 +71,23 @@ final class LocalBroker implements LocalNode {
         return directory.isOnline() && directory.diskSpaceLevel() != DiskSpaceLevel.ENOUGH;
     }
 
-    private Set<PartitionId> partitionsIn(DataDir directory) {
+    private static boolean isStalled(DataDir directory) {
+        return directory.stalledMs() >= REPORTED_STALL_MS_MIN;
+    }
+
+    /// A replica that was moved to another directory keeps its shard until the node restarts, so a
+    /// stall of its former directory affects it too.
+    private Set<PartitionId> partitionsAffectedBy(DataDir directory) {
+        var names = new ArrayList<>(replicas.logManager().partitionsIn(directory));
+        if (isStalled(directory)) {
+            var shards = replicas.shardsOf(directory);
+            replicas.all().stream()
+                    .filter(partition -> shards.contains(partition.shard()))
+                    .forEach(partition -> names.add(partition.name()));
+        }
         var current = image.get();
         var partitions = new HashSet<PartitionId>();
-        for (var name : replicas.logManager().partitionsIn(directory)) {
+        for (var name : names) {
             var topic = current.topic(name.topic());
             if (topic != null) {
                 partitions.add(new PartitionId(topic.id(), name.partition()));

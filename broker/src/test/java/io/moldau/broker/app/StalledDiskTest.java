@@ -14,6 +14,7 @@ import io.moldau.broker.disk.DiskSpaceThresholds;
 import io.moldau.broker.partition.PartitionStats;
 import io.moldau.env.Disk;
 import io.moldau.metadata.FeatureLevel;
+import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,8 +45,17 @@ class StalledDiskTest {
         private final DataDir directory;
 
         HungDisk(BrokerNode node, int partition) {
+            this(
+                    node,
+                    node.storage()
+                            .replicaManager()
+                            .logManager()
+                            .directoryOf(new TopicPartition(TOPIC, partition)));
+        }
+
+        HungDisk(BrokerNode node, DataDir directory) {
+            this.directory = directory;
             var replicas = node.storage().replicaManager();
-            directory = replicas.logManager().directoryOf(new TopicPartition(TOPIC, partition));
             replicas.shardsOf(directory).forEach(shard -> shard.execute(released::join));
         }
 
@@ -114,6 +124,42 @@ class StalledDiskTest {
             }
             await().atMost(TIMEOUT).until(() -> partition(nodes.get(2), 0).isr().contains(1));
             assertThat(consume(nodes.get(1), TOPIC, 0)).containsExactly("before", "during");
+        }
+    }
+
+    @Test
+    void replicaThatWasMovedAwayIsReportedWithTheDirectoryOfItsShard() throws Exception {
+        try (var node = DataFixture.start(root.resolve("a"), root.resolve("b"))) {
+            // given
+            createAndFill(node, TOPIC, "before");
+            var replicas = node.storage().replicaManager();
+            var moved = new TopicPartition(TOPIC, 1);
+            var source = replicas.logManager().directoryOf(moved);
+            var target = replicas.logManager().directoryOf(new TopicPartition(TOPIC, 0));
+            node.storage().mover().move(moved, target.root()).get();
+            await().atMost(TIMEOUT)
+                    .until(() -> target.equals(replicas.logManager().directoryOf(moved)));
+            var broker = new LocalBroker(node::image, replicas, null);
+
+            // when
+            try (var _ = new HungDisk(node, source)) {
+                var reported =
+                        await().atMost(TIMEOUT)
+                                .until(
+                                        () ->
+                                                broker.directories().stream()
+                                                        .filter(report ->
+                                                                report.path()
+                                                                        .equals(
+                                                                                source.root()
+                                                                                        .toString()))
+                                                        .toList(),
+                                        reports -> !reports.isEmpty());
+
+                // then
+                assertThat(reported.getFirst().partitions())
+                        .contains(new PartitionId(node.image().topic(TOPIC).id(), 1));
+            }
         }
     }
 
