@@ -75,12 +75,13 @@ public final class DirectoryStamp {
             if (channel.size() > content.limit()) {
                 channel.truncate(content.limit());
             }
-            expected = content;
         } catch (IOException | UncheckedIOException e) {
             LOGGER.atDebug()
                     .addKeyValue("file", file)
                     .setCause(e)
                     .log("failed to write the directory stamp");
+            return;
         }
+        expected = content; // Only now, because NFS reports a failed write when the file is closed.
     }
 }

@@ -14,6 +14,7 @@ final class FaultyChannel extends FileChannel {
     private final FaultyDisk disk;
     private final Path path;
     private final FileChannel delegate;
+    private boolean hasLostWrite;
 
     FaultyChannel(FaultyDisk disk, Path path, FileChannel delegate) {
         this.disk = disk;
@@ -53,6 +54,12 @@ final class FaultyChannel extends FileChannel {
     public int write(ByteBuffer from, long position) throws IOException {
         disk.recordCall("write", path);
         disk.check(path, true);
+        if (disk.failsOnClose()) {
+            hasLostWrite = true;
+            int bytes = from.remaining();
+            from.position(from.limit());
+            return bytes;
+        }
         return delegate.write(from, position);
     }
 
@@ -118,5 +125,8 @@ final class FaultyChannel extends FileChannel {
     @Override
     protected void implCloseChannel() throws IOException {
         delegate.close();
+        if (hasLostWrite) {
+            throw new IOException(FaultyDisk.FULL);
+        }
     }
 }

@@ -26,6 +26,7 @@ public final class FaultyDisk implements Disk {
     private final Map<Path, String> faults = new ConcurrentHashMap<>();
     private final Map<Path, CountDownLatch> blocked = new ConcurrentHashMap<>();
     private volatile long usable = 1L << 40;
+    private volatile boolean failsOnClose;
     private volatile Consumer<DiskCall> observer = _ -> {};
 
     /// A disk operation and the thread that called it.
@@ -75,6 +76,15 @@ public final class FaultyDisk implements Disk {
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    /// Makes positional writes appear to succeed, and the closing of their file fail, as on NFS.
+    void setFailsOnClose(boolean fails) {
+        failsOnClose = fails;
+    }
+
+    boolean failsOnClose() {
+        return failsOnClose;
     }
 
     public void setUsable(long bytes) {
