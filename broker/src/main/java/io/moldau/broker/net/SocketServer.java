@@ -266,11 +266,6 @@ public final class SocketServer implements AutoCloseable {
         }
     }
 
-    /// Ends all client connections, even if their event loops are blocked. Does not block.
-    public void disconnectClients() {
-        accepted.disconnectAll();
-    }
-
     /// Ends the connections on which a request that may involve a partition has been in progress
     /// for `ms`. Does not block.
     public void disconnectClientsWaitingFor(long ms) {
