@@ -46,6 +46,17 @@ class LoggingTest {
     }
 
     @Test
+    void repeatedPauseWarningsAreWrittenOnce() {
+        var name = "org.apache.ratis.util.JvmPauseMonitor";
+        var logger = new EventLogger(name, new LogOutput(Logging.Format.TEXT), LogThreshold.WARN);
+
+        logger.warn("pause {}", 1);
+        logger.warn("pause {}", 2);
+
+        assertThat(lines()).contains("pause 1").doesNotContain("pause 2");
+    }
+
+    @Test
     void writesKeysAndArguments() {
         // when
         LOGGER.atWarn().addKeyValue("epoch", 3).addArgument("fetch").log("{} fenced");
