@@ -17,10 +17,18 @@ public final class DiskProgress {
         /// Negative until [#advance] has seen the operation.
         private long waitedMs = -1;
 
+        private long excludedMs;
+
         private Operation() {}
 
         public void end() {
             running.remove(this);
+        }
+
+        /// Excludes time in which the operation was not waiting for the disk. Must run on the
+        /// thread that calls [#advance], before it does.
+        public void exclude(long ms) {
+            excludedMs += ms;
         }
 
         public boolean isRunning() {
@@ -41,7 +49,7 @@ public final class DiskProgress {
         long longestMs = 0;
         for (var operation : running) {
             operation.waitedMs = operation.waitedMs < 0 ? 0 : operation.waitedMs + elapsedMs;
-            longestMs = Math.max(longestMs, operation.waitedMs);
+            longestMs = Math.max(longestMs, operation.waitedMs - operation.excludedMs);
         }
         stalledMs = longestMs;
     }

@@ -84,6 +84,12 @@ public final class Shard implements Executor, AutoCloseable {
         return loop == null ? 0 : loop.busyNanos();
     }
 
+    /// Returns the CPU time of the thread, which does not change while it waits for a disk.
+    /// Thread-safe.
+    public long cpuNanos() {
+        return loop == null ? 0 : loop.cpuNanos();
+    }
+
     /// Submits a task. Thread-safe.
     ///
     /// @throws RejectedExecutionException if the shard is closed

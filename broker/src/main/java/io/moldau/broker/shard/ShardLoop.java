@@ -6,6 +6,7 @@ import io.netty.channel.IoHandlerContext;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.util.concurrent.FastThreadLocalThread;
+import java.lang.management.ManagementFactory;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
@@ -25,6 +26,7 @@ final class ShardLoop extends SingleThreadIoEventLoop {
     private final Clock clock;
     private final BusyTime busy;
     private final IoContext context = new IoContext();
+    private volatile long threadId;
 
     ShardLoop(IoEventLoopGroup group, IoHandlerFactory io, Shard shard, String name, Clock clock) {
         super(group, threadNamed(name), io);
@@ -50,8 +52,13 @@ final class ShardLoop extends SingleThreadIoEventLoop {
         return busy.nanos(clock.monotonicNanos());
     }
 
+    long cpuNanos() {
+        return threadId == 0 ? 0 : ManagementFactory.getThreadMXBean().getThreadCpuTime(threadId);
+    }
+
     @Override
     protected void run() {
+        threadId = Thread.currentThread().threadId();
         ioHandler().initialize();
         busy.onBusy(clock.monotonicNanos());
         do {

@@ -15,6 +15,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,10 +23,12 @@ import org.slf4j.LoggerFactory;
 ///
 /// It sends an empty task to each shard that serves the directory, and a small write to the
 /// directory itself. Time is counted in intervals of this thread, so a pause of the whole process
-/// is not attributed to a disk.
+/// is not attributed to a disk. An interval in which a shard has used CPU time counts only a
+/// quarter: the shard is then busy or short of CPU time, but one task must not hold it for ever.
 public final class DiskWatchdog implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(DiskWatchdog.class);
     private static final long INTERVAL_MS = 200;
+    private static final long EXCLUDED_MS_WHILE_RUNNING = INTERVAL_MS * 3 / 4;
     private static final long INTERVALS_PER_WRITE = 3;
 
     private final List<DataDir> directories;
@@ -43,12 +46,18 @@ public final class DiskWatchdog implements AutoCloseable {
 
     /// A task of which at most one instance is running.
     private static final class Probe {
+        private static final long NOT_READ = Long.MIN_VALUE;
+
         private final DiskProgress progress;
         private final Executor executor;
         private final Runnable task;
+        private final LongSupplier cpuNanos;
         private DiskProgress.Operation last;
+        private long lastCpuNanos;
 
-        Probe(DataDir directory, Executor executor, Runnable task) {
+        /// @param cpuNanos the CPU time of the executor's thread, or a constant if it is unknown
+        Probe(DataDir directory, Executor executor, Runnable task, LongSupplier cpuNanos) {
+            this.cpuNanos = cpuNanos;
             this.progress = directory.progress();
             this.executor = executor;
             this.task = task;
@@ -56,10 +65,17 @@ public final class DiskWatchdog implements AutoCloseable {
 
         void send() {
             if (last != null && last.isRunning()) {
+                long previousCpuNanos = lastCpuNanos;
+                lastCpuNanos = cpuNanos.getAsLong();
+                // The first interval has no earlier reading of its own, and counts in full.
+                if (previousCpuNanos != NOT_READ && lastCpuNanos != previousCpuNanos) {
+                    last.exclude(EXCLUDED_MS_WHILE_RUNNING);
+                }
                 return;
             }
             var operation = progress.begin();
             last = operation;
+            lastCpuNanos = NOT_READ;
             try {
                 executor.execute(() -> {
                     try {
@@ -81,9 +97,10 @@ public final class DiskWatchdog implements AutoCloseable {
         this.directories = directories;
         this.writesProbes = writesProbes;
         for (var directory : directories) {
-            writeProbes.add(new Probe(directory, writers, directory::touch));
+            writeProbes.add(new Probe(directory, writers, directory::touch, () -> 0));
             for (var shard : shardsOf.apply(directory)) {
-                shardProbes.add(new Probe(directory, shard::executeQuery, () -> {}));
+                shardProbes.add(
+                        new Probe(directory, shard::executeQuery, () -> {}, shard::cpuNanos));
             }
         }
     }

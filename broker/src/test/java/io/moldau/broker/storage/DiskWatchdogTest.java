@@ -1,0 +1,58 @@
+package io.moldau.broker.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.moldau.broker.disk.DataDir;
+import io.moldau.broker.disk.DiskSpaceThresholds;
+import io.moldau.broker.shard.Shards;
+import io.moldau.env.Clock;
+import io.moldau.env.Disk;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class DiskWatchdogTest {
+    private final DataDir waiting = directory("waiting");
+    private final DataDir running = directory("running");
+    private final DataDir idle = directory("idle");
+
+    private static DataDir directory(String name) {
+        return DataDir.withoutLogs(Path.of(name), Disk.system(), DiskSpaceThresholds.NONE, 0);
+    }
+
+    @Test
+    void onlyAShardThatWaitsCountsInFullAsAStallOfItsDirectory() {
+        // given
+        var directories = List.of(waiting, running, idle);
+        var released = new CompletableFuture<Void>();
+        try (var shards = Shards.start(1, directories.size(), "shard", Clock.system())) {
+            shards.of(0, 0).execute(released::join);
+            shards.of(1, 0)
+                    .execute(() -> {
+                        while (!released.isDone()) {
+                            Thread.onSpinWait();
+                        }
+                    });
+
+            // when
+            try (var _ =
+                    DiskWatchdog.start(
+                            directories,
+                            each -> shards.ofDirectory(directories.indexOf(each)),
+                            () -> false)) {
+                await().atMost(1, TimeUnit.MINUTES).until(() -> waiting.stalledMs() >= 1_600);
+
+                // then
+                assertThat(running.stalledMs()).isPositive().isLessThan(waiting.stalledMs() - 200);
+                assertThat(idle.stalledMs()).isLessThan(running.stalledMs());
+                released.complete(null);
+                await().atMost(1, TimeUnit.MINUTES).until(() -> waiting.stalledMs() == 0);
+            } finally {
+                released.complete(null);
+            }
+        }
+    }
+}
