@@ -32,6 +32,9 @@ import java.util.zip.ZipInputStream;
 /// - `level-7` (commit fbf3866e, killed) has a metadata snapshot with a paused balancer, the pinned
 ///   topic `pinned`, and the topic `first` in the trash, with an offset of the group `readers`. The
 ///   topic `second` was deleted after the snapshot. The trash expires in 2126.
+/// - `level-8` (commit 1ec00e6d, killed) has directory stamps, and a metadata snapshot with the
+///   topic `orders` and an impaired directory. After the snapshot, the node was marked as slow and
+///   the topic `last` was created.
 public final class ReleasedData {
     private ReleasedData() {}
 

@@ -217,6 +217,22 @@ class ReleasedDataIT {
         }
     }
 
+    @Test
+    void opensALevel8DirectoryWithoutLoss() throws Exception {
+        // given
+        var launch = launchOn("level-8");
+
+        // when
+        try (var broker = BrokerProcess.start(launch)) {
+            // then
+            assertThat(read(broker, ORDERS_0, ORDERS_1, new TopicPartition("last", 0)))
+                    .extracting(ConsumerRecord::value)
+                    .containsExactlyInAnyOrder("kept/orders-0;", "kept/orders-1;", "kept/last-0;");
+            assertThat(CliInvocation.run("cluster", "health", "-b", broker.bootstrap()).output())
+                    .contains("healthy");
+        }
+    }
+
     private static List<String> firstShareDeliveries(BrokerProcess broker) {
         Map<String, Object> settings =
                 Map.of("bootstrap.servers", broker.bootstrap(), "group.id", "workers");

@@ -42,7 +42,9 @@ public final class ReleasedVersion {
                 "4546038135859b328b5a373e7a52e4769d9f5437",
                 "0fc9995a1006634b4c57bc86906b573e87608d365dc1b1b8bbbaf7fda905c5a0"),
         /// Version 0.2.0. It neither reports stalls nor knows impairments.
-        LEVEL_7("9ea6a229df70892b6036b421602de861980576ac", "e4b66a3fbc6a9e728114f6117f9dc0a8913610785246adb79e8e4816cfeeb9fd");
+        LEVEL_7(
+                "9ea6a229df70892b6036b421602de861980576ac",
+                "e4b66a3fbc6a9e728114f6117f9dc0a8913610785246adb79e8e4816cfeeb9fd");
 
         private final String commit;
 
