@@ -29,6 +29,7 @@ public final class FaultSchedule {
     private final Random random;
     private final Round majorFaults;
     private final Round minorFaults;
+    private final boolean alternates;
     private int episodes;
 
     /// Draws fault kinds in shuffled rounds, so that each kind is used once before any is repeated.
@@ -68,6 +69,12 @@ public final class FaultSchedule {
                         .collect(Collectors.partitioningBy(FaultKind::removesReplicas));
         this.majorFaults = new Round(categories.get(true));
         this.minorFaults = new Round(categories.get(false));
+        // Otherwise a minor fault that no major one is compatible with would never occur.
+        this.alternates =
+                minorFaults.kinds.stream()
+                        .anyMatch(minor ->
+                                majorFaults.kinds.stream()
+                                        .noneMatch(major -> areCompatible(minor, major)));
     }
 
     /// @param kinds must not be empty
@@ -77,7 +84,8 @@ public final class FaultSchedule {
 
     public FaultEpisode next() {
         var selected = new ArrayList<FaultKind>();
-        majorFaults.draw(random.nextDouble() < TWO_MAJOR_FAULTS_PROBABILITY ? 2 : 1, selected);
+        int majorCount = random.nextDouble() < TWO_MAJOR_FAULTS_PROBABILITY ? 2 : 1;
+        majorFaults.draw(alternates && episodes % 2 == 1 ? 0 : majorCount, selected);
         minorFaults.draw(1 + random.nextInt(MINOR_FAULTS_MAX), selected);
         // Network faults start before process faults as often as after them, to test that a
         // follower that lags when its leader stops is not elected. Only a fault that needs a

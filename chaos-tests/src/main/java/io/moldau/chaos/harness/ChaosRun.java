@@ -5,6 +5,7 @@ import io.moldau.chaos.check.HistoryFileChecker;
 import io.moldau.chaos.check.StallChecker;
 import io.moldau.chaos.fault.FaultContext;
 import io.moldau.chaos.fault.FaultEpisode;
+import io.moldau.chaos.fault.FaultKind;
 import io.moldau.chaos.fault.FaultSchedule;
 import io.moldau.chaos.fault.LivenessCheck;
 import io.moldau.chaos.fault.Nemesis;
@@ -28,9 +29,11 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /// One fault injection run, from starting the cluster to writing the report.
@@ -178,9 +181,9 @@ public final class ChaosRun {
             ProgressReporter progress)
             throws InterruptedException {
         var nemesis = new Nemesis(faultContext, progress);
-        var schedule =
-                FaultSchedule.of(
-                        config.seed(), ClusterUnderTest.supportedFaults(config.faults(), nodes));
+        var kinds = ClusterUnderTest.supportedFaults(config.faults(), nodes);
+        var schedule = FaultSchedule.of(config.seed(), kinds);
+        var upgradeSchedule = FaultSchedule.of(config.seed(), duringUpgrade(kinds));
         if (!monitor.awaitInSync(RECOVERY_TIMEOUT)) {
             problems.add("the cluster was not fully in sync before the first fault");
         }
@@ -197,11 +200,11 @@ public final class ChaosRun {
         while (clock.nanos() < endNanos && !stopRequested) {
             // The timeouts and voters of another cluster are unknown, and an earlier version may
             // miss the deadline.
-            if (nodes instanceof ManagedCluster
-                    && upgrade.map(RollingUpgrade::isFinalized).orElse(true)) {
+            boolean isUpgrading = upgrade.isPresent() && !upgrade.get().isFinalized();
+            if (nodes instanceof ManagedCluster && !isUpgrading) {
                 liveness.enable();
             }
-            var episode = schedule.next();
+            var episode = (isUpgrading ? upgradeSchedule : schedule).next();
             plannedFaults += episode.faults().size();
             long startNanos = clock.nanos();
             nemesis.run(episode);
@@ -221,6 +224,14 @@ public final class ChaosRun {
         if (upgrade.isPresent() && !stopRequested && !upgrade.get().isFinalized()) {
             problems.add("the upgrade was not finalized");
         }
+    }
+
+    /// Omits the faults that would be skipped until the upgrade is finalized, unless there are no
+    /// others.
+    private static Set<FaultKind> duringUpgrade(Set<FaultKind> kinds) {
+        var others = EnumSet.copyOf(kinds);
+        others.removeIf(kind -> kind.family() == FaultKind.Family.AVAILABILITY);
+        return others.isEmpty() ? kinds : others;
     }
 
     /// Returns false if the upgrade failed.

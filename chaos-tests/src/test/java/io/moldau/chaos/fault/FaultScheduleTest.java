@@ -155,6 +155,16 @@ class FaultScheduleTest {
     }
 
     @Test
+    void schedulesAMinorFaultThatNoMajorFaultIsCompatibleWith() {
+        var schedule = FaultSchedule.of(3, EnumSet.of(FaultKind.DISK_HANG, FaultKind.DELAY));
+
+        assertThat(List.of(schedule.next(), schedule.next()))
+                .flatMap(FaultEpisode::faults)
+                .extracting(PlannedFault::kind)
+                .containsExactly(FaultKind.DISK_HANG, FaultKind.DELAY);
+    }
+
+    @Test
     void acceptsTheNamesOfEarlierReleases() {
         assertThat(FaultKind.of(List.of("cut-one-way", "cut", "swallow", "old-piece")))
                 .isEqualTo(
