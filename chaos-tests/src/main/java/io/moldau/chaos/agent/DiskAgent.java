@@ -28,12 +28,18 @@ public final class DiskAgent implements ClassFileTransformer {
     private static final String CHANNELS = "sun/nio/ch/UnixFileDispatcherImpl";
     private static final String PATHS = "sun/nio/fs/UnixNativeDispatcher";
     private static final String STORES = "sun/nio/fs/UnixFileStore";
+    private static final String FILES = "java/io/File";
 
     private static final Map<String, Set<String>> METHODS =
             Map.of(
-                    CHANNELS, Set.of("write", "pwrite", "writev", "truncate", "force"),
-                    PATHS, Set.of("open", "link", "unlink", "rename", "mkdir", "rmdir"),
-                    STORES, Set.of("getUsableSpace"));
+                    CHANNELS,
+                    Set.of("write", "pwrite", "writev", "truncate", "force"),
+                    PATHS,
+                    Set.of("open", "link", "unlink", "rename", "mkdir", "rmdir"),
+                    STORES,
+                    Set.of("getUsableSpace"),
+                    FILES,
+                    Set.of("getFreeSpace"));
 
     private static final ClassDesc HOOKS = ClassDesc.of(DiskHooks.class.getName());
     private static final ClassDesc PATH = ClassDesc.of("java.nio.file.Path");
@@ -120,7 +126,20 @@ public final class DiskAgent implements ClassFileTransformer {
                             .invokestatic(
                                     HOOKS, "beforeOpen", MethodTypeDesc.of(CD_void, PATH, CD_int));
             case "getUsableSpace" -> {
-                limitUsableSpace(code, body);
+                var type = ClassDesc.of("sun.nio.fs.UnixPath");
+                limitSpace(
+                        code,
+                        body,
+                        () -> body.getfield(ClassDesc.ofInternalName(STORES), "file", type));
+                return;
+            }
+            // Otherwise the difference from the usable space would look like reserved blocks.
+            case "getFreeSpace" -> {
+                var type = MethodTypeDesc.of(PATH);
+                limitSpace(
+                        code,
+                        body,
+                        () -> body.invokevirtual(ClassDesc.ofInternalName(FILES), "toPath", type));
                 return;
             }
             default ->
@@ -139,16 +158,13 @@ public final class DiskAgent implements ClassFileTransformer {
                 .invokestatic(HOOKS, hook, MethodTypeDesc.of(CD_void, CD_int));
     }
 
-    private static void limitUsableSpace(CodeModel code, CodeBuilder body) {
+    /// @param toPath emits the code that replaces `this` on the stack with its path
+    private static void limitSpace(CodeModel code, CodeBuilder body, Runnable toPath) {
         for (var element : code) {
             if (element instanceof ReturnInstruction) {
-                body.aload(0)
-                        .getfield(
-                                ClassDesc.ofInternalName(STORES),
-                                "file",
-                                ClassDesc.of("sun.nio.fs.UnixPath"))
-                        .invokestatic(
-                                HOOKS, "usableBytes", MethodTypeDesc.of(CD_long, CD_long, PATH));
+                body.aload(0);
+                toPath.run();
+                body.invokestatic(HOOKS, "usableBytes", MethodTypeDesc.of(CD_long, CD_long, PATH));
             }
             body.with(element);
         }

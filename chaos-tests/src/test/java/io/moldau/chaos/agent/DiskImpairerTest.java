@@ -56,6 +56,7 @@ class DiskImpairerTest {
                     case "delete" -> Files.deleteIfExists(disk.resolve("new"));
                     case "other" -> Files.writeString(disk.resolveSibling("disk-2"), "x");
                     case "free" -> response = Files.getFileStore(disk).getUsableSpace();
+                    case "unallocated" -> response = disk.toFile().getFreeSpace();
                     default -> response = isAnyThreadDelayed();
                 }
             } catch (IOException e) {
@@ -120,6 +121,7 @@ class DiskImpairerTest {
     void limitsTheFreeSpaceUntilItIsReverted() throws IOException {
         try (var _ = impairer.impair(process.pid(), disk, DiskImpairment.withUsableBytes(7))) {
             assertThat(call("free")).isEqualTo("7");
+            assertThat(call("unallocated")).isEqualTo("7");
         }
 
         assertThat(Long.parseLong(call("free"))).isGreaterThan(7);
