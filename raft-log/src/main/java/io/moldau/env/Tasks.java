@@ -1,7 +1,9 @@
 package io.moldau.env;
 
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
@@ -31,6 +33,14 @@ public final class Tasks {
                     .log(failureMessage);
             return false;
         }
+    }
+
+    /// Waits for a task, without affecting it. Returns false if it has neither succeeded nor failed
+    /// in time.
+    public static boolean awaitCompletion(CompletableFuture<?> task, long timeoutMs) {
+        return task.handle((_, _) -> true)
+                .completeOnTimeout(false, timeoutMs, TimeUnit.MILLISECONDS)
+                .join();
     }
 
     /// Returns the throwable as a runtime exception, wrapping it if necessary.

@@ -4,7 +4,6 @@ import io.moldau.broker.disk.DataDir;
 import io.moldau.env.Tasks;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +31,9 @@ final class StalledShutdown {
     ///   open until all of its threads have returned from the disk.
     static boolean run(Runnable shutdown, List<DataDir> directories, Runnable closePorts) {
         var finished = start(shutdown);
-        for (long waitedMs = POLL_MS; !await(finished, POLL_MS); waitedMs += POLL_MS) {
+        for (long waitedMs = POLL_MS;
+                !Tasks.awaitCompletion(finished, POLL_MS);
+                waitedMs += POLL_MS) {
             var stalled =
                     directories.stream()
                             .filter(directory -> directory.stalledMs() >= STALLED_MS_MAX)
@@ -41,7 +42,7 @@ final class StalledShutdown {
                 // The log may be on the same disk.
                 var lastSteps =
                         CompletableFuture.allOf(start(closePorts), start(() -> log(stalled)));
-                var _ = await(lastSteps, LAST_STEP_MS_MAX);
+                var _ = Tasks.awaitCompletion(lastSteps, LAST_STEP_MS_MAX);
                 return false;
             }
         }
@@ -59,11 +60,5 @@ final class StalledShutdown {
         return CompletableFuture.runAsync(
                 () -> Tasks.runSafely(step, LOGGER, "shutdown failed"),
                 Thread.ofPlatform().name("shutdown").daemon(true)::start);
-    }
-
-    private static boolean await(CompletableFuture<?> step, long timeoutMs) {
-        return step.thenApply(_ -> true)
-                .completeOnTimeout(false, timeoutMs, TimeUnit.MILLISECONDS)
-                .join();
     }
 }

@@ -84,6 +84,10 @@ final class LogDirMove {
         return !ended && isWanted.getAsBoolean();
     }
 
+    boolean isBlocked() {
+        return source.progress().isBlocked() || target.progress().isBlocked();
+    }
+
     boolean isCancelled() {
         return discarded || !isWanted.getAsBoolean();
     }

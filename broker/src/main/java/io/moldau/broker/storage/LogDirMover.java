@@ -3,6 +3,7 @@ package io.moldau.broker.storage;
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.DiskSpaceLevel;
 import io.moldau.env.Clock;
+import io.moldau.env.Tasks;
 import io.moldau.log.FutureLog;
 import io.moldau.log.LogName;
 import java.io.UncheckedIOException;
@@ -13,6 +14,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +32,7 @@ import org.slf4j.LoggerFactory;
 /// The metadata does not record directories. A move is stored only as its [FutureLog].
 public final class LogDirMover implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(LogDirMover.class);
+    private static final long BLOCKED_CHECK_MS = 200;
 
     /// A move that is waiting or in progress.
     ///
@@ -51,7 +54,10 @@ public final class LogDirMover implements AutoCloseable {
 
     // These threads are never interrupted, because that would close file channels.
     private final ExecutorService requests = newExecutor("log-dir-requests");
-    private final ExecutorService copies = newExecutor("log-dir-move");
+    private final ExecutorService queue = newExecutor("log-dir-queue");
+    private final ExecutorService copies =
+            Executors.newCachedThreadPool(
+                    Thread.ofPlatform().name("log-dir-move").daemon(true).factory());
 
     private volatile boolean closed;
 
@@ -137,7 +143,7 @@ public final class LogDirMover implements AutoCloseable {
         if (target == null) {
             return Errors.LOG_DIR_NOT_FOUND;
         }
-        if (!target.isOnline()) {
+        if (!target.isResponsive()) {
             return Errors.KAFKA_STORAGE_ERROR;
         }
         var replica = replicas.apply(name);
@@ -167,7 +173,7 @@ public final class LogDirMover implements AutoCloseable {
         if (source.equals(target)) {
             return Errors.NONE;
         }
-        if (!source.isOnline() || target.diskSpaceLevel() != DiskSpaceLevel.ENOUGH) {
+        if (!source.isResponsive() || target.diskSpaceLevel() != DiskSpaceLevel.ENOUGH) {
             return Errors.KAFKA_STORAGE_ERROR;
         }
         try {
@@ -192,7 +198,15 @@ public final class LogDirMover implements AutoCloseable {
                         rate,
                         () -> !closed && replica.equals(replicas.apply(replica.name())));
         moves.put(replica.name(), move);
-        copies.execute(() -> run(move));
+        queue.execute(() -> runUntilBlocked(move));
+    }
+
+    /// A move whose disk hangs continues on its own thread, so that the next one can start.
+    private void runUntilBlocked(LogDirMove move) {
+        var copied = CompletableFuture.runAsync(() -> run(move), copies);
+        while (!Tasks.awaitCompletion(copied, BLOCKED_CHECK_MS) && !move.isBlocked()) {
+            // The move is in progress.
+        }
     }
 
     @SuppressWarnings("CatchingUnchecked") // The failure is logged, and the next move starts.
@@ -238,6 +252,7 @@ public final class LogDirMover implements AutoCloseable {
     public void close() {
         closed = true;
         requests.close();
+        queue.close();
         copies.close();
     }
 }

@@ -94,6 +94,28 @@ class StalledDiskTest {
         }
     }
 
+    @Test
+    void moveBetweenOtherDirectoriesDoesNotWaitForTheHungOne() throws Exception {
+        var directories = logDirs(1, 3).toArray(Path[]::new);
+        try (var node = DataFixture.start(Map.of("broker.stall.timeout.ms", "1000"), directories)) {
+            createAndFill(node, TOPIC, "before");
+            var logs = node.storage().replicaManager().logManager();
+            var empty =
+                    logs.directories().stream()
+                            .filter(each -> logs.partitionsIn(each).isEmpty())
+                            .findFirst()
+                            .orElseThrow();
+            var healthy = new TopicPartition(TOPIC, 1);
+
+            try (var _ = new HungDisk(node, 0)) {
+                node.storage().mover().move(new TopicPartition(TOPIC, 0), empty.root()).join();
+                node.storage().mover().move(healthy, empty.root()).join();
+
+                await().atMost(TIMEOUT).until(() -> empty.equals(logs.directoryOf(healthy)));
+            }
+        }
+    }
+
     /// The producer's own timeout is longer than the test's, so the node must end its request.
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
