@@ -11,6 +11,7 @@ import org.apache.kafka.clients.admin.DescribeLogDirsOptions;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,13 +53,18 @@ final class DiskStates {
         return states;
     }
 
-    /// Returns true if a state that [#describe] returned names a full or failed directory.
+    /// Returns true if a state that [#describe] returned names a full, failed or stalled directory.
     static boolean isProblem(String state) {
-        return state.equals(FULL) || state.endsWith("offline");
+        return state.equals(FULL) || state.endsWith("offline") || state.endsWith("stalled");
     }
 
     static String of(Collection<LogDirDescription> directories) {
         long failed = directories.stream().filter(dir -> dir.error() != null).count();
+        long stalled =
+                directories.stream().filter(dir -> dir.error() instanceof TimeoutException).count();
+        if (stalled > 0 && stalled == failed) {
+            return "%s of %s stalled".formatted(stalled, directories.size());
+        }
         if (failed > 0) {
             return "%s of %s offline".formatted(failed, directories.size());
         }

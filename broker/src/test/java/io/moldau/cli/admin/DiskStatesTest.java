@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 class DiskStatesTest {
@@ -21,5 +22,7 @@ class DiskStatesTest {
         assertThat(DiskStates.of(List.of(OK, OK))).isEqualTo("ok");
         assertThat(DiskStates.of(List.of(OK, FULL))).isEqualTo("full");
         assertThat(DiskStates.of(List.of(FULL, FAILED, OK))).isEqualTo("1 of 3 offline");
+        var stalled = new LogDirDescription(new TimeoutException(), Map.of());
+        assertThat(DiskStates.of(List.of(stalled, OK))).isEqualTo("1 of 2 stalled");
     }
 }

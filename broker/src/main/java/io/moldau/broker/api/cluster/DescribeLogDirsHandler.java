@@ -22,7 +22,8 @@ import org.apache.kafka.common.protocol.Errors;
 /// - v4: the total and usable bytes of each directory's volume (KIP-827)
 /// - v5: whether a directory is cordoned (KIP-1066); also true if its disk is nearly full
 ///
-/// A directory whose disk has failed has the error `KAFKA_STORAGE_ERROR`.
+/// A directory whose disk has failed has the error `KAFKA_STORAGE_ERROR`, and one whose disk hangs
+/// has `REQUEST_TIMED_OUT`.
 ///
 /// A null topic list means all topics. A replica that is being moved is also listed in its target
 /// directory, as a future replica. Its offset lag is -1 while the move waits for earlier ones.
@@ -82,10 +83,7 @@ public final class DescribeLogDirsHandler
         var result =
                 new DescribeLogDirsResult()
                         .setLogDir(view.path())
-                        .setErrorCode(
-                                view.failure() == null
-                                        ? Errors.NONE.code()
-                                        : Errors.KAFKA_STORAGE_ERROR.code())
+                        .setErrorCode(view.error().code())
                         .setIsCordoned(view.cordoned())
                         .setTotalBytes(view.totalBytes())
                         .setUsableBytes(view.usableBytes());

@@ -20,18 +20,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// Describes the log directories of this node.
 @FunctionalInterface
 public interface LogDirs {
-    /// @param failure the reason why the directory is offline; null if it is online and responds
+    /// @param error `KAFKA_STORAGE_ERROR` if the directory is offline, `REQUEST_TIMED_OUT` if it
+    ///   does not respond
+    /// @param failure the reason why the directory is offline; null if it is online
     /// @param cordoned whether the directory is in `cordoned.log.dirs` or its disk is nearly full
     /// @param totalBytes -1 if unknown, like `usableBytes`
     /// @param partitions the size of each partition in bytes
     /// @param futures the partitions that are being moved to this directory
     record View(
             String path,
+            Errors error,
             @Nullable String failure,
             boolean cordoned,
             long totalBytes,
@@ -94,23 +98,43 @@ public interface LogDirs {
             Map<TopicPartition, FutureReplica> futures) {
         var path = directory.root().toAbsolutePath().toString();
         var logs = directory.logs();
-        if (logs == null || !directory.isResponsive()) {
+        if (logs == null || !directory.isOnline()) {
             return new View(
                     path,
-                    directory.isOnline() ? "its disk does not respond" : directory.problem(),
+                    Errors.KAFKA_STORAGE_ERROR,
+                    directory.problem(),
                     false,
                     -1,
                     -1,
                     Map.of(),
                     Map.of());
         }
+        if (!directory.isResponsive()) {
+            return new View(
+                    path, Errors.REQUEST_TIMED_OUT, null, false, -1, -1, Map.of(), Map.of());
+        }
         boolean cordoned =
                 directory.isCordoned() || directory.diskSpaceLevel() != DiskSpaceLevel.ENOUGH;
         try {
             return new View(
-                    path, null, cordoned, logs.totalBytes(), logs.usableBytes(), sizes, futures);
+                    path,
+                    Errors.NONE,
+                    null,
+                    cordoned,
+                    logs.totalBytes(),
+                    logs.usableBytes(),
+                    sizes,
+                    futures);
         } catch (UncheckedIOException failure) {
-            return new View(path, failure.getMessage(), cordoned, -1, -1, Map.of(), Map.of());
+            return new View(
+                    path,
+                    Errors.KAFKA_STORAGE_ERROR,
+                    failure.getMessage(),
+                    cordoned,
+                    -1,
+                    -1,
+                    Map.of(),
+                    Map.of());
         }
     }
 

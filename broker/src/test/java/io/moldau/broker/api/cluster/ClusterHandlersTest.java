@@ -231,6 +231,7 @@ class ClusterHandlersTest {
                         List.of(
                                 new LogDirs.View(
                                         "/data",
+                                        Errors.NONE,
                                         null,
                                         false,
                                         1_000,
