@@ -33,6 +33,7 @@ final class AdminApi {
     private final NetworkSubsystem network;
     private final RequestRouter router;
     private final Monitoring monitoring;
+    private final LocalHealth health;
     private @Nullable LocalNode localNode;
     private @Nullable HttpHandler dispatcher;
 
@@ -43,7 +44,9 @@ final class AdminApi {
             SecuritySubsystem security,
             NetworkSubsystem network,
             RequestRouter router,
-            Monitoring monitoring) {
+            Monitoring monitoring,
+            LocalHealth health) {
+        this.health = health;
         this.node = coordinators.node();
         this.membership = membership;
         this.coordinators = coordinators;
@@ -124,7 +127,8 @@ final class AdminApi {
     private void serveNodeQueries(LocalNode local) {
         var reporter =
                 new NodeReporter(coordinators.replicaManager(), network.server(), node.clock());
-        local.serve(NodeQueries.NODE, _ -> reporter.report(security.certificates()));
+        local.serve(
+                NodeQueries.NODE, _ -> reporter.report(security.certificates(), health.stall()));
         local.serve(NodeQueries.CLIENTS, _ -> reporter.clients(network.telemetry().summaries()));
         local.serve(NodeQueries.DENIALS, _ -> reporter.denials(security.authorization().denials()));
         var metrics = monitoring.newMetrics();

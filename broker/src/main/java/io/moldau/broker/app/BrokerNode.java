@@ -185,7 +185,8 @@ public final class BrokerNode implements AutoCloseable {
                         security,
                         network,
                         router,
-                        monitoring);
+                        monitoring,
+                        new LocalHealth(node, storage.directories()));
         membership.link().ifPresent(adminApi::connect);
         monitoring.start(node, admin, adminApi);
         if (membership.link().isEmpty() && options.acceptsNewNodes()) {

@@ -3,6 +3,7 @@ package io.moldau.broker.app;
 import io.moldau.broker.disk.DataDir;
 import io.moldau.log.explain.UnitFormat;
 import java.util.List;
+import java.util.Optional;
 
 /// Describes what keeps this running node from serving clients. It reads only memory, so it also
 /// works while a disk hangs.
@@ -11,20 +12,33 @@ import java.util.List;
 record LocalHealth(NodeContext node, List<DataDir> directories) {
     /// Returns why the node is not ready, or an empty string.
     String problem() {
+        var self = node.quorum().image().node(node.nodeId());
+        return stall().orElse(self == null ? "" : String.join(" ", self.describeImpairments()));
+    }
+
+    /// Describes the disk that this node is waiting for, whether or not the controller knows.
+    Optional<String> stall() {
         long deadlineMs = node.config().stallTimeoutMs();
         for (var directory : directories) {
             if (directory.stalledMs() >= deadlineMs) {
-                return "The directory %s has not responded for %s: check its disk."
-                        .formatted(directory, UnitFormat.duration(directory.stalledMs()));
+                return Optional.of(
+                        "The directory %s of node %s has not responded for %s: check its disk."
+                                .formatted(
+                                        directory,
+                                        node.nodeId(),
+                                        UnitFormat.duration(directory.stalledMs())));
             }
         }
         long metadataStalledMs = node.quorum().stalledMs();
-        if (metadataStalledMs >= deadlineMs) {
-            return "The metadata in %s has not been written or applied for %s: check its disk."
-                    .formatted(node.config().metadataDir(), UnitFormat.duration(metadataStalledMs));
+        if (metadataStalledMs < deadlineMs) {
+            return Optional.empty();
         }
-        var self = node.quorum().image().node(node.nodeId());
-        return self == null ? "" : String.join(" ", self.describeImpairments());
+        return Optional.of(
+                "Node %s has not written or applied the metadata in %s for %s: check its disk."
+                        .formatted(
+                                node.nodeId(),
+                                node.config().metadataDir(),
+                                UnitFormat.duration(metadataStalledMs)));
     }
 
     /// Describes the offline and full directories, one per line. The node is still ready: if all

@@ -27,6 +27,7 @@ public final class DataDir implements AutoCloseable {
             new RateLimitedLogger(LOGGER, Level.WARN);
     private static final String PROBE = ".probe";
     private static final String TOUCHED = "meta.properties";
+    private static final String TOUCHED_METADATA = "quorum/quorum.properties";
     private static final int PROBE_BYTES = 512;
 
     /// A disk with less free space than this is considered full.
@@ -193,7 +194,9 @@ public final class DataDir implements AutoCloseable {
     public void touch() {
         try {
             if (isOnline()) {
-                disk.setLastModifiedMs(root.resolve(TOUCHED), Clock.system().wallMs());
+                disk.setLastModifiedMs(
+                        root.resolve(logs == null ? TOUCHED_METADATA : TOUCHED),
+                        Clock.system().wallMs());
             }
         } catch (UncheckedIOException e) {
             LOGGER.atDebug().addKeyValue("directory", root).setCause(e).log("failed to touch");

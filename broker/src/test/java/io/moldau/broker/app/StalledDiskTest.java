@@ -16,6 +16,10 @@ import io.moldau.env.Disk;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -112,6 +116,30 @@ class StalledDiskTest {
                 node.storage().mover().move(healthy, empty.root()).join();
 
                 await().atMost(TIMEOUT).until(() -> empty.equals(logs.directoryOf(healthy)));
+            }
+        }
+    }
+
+    @Test
+    void singleNodeNamesItsStalledDirectory() throws Exception {
+        var settings = Map.of("broker.stall.timeout.ms", "1000", "admin.listen", "127.0.0.1:0");
+        try (var node = DataFixture.start(settings, root.resolve("a"));
+                var http = HttpClient.newHttpClient()) {
+            createAndFill(node, TOPIC, "before");
+
+            try (var disk = new HungDisk(node, 0)) {
+                for (var path : List.of("/readyz", "/api/v1/cluster")) {
+                    var request =
+                            HttpRequest.newBuilder(URI.create(node.adminUrl().orElseThrow() + path))
+                                    .build();
+                    await(path)
+                            .atMost(TIMEOUT)
+                            .untilAsserted(() ->
+                                    assertThat(http.send(request, BodyHandlers.ofString()).body())
+                                            .contains(
+                                                    disk.directory
+                                                            + " of node 1 has not responded"));
+                }
             }
         }
     }

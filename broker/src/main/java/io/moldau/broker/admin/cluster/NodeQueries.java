@@ -51,11 +51,13 @@ public final class NodeQueries {
     private NodeQueries() {}
 
     /// @param certificateDaysLeft that of the certificate that expires first
+    /// @param stall describes the disk that the node is waiting for; null if there is none
     public record NodeReport(
             int connections,
             List<Disk> disks,
             @Nullable Traffic traffic,
-            @Nullable Long certificateDaysLeft) {}
+            @Nullable Long certificateDaysLeft,
+            @Nullable String stall) {}
 
     /// @param gzipBase64 the Prometheus text, which can exceed the size of a message
     public record MetricsReport(String gzipBase64) {

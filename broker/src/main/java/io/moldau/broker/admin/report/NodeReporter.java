@@ -21,6 +21,7 @@ import io.moldau.env.Clock;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +45,7 @@ public final class NodeReporter {
                         clock);
     }
 
-    public NodeReport report(List<CertificateValidity> certificates) {
+    public NodeReport report(List<CertificateValidity> certificates, Optional<String> stall) {
         return new NodeReport(
                 server.connectionCount(),
                 replicas.logManager().directories().stream().map(NodeReporter::disk).toList(),
@@ -52,7 +53,8 @@ public final class NodeReporter {
                 certificates.stream()
                         .map(CertificateValidity::daysLeft)
                         .min(Long::compare)
-                        .orElse(null));
+                        .orElse(null),
+                stall.orElse(null));
     }
 
     private static Disk disk(DataDir directory) {

@@ -83,6 +83,7 @@ final class ProblemFinder {
         }
         nodes.byNode()
                 .forEach((id, report) -> {
+                    checkStall(id, report.stall());
                     report.disks().forEach(disk -> checkDisk(id, disk));
                     var days = report.certificateDaysLeft();
                     if (days != null && days < 0) {
@@ -102,6 +103,14 @@ final class ProblemFinder {
                 });
     }
 
+    /// A single node has no impairments, and one with stalled metadata does not see its own.
+    private void checkStall(int id, @Nullable String stall) {
+        var node = call.image().node(id);
+        if (stall != null && (node == null || node.describeImpairments().isEmpty())) {
+            add(Severity.CRITICAL, "node_impaired", id, stall);
+        }
+    }
+
     private void checkDisk(int node, Disk disk) {
         var left =
                 "Node %s has %s left on %s"
@@ -114,8 +123,7 @@ final class ProblemFinder {
                     Severity.CRITICAL,
                     "disk_failed",
                     node,
-                    "The directory %s of node %s is offline: %s"
-                            .formatted(disk.directory(), node, disk.problem()));
+                    "Node %s: %s".formatted(node, disk.problem()));
         } else if (disk.full()) {
             add(Severity.CRITICAL, "disk_full", node, left + ": produce requests are rejected.");
         } else if (disk.freeBytes() < ProblemThresholds.DISK_FREE_FACTOR * disk.minFreeBytes()) {
