@@ -137,9 +137,7 @@ function nodeCard(node, overview) {
     ["Fetch p99", duration(node.traffic?.fetchP99Ms ?? null)],
   ];
   const missing = overview.unavailableNodes.find((each) => each.node === node.id);
-  const isImpaired = overview.problems.some(
-    (each) => each.kind === "node_impaired" && each.node === node.id,
-  );
+  const isImpaired = overview.problems.some((each) => each.kind === "node_impaired" && each.node === node.id);
   return section(
     `card node ${node.state}`,
     header(
