@@ -21,8 +21,8 @@ final class SessionStore {
     private final LinkedHashMap<String, Entry> sessions = new LinkedHashMap<>();
 
     /// @param id the secret in the cookie
-    /// @param expiresAtMs the end as a timestamp, for display
-    /// @param deadlineMs the end on the monotonic clock
+    /// @param expiresAtMs the end as a timestamp, which also passes while the machine is suspended
+    /// @param deadlineMs the end on the monotonic clock, which a change of the time cannot postpone
     /// @param isCurrent false once the credentials that created the session have changed
     record Entry(
             String id,
@@ -70,6 +70,8 @@ final class SessionStore {
     }
 
     private boolean isValid(Entry session) {
-        return clock.monotonicMs() - session.deadlineMs() < 0 && session.isCurrent().getAsBoolean();
+        return clock.wallMs() < session.expiresAtMs()
+                && clock.monotonicMs() - session.deadlineMs() < 0
+                && session.isCurrent().getAsBoolean();
     }
 }
