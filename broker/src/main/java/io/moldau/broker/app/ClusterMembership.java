@@ -358,7 +358,7 @@ final class ClusterMembership implements AutoCloseable {
         var timeouts =
                 new QuorumConfig.Timeouts(
                         config.getLong("controller.quorum.election.timeout.ms"),
-                        config.getLong("controller.quorum.fetch.timeout.ms"));
+                        config.getLong("quorum.stall.timeout.ms"));
         var base = QuorumConfig.of(directory, self.nodeId()).withTimeouts(timeouts);
         var group =
                 membership

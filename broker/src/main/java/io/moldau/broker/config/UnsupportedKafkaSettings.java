@@ -26,8 +26,7 @@ final class UnsupportedKafkaSettings {
                 """
                 broker.heartbeat.interval.ms controller.performance.*
                 controller.quorum.append.linger.ms controller.quorum.auto.join.enable
-                controller.quorum.election.backoff.max.ms controller.quorum.fetch.max.bytes
-                controller.quorum.fetch.snapshot.max.bytes
+                controller.quorum.election.backoff.max.ms controller.quorum.fetch.*
                 controller.quorum.request.timeout.ms controller.quorum.retry.backoff.ms
                 controller.socket.timeout.ms initial.broker.registration.timeout.ms
                 internal.metadata.* metadata.log.max.record.bytes.between.snapshots

@@ -104,13 +104,15 @@ public final class ClusterSettings {
                                             + " node whose process has exited is fenced immediately.")
                             .withValidator(Range.atLeast(100)),
                     ofInt(
-                            "controller.quorum.election.timeout.ms",
-                            1000,
-                            "A voter that receives no heartbeat from the controller starts an election after a random time between half of this and this. A value below 500 counts as 500."),
+                                    "controller.quorum.election.timeout.ms",
+                                    1000,
+                                    "A voter that receives no heartbeat from the controller starts an election after a random time between half of this and this. A value below 500 counts as 500.")
+                            .withValidator(Range.atLeast(0)),
                     ofInt(
-                            "controller.quorum.fetch.timeout.ms",
-                            1000,
-                            "How long the controller may commit or apply nothing although changes are waiting, for example because its metadata disk hangs, before the other voters elect a new one. They wait longer if their own disks are slow. A value below 500 counts as 500."),
+                                    "quorum.stall.timeout.ms",
+                                    1000,
+                                    "How long the controller may commit or apply nothing although changes are waiting, for example because its metadata disk hangs, before the other voters elect a new one. They wait longer if their own disks are slow.")
+                            .withValidator(Range.atLeast(500)),
                     ofLong(
                                     "broker.stall.timeout.ms",
                                     STALL_TIMEOUT_MS_DEFAULT,
