@@ -59,7 +59,8 @@ final class StorageSubsystem implements Subsystem {
                 DiskWatchdog.start(
                         directories.watched(),
                         replicaManager::shardsOf,
-                        () -> stopping || !isSingleNode());
+                        () -> stopping || !isSingleNode(),
+                        node.config().stallTimeoutMs());
         this.mover =
                 node.components()
                         .add(

@@ -1,5 +1,6 @@
 package io.moldau.broker.disk;
 
+import io.moldau.env.AtomicFile;
 import io.moldau.env.Clock;
 import io.moldau.env.Disk;
 import io.moldau.env.DiskErrorType;
@@ -194,13 +195,28 @@ public final class DataDir implements AutoCloseable {
     public void touch() {
         try {
             if (isOnline()) {
-                disk.setLastModifiedMs(
-                        root.resolve(logs == null ? TOUCHED_METADATA : TOUCHED),
-                        Clock.system().wallMs());
+                disk.setLastModifiedMs(touchedFile(), Clock.system().wallMs());
             }
         } catch (UncheckedIOException e) {
             LOGGER.atDebug().addKeyValue("directory", root).setCause(e).log("failed to touch");
         }
+    }
+
+    /// Like [#touch], but also waits for the device. XFS keeps accepting writes to memory while its
+    /// device hangs.
+    public void touchAndSync() {
+        touch();
+        try {
+            if (isOnline()) {
+                AtomicFile.force(disk, touchedFile());
+            }
+        } catch (UncheckedIOException e) {
+            LOGGER.atDebug().addKeyValue("directory", root).setCause(e).log("failed to sync");
+        }
+    }
+
+    private Path touchedFile() {
+        return root.resolve(logs == null ? TOUCHED_METADATA : TOUCHED);
     }
 
     public DiskSpaceLevel diskSpaceLevel() {

@@ -25,16 +25,23 @@ import org.slf4j.LoggerFactory;
 /// directory itself. Time is counted in intervals of this thread, so a pause of the whole process
 /// is not attributed to a disk. An interval in which a shard has used CPU time counts only a
 /// quarter: the shard is then busy or short of CPU time, but one task must not hold it for ever.
+///
+/// Every few seconds it also syncs the small write. A working disk can take seconds for that, so
+/// only the time after a grace period counts.
 public final class DiskWatchdog implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(DiskWatchdog.class);
     private static final long INTERVAL_MS = 200;
     private static final long EXCLUDED_MS_WHILE_RUNNING = INTERVAL_MS * 3 / 4;
     private static final long INTERVALS_PER_WRITE = 3;
+    private static final long INTERVALS_PER_SYNC = 25;
+    private static final int SYNC_GRACE_STALL_TIMEOUTS = 6;
 
     private final List<DataDir> directories;
     private final BooleanSupplier writesProbes;
     private final List<Probe> shardProbes = new ArrayList<>();
     private final List<Probe> writeProbes = new ArrayList<>();
+    private final List<Probe> syncProbes = new ArrayList<>();
+    private final long syncGraceMs;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(
@@ -63,7 +70,8 @@ public final class DiskWatchdog implements AutoCloseable {
             this.task = task;
         }
 
-        void send() {
+        /// @param graceMs the time that the task may take before it counts as waiting
+        void send(long graceMs) {
             if (last != null && last.isRunning()) {
                 long previousCpuNanos = lastCpuNanos;
                 lastCpuNanos = cpuNanos.getAsLong();
@@ -74,6 +82,7 @@ public final class DiskWatchdog implements AutoCloseable {
                 return;
             }
             var operation = progress.begin();
+            operation.exclude(graceMs);
             last = operation;
             lastCpuNanos = NOT_READ;
             try {
@@ -93,11 +102,14 @@ public final class DiskWatchdog implements AutoCloseable {
     private DiskWatchdog(
             List<DataDir> directories,
             Function<DataDir, List<Shard>> shardsOf,
-            BooleanSupplier writesProbes) {
+            BooleanSupplier writesProbes,
+            long stallTimeoutMs) {
+        this.syncGraceMs = SYNC_GRACE_STALL_TIMEOUTS * stallTimeoutMs;
         this.directories = directories;
         this.writesProbes = writesProbes;
         for (var directory : directories) {
             writeProbes.add(new Probe(directory, writers, directory::touch, () -> 0));
+            syncProbes.add(new Probe(directory, writers, directory::touchAndSync, () -> 0));
             for (var shard : shardsOf.apply(directory)) {
                 shardProbes.add(
                         new Probe(directory, shard::executeQuery, () -> {}, shard::cpuNanos));
@@ -107,11 +119,13 @@ public final class DiskWatchdog implements AutoCloseable {
 
     /// @param shardsOf returns the shards that own a directory's partitions
     /// @param writesProbes returns false while an idle disk should not be written
+    /// @param stallTimeoutMs `broker.stall.timeout.ms`
     public static DiskWatchdog start(
             List<DataDir> directories,
             Function<DataDir, List<Shard>> shardsOf,
-            BooleanSupplier writesProbes) {
-        var watchdog = new DiskWatchdog(directories, shardsOf, writesProbes);
+            BooleanSupplier writesProbes,
+            long stallTimeoutMs) {
+        var watchdog = new DiskWatchdog(directories, shardsOf, writesProbes, stallTimeoutMs);
         var _ =
                 watchdog.timer.scheduleWithFixedDelay(
                         () -> Tasks.runSafely(watchdog::measure, LOGGER, "disk watchdog failed"),
@@ -127,9 +141,12 @@ public final class DiskWatchdog implements AutoCloseable {
     }
 
     private void measure() {
-        shardProbes.forEach(Probe::send);
+        shardProbes.forEach(probe -> probe.send(0));
+        if (intervals % INTERVALS_PER_SYNC == 0 && writesProbes.getAsBoolean()) {
+            syncProbes.forEach(probe -> probe.send(syncGraceMs));
+        }
         if (intervals++ % INTERVALS_PER_WRITE == 0 && writesProbes.getAsBoolean()) {
-            writeProbes.forEach(Probe::send);
+            writeProbes.forEach(probe -> probe.send(0));
         }
         directories.forEach(directory -> directory.progress().advance(INTERVAL_MS));
         listeners.forEach(Runnable::run);

@@ -5,14 +5,18 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.DiskSpaceThresholds;
+import io.moldau.broker.disk.FaultyDisk;
 import io.moldau.broker.shard.Shards;
 import io.moldau.env.Clock;
 import io.moldau.env.Disk;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class DiskWatchdogTest {
     private final DataDir waiting = directory("waiting");
@@ -42,7 +46,8 @@ class DiskWatchdogTest {
                     DiskWatchdog.start(
                             directories,
                             each -> shards.ofDirectory(directories.indexOf(each)),
-                            () -> false)) {
+                            () -> false,
+                            1_000)) {
                 await().atMost(1, TimeUnit.MINUTES).until(() -> waiting.stalledMs() >= 1_600);
 
                 // then
@@ -53,6 +58,31 @@ class DiskWatchdogTest {
             } finally {
                 released.complete(null);
             }
+        }
+    }
+
+    @Test
+    void aDiskThatAcceptsWritesButCompletesNoSyncIsStalled(@TempDir Path root) throws IOException {
+        // given
+        Files.createFile(
+                Files.createDirectory(root.resolve("quorum")).resolve("quorum.properties"));
+        var released = new CompletableFuture<Void>();
+        var disk = new FaultyDisk();
+        disk.observe(call -> {
+            if (call.method().equals("force")) {
+                released.join();
+            }
+        });
+        var directory = DataDir.withoutLogs(root, disk, DiskSpaceThresholds.NONE, 0);
+
+        // when
+        try (var _ = DiskWatchdog.start(List.of(directory), _ -> List.of(), () -> true, 100)) {
+            // then
+            await().atMost(1, TimeUnit.MINUTES).until(() -> directory.stalledMs() >= 1_000);
+            released.complete(null);
+            await().atMost(1, TimeUnit.MINUTES).until(() -> directory.stalledMs() == 0);
+        } finally {
+            released.complete(null);
         }
     }
 }
