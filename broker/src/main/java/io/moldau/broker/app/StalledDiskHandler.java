@@ -8,6 +8,10 @@ import io.moldau.metadata.Impairment;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -39,6 +43,17 @@ final class StalledDiskHandler {
     /// The stall at which each blocked directory was blocked.
     private final Map<DataDir, Long> blockedAtMs = new HashMap<>();
 
+    /// The log may be on the disk that hangs, and the watchdog must keep measuring. The thread
+    /// exits when it is idle.
+    private final Executor logWriter =
+            new ThreadPoolExecutor(
+                    0,
+                    1,
+                    1,
+                    TimeUnit.SECONDS,
+                    new LinkedBlockingQueue<>(),
+                    Thread.ofPlatform().name("disk-watchdog-log").daemon(true).factory());
+
     StalledDiskHandler(ReplicaManager replicas, SocketServer server, long stallTimeoutMs) {
         this.stalledMsMax = STALL_TIMEOUTS_MAX * stallTimeoutMs;
         this.replicas = replicas;
@@ -66,7 +81,7 @@ final class StalledDiskHandler {
             server.disconnectClientsWaitingFor(WAITING_MS_MAX);
         }
         if (hasChanged) {
-            log(directory, isBlocked); // Last, because the log may be on the same disk.
+            logWriter.execute(() -> log(directory, isBlocked, stalledMs));
         }
     }
 
@@ -92,11 +107,11 @@ final class StalledDiskHandler {
         replicas.shardsOf(directory).forEach(shard -> shard.setBlocked(isBlocked));
     }
 
-    private static void log(DataDir directory, boolean isBlocked) {
+    private static void log(DataDir directory, boolean isBlocked, long stalledMs) {
         if (isBlocked) {
             BLOCKED.event()
                     .addKeyValue("directory", directory)
-                    .addKeyValue("ms", directory.stalledMs())
+                    .addKeyValue("ms", stalledMs)
                     .log(
                             "data directory does not respond: its partitions are unavailable on this node; check its disk");
         } else {

@@ -16,6 +16,7 @@ import io.moldau.env.Disk;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
+import java.io.PrintStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -141,6 +142,28 @@ class StalledDiskTest {
                                                             + " of node 1 has not responded"));
                 }
             }
+        }
+    }
+
+    @Test
+    void stallIsStillMeasuredIfTheLogIsOnTheHungDisk() throws Exception {
+        // given
+        var original = System.err;
+        try (var node = DataFixture.start(Map.of("broker.stall.timeout.ms", "1000"), root);
+                var disk = new HungDisk(node, node.storage().directories().getFirst())) {
+            // when
+            System.setErr(
+                    new PrintStream(original) {
+                        @Override
+                        public void write(byte[] line, int offset, int length) {
+                            disk.released.join();
+                        }
+                    });
+
+            // then
+            await().atMost(TIMEOUT).until(() -> disk.directory.stalledMs() >= 4_000);
+        } finally {
+            System.setErr(original);
         }
     }
 
