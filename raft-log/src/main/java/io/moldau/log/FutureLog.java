@@ -204,6 +204,7 @@ public final class FutureLog {
     private void rename() {
         var directory = target.partitionDirectories.of(name.partition());
         disk.rename(path, directory);
+        target.partitionDirectories.onMovedHere(name.partition());
         disk.syncDirectory(target.root());
         disk.delete(directory.resolve(FILE));
     }

@@ -94,6 +94,10 @@ final class PartitionDirectories {
         return names;
     }
 
+    void onMovedHere(TopicPartition partition) {
+        seen.add(partition);
+    }
+
     /// Returns true if something other than this process has removed the partition's directory.
     boolean hasDisappeared(TopicPartition partition) {
         return seen.contains(partition) && !disk.exists(of(partition));

@@ -1,6 +1,7 @@
 package io.moldau.broker.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.DiskSpaceThresholds;
@@ -270,5 +271,18 @@ class InterruptedMovesTest {
                                     .value()));
         }
         return values;
+    }
+
+    @Test
+    void aMovedLogWhoseDirectoryHasDisappearedIsNotOpenedAsAnEmptyOne() {
+        var node = new Node(1);
+        node.move(() -> {});
+        node.logs(TARGET).abandonLog(node.log);
+
+        node.disk.rename(ROOTS.get(TARGET).resolve("orders-0"), ROOTS.get(TARGET).resolve("away"));
+
+        assertThatThrownBy(() ->
+                        node.logs(TARGET).openLog(ORDERS.partition(), ORDERS.topicId(), CONFIG))
+                .hasMessageContaining("was removed while the node was running");
     }
 }
