@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -117,6 +118,10 @@ public final class LocalLoad {
         for (var directory : replicas.logManager().directories()) {
             var logs = directory.logs();
             if (logs == null || !directory.isOnline() || directory.isCordoned()) {
+                continue;
+            }
+            if (!directory.isResponsive()) { // On NFS, even the query of the free space hangs.
+                Optional.ofNullable(lastSpaces.get(directory)).ifPresent(spaces::add);
                 continue;
             }
             try {
