@@ -21,7 +21,7 @@ public final class ProgressTracker {
     /// @param isFollowing true if another node is the leader
     /// @param lastIndex the last entry that was passed to the log
     /// @param appliedIndex the last entry whose application has returned
-    /// @param hasCommands true if commands of this node wait to be committed
+    /// @param hasCommands true if commands of this node wait to be applied
     public record Sample(
             long term,
             int leaderId,
@@ -67,7 +67,11 @@ public final class ProgressTracker {
         sync.update(sample.lastIndex() > sample.syncedIndex(), sample.syncedIndex(), elapsedMs);
         apply.update(
                 sample.commitIndex() > sample.appliedIndex(), sample.appliedIndex(), elapsedMs);
-        boolean uncommitted = sample.syncedIndex() > sample.commitIndex() || sample.hasCommands();
+        // While this node applies a backlog, its commands may be in it. The leader has the same
+        // backlog, and accepts no commands until it has applied it.
+        boolean awaitsCommit =
+                sample.hasCommands() && sample.appliedIndex() >= sample.commitIndex();
+        boolean uncommitted = sample.syncedIndex() > sample.commitIndex() || awaitsCommit;
         leader.update(
                 sample.isFollowing() && sample.term() == term && uncommitted,
                 sample.commitIndex(),

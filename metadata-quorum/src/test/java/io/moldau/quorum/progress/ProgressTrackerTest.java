@@ -48,6 +48,17 @@ class ProgressTrackerTest {
     }
 
     @Test
+    void commandsWaitForTheLeaderOnlyAfterTheLogIsReplayed() {
+        for (long applied = 0; applied < 50; applied++) {
+            hold(new Sample(1, 3, true, 50, 50, 50, applied, true), 0);
+        }
+        assertThat(tracker.leaderWaitMs()).isZero();
+
+        hold(new Sample(1, 3, true, 50, 50, 50, 50, true), 700);
+        assertThat(tracker.leaderWaitMs()).isEqualTo(700);
+    }
+
+    @Test
     void pauseOfTheProcessIsNotAStall() {
         hold(UNSYNCED, 0);
         nowMs += 60_000;
