@@ -214,6 +214,15 @@ class FollowerSyncTest {
         assertThat(append.join().getTerm()).isEqualTo(2);
     }
 
+    @Test
+    void reportsNoCommitIndexBeyondItsSyncedEntries() throws IOException {
+        blockTheLogWriter();
+
+        var heartbeat = send(after(1, 6, request(2)).setLeaderCommit(6));
+
+        assertThat(heartbeat.join().getFollowerCommit()).isEqualTo(5);
+    }
+
     /// The thread is the event loop of the inter-node port, and the lock is that of the whole log.
     @Test
     void blocksNoThreadWhileManyEntriesWaitForTheDisk() throws Exception {

@@ -72,7 +72,9 @@ public final class SyncedAppends {
         if (request.getEntriesCount() == 0) {
             // No append completes when Ratis syncs entries that this node wrote as the leader.
             respondToFinished();
-            return division.getRaftServer().appendEntriesAsync(withSafeCommitIndex(request));
+            return division.getRaftServer()
+                    .appendEntriesAsync(withSafeCommitIndex(request))
+                    .thenApply(this::withOwnCommitIndex);
         }
         var append = new Append(request);
         var _ =
@@ -105,6 +107,15 @@ public final class SyncedAppends {
         return overlapping.isDone()
                 ? request
                 : request.toBuilder().setLeaderCommit(RaftLog.INVALID_LOG_INDEX).build();
+    }
+
+    /// Ratis commits only up to its flush index, but reports the index that the leader requested.
+    /// The other nodes expect this node to have the reported index after a restart.
+    private AppendEntriesReplyProto withOwnCommitIndex(AppendEntriesReplyProto reply) {
+        long commitIndex = division.getRaftLog().getLastCommittedIndex();
+        return reply.getFollowerCommit() <= commitIndex
+                ? reply
+                : reply.toBuilder().setFollowerCommit(commitIndex).build();
     }
 
     /// Waits briefly until the flush index is valid. To be called before this node requests a vote,
@@ -163,7 +174,8 @@ public final class SyncedAppends {
         for (var append = pollFinished(); append != null; append = pollFinished()) {
             var reply = append.reply;
             if (reply != null) {
-                append.response.complete(isSuperseded(append) ? notLeader(reply) : reply);
+                append.response.complete(
+                        withOwnCommitIndex(isSuperseded(append) ? notLeader(reply) : reply));
             } else {
                 append.response.completeExceptionally(Objects.requireNonNull(append.failure));
             }
