@@ -279,6 +279,26 @@ class FollowerSyncTest {
         assertThat(division.getRaftConf().getCurrentPeers()).hasSize(2);
     }
 
+    /// A restart installs any complete snapshot that it finds.
+    @Test
+    void syncsTheMembershipBeforeTheSnapshotIsComplete() throws IOException {
+        var voters =
+                RaftConfigurationProto.newBuilder()
+                        .addAllPeers(
+                                ProtoUtils.toRaftPeerProtos(List.of(LEADER, FOLLOWER, peer(3))));
+        var membership = LogEntryProto.newBuilder().setIndex(8).setConfigurationEntry(voters);
+        var atFirstSync = new CompletableFuture<TestDisk.Image>();
+        disk.beforeEachSync(atFirstSync::complete);
+
+        link.receiveSnapshot(
+                snapshot(1, 9).setLastRaftConfigurationLogEntryProto(membership).build());
+
+        assertThat(atFirstSync.join().files().keySet())
+                .map(file -> file.getFileName().toString())
+                .contains("raft-meta.conf")
+                .doesNotContain("snapshot.1_9.md5");
+    }
+
     @Test
     void keepsNoCopyOfACorruptSnapshot() throws IOException {
         var request = snapshot(1, 9);

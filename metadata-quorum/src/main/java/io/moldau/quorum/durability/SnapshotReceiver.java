@@ -90,6 +90,7 @@ public final class SnapshotReceiver {
         var chunk = request.getSnapshotChunk();
         if (chunk.getRequestIndex() == 0) {
             files.discard();
+            storeMembership(request);
         }
         boolean isKept = false;
         try {
@@ -106,6 +107,15 @@ public final class SnapshotReceiver {
                 files.discard();
             }
         }
+    }
+
+    /// Starts the transfer with an empty chunk. Ratis stores the membership after a chunk, which is
+    /// too late if that chunk completes the snapshot: a restart would install it with the old
+    /// voters, and no later entry would correct them.
+    private void storeMembership(InstallSnapshotRequestProto first) throws IOException {
+        var empty = first.getSnapshotChunk().toBuilder().clearFileChunks().setDone(false);
+        division.getRaftServer().installSnapshot(first.toBuilder().setSnapshotChunk(empty).build());
+        storageSync.sync();
     }
 
     /// Ends the transfer with an empty chunk, on which Ratis replaces the old snapshots and the
