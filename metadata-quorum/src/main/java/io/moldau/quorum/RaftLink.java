@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -43,7 +44,11 @@ final class RaftLink {
     private volatile @Nullable RaftStorageSync storageSync;
 
     /// A running instance of Ratis. Appends must go through `appends`.
-    record Serving(RaftServer server, DivisionInfo info, SyncedAppends appends) {}
+    record Serving(RaftServer server, DivisionInfo info, SyncedAppends appends) {
+        boolean isNewTerm(AppendEntriesRequestProto append) {
+            return append.getLeaderTerm() > info.getCurrentTerm();
+        }
+    }
 
     /// The calls to other nodes.
     interface Calls extends RaftServerProtocol {
@@ -115,9 +120,26 @@ final class RaftLink {
         });
     }
 
+    /// Passes an append to Ratis, on a thread that may wait.
+    CompletableFuture<AppendEntriesReplyProto> appendWhenPossible(
+            Serving target, AppendEntriesRequestProto append) throws IOException {
+        if (stalledMs() > 0 && target.info().getLeaderId() == null) {
+            // One of Ratis's own threads may be writing the term, which the gate does not see.
+            onAppendBlocked(append);
+        }
+        try {
+            return target.isNewTerm(append)
+                    ? gate.callExclusively(() -> target.appends().append(append))
+                    : gate.call(() -> target.appends().append(append));
+        } catch (RaftCallGate.BlockedException blocked) {
+            onAppendBlocked(append);
+            throw blocked;
+        }
+    }
+
     /// Called if Ratis cannot take an append. Ratis learns of a leader only after it has written
     /// the term, but the node needs its session with the controller most when its disk hangs.
-    void onAppendBlocked(AppendEntriesRequestProto append) {
+    private void onAppendBlocked(AppendEntriesRequestProto append) {
         var leader = RaftPeerId.valueOf(append.getServerRequest().getRequestorId());
         leadership.update(append.getLeaderTerm(), PeerIds.nodeId(leader), false);
     }

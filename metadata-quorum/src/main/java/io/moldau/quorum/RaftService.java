@@ -176,26 +176,10 @@ final class RaftService {
     /// A rejection ends the stream, and the leader continues with calls that may wait.
     private CompletableFuture<AppendEntriesReplyProto> appendWithoutWaiting(
             RaftLink.Serving target, AppendEntriesRequestProto append) throws IOException {
-        if (target.info().isCandidate() || startsTerm(target, append)) {
+        if (target.info().isCandidate() || target.isNewTerm(append)) {
             throw new RaftCallGate.BlockedException();
         }
         return link.gate().callWithoutWaiting(() -> target.appends().append(append));
-    }
-
-    private CompletableFuture<AppendEntriesReplyProto> appendWhenPossible(
-            RaftLink.Serving target, AppendEntriesRequestProto append) throws IOException {
-        try {
-            return startsTerm(target, append)
-                    ? link.gate().callExclusively(() -> target.appends().append(append))
-                    : link.gate().call(() -> target.appends().append(append));
-        } catch (RaftCallGate.BlockedException blocked) {
-            link.onAppendBlocked(append);
-            throw blocked;
-        }
-    }
-
-    private static boolean startsTerm(RaftLink.Serving target, AppendEntriesRequestProto append) {
-        return append.getLeaderTerm() > target.info().getCurrentTerm();
     }
 
     private ServerServiceDefinition methods() {
@@ -257,7 +241,7 @@ final class RaftService {
             AppendEntriesRequestProto request, StreamObserver<AppendEntriesReplyProto> reply) {
         try {
             var _ =
-                    appendWhenPossible(targetServer(request.getServerRequest()), request)
+                    link.appendWhenPossible(targetServer(request.getServerRequest()), request)
                             .whenComplete((response, failure) -> {
                                 if (failure == null) {
                                     reply.onNext(response);

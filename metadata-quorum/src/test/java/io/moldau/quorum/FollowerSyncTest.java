@@ -63,8 +63,10 @@ class FollowerSyncTest {
     private static final Duration OBSERVATION = Duration.ofMillis(100);
 
     @TempDir Path dir;
+    private volatile long stalledMs;
+    private final LeadershipNotifier leadership = new LeadershipNotifier();
     private final RaftLink link =
-            new RaftLink(QuorumConfig.Timeouts.DEFAULTS, () -> 0, new LeadershipNotifier());
+            new RaftLink(QuorumConfig.Timeouts.DEFAULTS, () -> stalledMs, leadership);
     private TestDisk disk;
     private RaftStorageSync storageSync;
     private RaftServer server;
@@ -201,12 +203,7 @@ class FollowerSyncTest {
     void rejectsAnAppendWhoseTermHasEndedBeforeItsSync() throws IOException {
         disk.holdLog();
         var append = send(after(1, 5, entries(1, 6, 6)));
-        server.requestVote(
-                RequestVoteRequestProto.newBuilder()
-                        .setServerRequest(header())
-                        .setCandidateTerm(2)
-                        .setCandidateLastEntry(TermIndex.valueOf(1, 6).toProto())
-                        .build());
+        voteInTerm(2);
 
         disk.release();
 
@@ -221,6 +218,24 @@ class FollowerSyncTest {
         var heartbeat = send(after(1, 6, request(2)).setLeaderCommit(6));
 
         assertThat(heartbeat.join().getFollowerCommit()).isEqualTo(5);
+    }
+
+    /// The test holds the lock as Ratis does when it steps down or starts an election.
+    @Test
+    void learnsOfTheLeaderWhileRatisWritesTheTermOnItsOwnThread() throws IOException {
+        voteInTerm(2);
+        var knownLeader = new CompletableFuture<Integer>();
+        leadership.listen((_, leaderId, _) -> knownLeader.complete(leaderId));
+        var heartbeat =
+                new FutureTask<>(() -> link.appendWhenPossible(link.serving(), request(2).build()));
+
+        synchronized (link.serving().server().getDivision(GROUP)) {
+            stalledMs = 1_000;
+            Thread.ofPlatform().daemon().start(heartbeat);
+
+            assertThat(knownLeader).succeedsWithin(TIMEOUT).isEqualTo(1);
+        }
+        assertThat(heartbeat).succeedsWithin(TIMEOUT);
     }
 
     /// The thread is the event loop of the inter-node port, and the lock is that of the whole log.
@@ -320,6 +335,15 @@ class FollowerSyncTest {
         }
 
         assertThat(receivedFiles()).hasSize(1);
+    }
+
+    private void voteInTerm(long term) throws IOException {
+        server.requestVote(
+                RequestVoteRequestProto.newBuilder()
+                        .setServerRequest(header())
+                        .setCandidateTerm(term)
+                        .setCandidateLastEntry(TermIndex.valueOf(1, 6).toProto())
+                        .build());
     }
 
     private List<Path> receivedFiles() throws IOException {
