@@ -138,18 +138,21 @@ final class NodeHealthTracker {
         tracked.wasImpaired = isImpaired;
     }
 
+    /// Leaves out nodes whose delays are known already, because a disk can stay hung for days.
     private boolean areMostNodesSuspect(ClusterImage image, long nowMs) {
-        int unfenced = 0;
+        int healthy = 0;
         int suspect = 0;
         for (var node : image.nodes().values()) {
             if (!node.fenced()) {
                 var tracked = tracked(node, nowMs);
-                unfenced++;
-                suspect +=
-                        tracked.lastSilentMs == nowMs || tracked.progress.isSuspect(nowMs) ? 1 : 0;
+                if (tracked.lastSilentMs != nowMs && !tracked.progress.isSuspect(nowMs)) {
+                    healthy++;
+                } else if (!tracked.wasImpaired) {
+                    suspect++;
+                }
             }
         }
-        return 2 * suspect > unfenced;
+        return suspect > healthy;
     }
 
     /// Returns the impairments that the node should have.

@@ -251,6 +251,28 @@ class NodeHealthTrackerTest extends ControllerFixture {
     }
 
     @Test
+    void aDiskThatStaysHungDoesNotHideTheStallOfAnotherNode() {
+        node(2).diskStalledMs = sinceNow();
+        run(MINUTE_MS);
+
+        node(3).applies = () -> 0;
+        run(3_200);
+
+        assertThat(causes(3)).containsExactly(METADATA_STALLED);
+    }
+
+    @Test
+    void impairsNoFurtherNodeIfAllOthersBecomeSlow() {
+        node(2).diskStalledMs = sinceNow();
+        run(MINUTE_MS);
+
+        nodes.forEach(node -> node.runsAt = NodeHealthTrackerTest::aTenthOfTheTime);
+        run(MINUTE_MS);
+
+        assertThat(verdicts()).hasSize(1);
+    }
+
+    @Test
     void aSinglePauseImpairsNothing() {
         for (var node : nodes) {
             node.runsAt = _ -> false;
