@@ -216,7 +216,8 @@ final class DirectoryCheckpoints {
             highWatermarks.written = null;
         }
         writeHighWatermarks(open, durable);
-        writeCleaned(open);
+        // Last: recovery accepts any gap in a compacted log that has no recovery point.
+        writeIfAny(cleaned, open);
     }
 
     void writeLogStarts(Collection<PartitionLog> open) {
@@ -228,10 +229,6 @@ final class DirectoryCheckpoints {
 
     void writeHighWatermarks(Collection<PartitionLog> open, boolean durable) {
         highWatermarks.write(highWatermarks.aboveZero(open), durable);
-    }
-
-    void writeCleaned(Collection<PartitionLog> open) {
-        writeIfAny(cleaned, open);
     }
 
     /// Writes a checkpoint file only if it has or had entries. Most directories never need it.

@@ -366,8 +366,8 @@ public final class LogDirectory implements AutoCloseable {
         return files;
     }
 
-    /// Writes the recovery points, log start offsets and high watermarks. Call periodically and
-    /// after records were deleted.
+    /// Writes the recovery points, log start offsets, high watermarks and compaction progress. Call
+    /// periodically, and after records were deleted or compacted.
     public synchronized void checkpoint() {
         flushedBytes.set(0);
         var removed = partitionDirectories.removedPartitions();
@@ -416,11 +416,6 @@ public final class LogDirectory implements AutoCloseable {
     /// Makes the log start offsets durable; see [PartitionLog#durableStartOffset()].
     public synchronized void checkpointLogStarts() {
         checkpoints.writeLogStarts(logs.values());
-    }
-
-    /// Writes the cleaner checkpoint. If it is lost, the logs are compacted again.
-    public synchronized void checkpointCleaned() {
-        checkpoints.writeCleaned(logs.values());
     }
 
     /// Returns the scrub progress in this directory, which persists across restarts.

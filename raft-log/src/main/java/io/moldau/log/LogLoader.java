@@ -28,6 +28,7 @@ final class LogLoader {
     private final LogConfig config;
     private final Path directory;
     private final TopicPartition partition;
+    private final boolean compacted;
     private final boolean mayHaveGaps;
     private final List<Segment> existingSegments = new ArrayList<>();
     private final List<Long> snapshots = new ArrayList<>();
@@ -38,7 +39,7 @@ final class LogLoader {
     private LogCorruption corruption;
     private LogCorruption unreadable;
     private boolean syncFailed;
-    private boolean recoveryPointIsLost;
+    private boolean acceptsGapsBetweenSegments;
     // The first segment whose transaction index must be rebuilt.
     private int firstTxnIndexToRebuild;
     private EpochValidator epochValidator;
@@ -54,6 +55,7 @@ final class LogLoader {
             Path directory,
             TopicPartition partition,
             boolean compacted) {
+        this.compacted = compacted;
         this.mayHaveGaps = compacted || config.compacts();
         this.context = context;
         this.config = config;
@@ -75,7 +77,8 @@ final class LogLoader {
         epochs = new EpochCache(context.disk(), directory, deferredOps, clean);
         producers = new ProducerStore(context.disk(), directory, snapshots, deferredOps);
         long flushed = recoveryPoint.orElse(0);
-        recoveryPointIsLost = recoveryPoint.isEmpty();
+        // A new log has no recovery point either, and a crash can lose any of its segments.
+        acceptsGapsBetweenSegments = recoveryPoint.isEmpty() && (clean ? mayHaveGaps : compacted);
         long start = checkpointedStart.orElse(0);
         long end = start;
         if (!segments.isEmpty()) {
@@ -222,7 +225,7 @@ final class LogLoader {
     /// Compaction also leaves gaps between segments, but only below a checkpointed recovery point.
     private boolean hasGapAfter(int i, SegmentRecovery.Result result, long flushed) {
         return i + 1 < segments.count()
-                && !(mayHaveGaps && recoveryPointIsLost)
+                && !acceptsGapsBetweenSegments
                 && segments.get(i + 1).baseOffset() > flushed
                 && result.nextOffset() < segments.get(i + 1).baseOffset();
     }

@@ -178,7 +178,7 @@ final class CompactedHistory {
                 disk.failPowerAfter(random.nextInt(4));
             }
             log.cleaning().finish(job, result.cleanedUpTo());
-            directory.checkpointCleaned();
+            directory.checkpoint();
         } catch (CleaningStoppedException e) {
             addTrace("not cleaned: " + e.getMessage());
         }

@@ -43,7 +43,7 @@ final class CompactionTestUtils {
         }
         var result = cleaner(fixture.log, job, memory).clean();
         cleaning.finish(job, result.cleanedUpTo());
-        fixture.directory().checkpointCleaned();
+        fixture.directory().checkpoint();
         return result;
     }
 

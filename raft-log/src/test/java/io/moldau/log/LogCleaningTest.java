@@ -163,6 +163,18 @@ class LogCleaningTest {
     }
 
     @Test
+    void recoveryBeforeTheFirstCheckpointDoesNotTakeALostSegmentForCompaction() {
+        put("a");
+        putInNewSegment("b");
+        putInNewSegment("c");
+        disk.delete(ROOT.resolve(fixture.log.partition().toString()).resolve("00000000000000000001.log"));
+
+        fixture.reopenAfterKill();
+
+        assertThat(fixture.log.logEndOffset()).isOne();
+    }
+
+    @Test
     void doesNotCompactPastLastStableOffset() {
         put("a");
         put("a");

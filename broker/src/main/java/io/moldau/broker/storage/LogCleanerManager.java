@@ -270,7 +270,7 @@ public final class LogCleanerManager implements AutoCloseable {
             var directory = logManager.directoryOf(managed.name());
             var logs = directory == null ? null : directory.logs();
             if (open && logs != null) {
-                logs.checkpointCleaned();
+                logs.checkpoint();
             }
             long nanos = clock.monotonicNanos() - startNanos;
             stats.onCleaned(result, limits.get().perThread().mapBytes(), nanos);
