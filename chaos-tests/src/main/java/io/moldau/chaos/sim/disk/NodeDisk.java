@@ -207,6 +207,7 @@ public final class NodeDisk {
         }
     }
 
+    /// Recovery turns a `.swap` file into a segment, so those after the cut are deleted too.
     private void truncateLog(Path partitionDirectory, SimRandom faultRandom) {
         var segments = new ArrayList<Path>();
         for (var name : disk.list(partitionDirectory)) {
@@ -225,6 +226,12 @@ public final class NodeDisk {
             throw new UncheckedIOException(e);
         }
         List.copyOf(segments.subList(first + 1, segments.size())).forEach(disk::delete);
+        for (var name : disk.list(partitionDirectory)) {
+            var file = partitionDirectory.resolve(name);
+            if (name.endsWith(".log.swap") && file.compareTo(segments.get(first)) > 0) {
+                disk.delete(file);
+            }
+        }
         disk.syncDirectory(partitionDirectory);
     }
 }
