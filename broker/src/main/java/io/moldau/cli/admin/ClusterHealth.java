@@ -4,6 +4,7 @@ import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.text.Table;
 import io.moldau.metadata.MoveReason;
 import io.moldau.metadata.balancer.BalancerStatus.Blocked;
+import io.moldau.proto.balancer.ImpairmentDescription;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -40,12 +41,11 @@ record ClusterHealth(List<Problem> problems) {
 
     /// @param minIsr `min.insync.replicas` of the topics that have an out-of-sync replica
     /// @param disks the result of [DiskStates#describe]
-    /// @param impairments a sentence for each impairment of a node
     static ClusterHealth of(
             ClusterState cluster,
             Map<String, Integer> minIsr,
             Map<Integer, String> disks,
-            List<String> impairments) {
+            List<ImpairmentDescription> impairments) {
         var problems = new ArrayList<Problem>();
         add(
                 problems,
@@ -72,12 +72,17 @@ record ClusterHealth(List<Problem> problems) {
                 "Nodes are down or unreachable",
                 cluster.allNodes().stream().filter(Node::isFenced).map(Node::idString).toList());
         if (!impairments.isEmpty()) {
-            var message = String.join(" ", impairments).replaceFirst("\\.$", "");
+            var sentences = impairments.stream().map(ImpairmentDescription::getText).toList();
+            var message = String.join(" ", sentences).replaceFirst("\\.$", "");
             problems.add(
                     new Problem(
                             Status.DEGRADED,
                             "impaired-nodes",
-                            impairments.size(),
+                            (int)
+                                    impairments.stream()
+                                            .map(ImpairmentDescription::getNodeId)
+                                            .distinct()
+                                            .count(),
                             Table.printable(message)));
         }
         add(

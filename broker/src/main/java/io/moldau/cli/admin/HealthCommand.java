@@ -91,7 +91,7 @@ final class HealthCommand extends AdminCommand {
                         cluster,
                         minIsr(admin, cluster),
                         DiskStates.describe(admin, live),
-                        impairments.stream().map(ImpairmentDescription::getText).toList());
+                        impairments);
             } catch (ExecutionException failure) {
                 if (!(failure.getCause() instanceof UnknownTopicOrPartitionException)) {
                     throw failure;
