@@ -1,10 +1,12 @@
 package io.moldau.broker.app;
 
 import io.moldau.env.AtomicFile;
+import io.moldau.env.DiskErrorType;
 import io.moldau.env.PinnedDisk;
 import io.moldau.env.TextFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +23,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// @param metadataId the id of the metadata directory that the directory was last used with
 /// @param number the latest generation
-/// @param completed the latest generation that was written to all online log directories
+/// @param completed the latest generation that a log directory must have to count as current
 record DirectoryGeneration(Uuid metadataId, long number, long completed) {
     private static final Logger LOGGER = LoggerFactory.getLogger(DirectoryGeneration.class);
     static final String FILE = "generation.properties";
@@ -68,18 +70,16 @@ record DirectoryGeneration(Uuid metadataId, long number, long completed) {
     }
 
     /// Writes the next generation. The metadata directory is written first and last, so that a
-    /// crash or a failed write in between makes no directory look older than it is.
+    /// crash in between makes no directory look older than it is. A log directory that cannot be
+    /// written becomes outdated, because nothing distinguishes it from its earlier copies.
     DirectoryGeneration advance(PinnedDisk quorum, List<PinnedDisk> logDirs) {
         var started = begin(quorum, number);
         if (started.equals(this)) {
             return this;
         }
         var next = new DirectoryGeneration(metadataId, started.number, started.number);
-        boolean written = true;
-        for (var directory : logDirs) {
-            written &= next.write(directory);
-        }
-        return written && next.write(quorum) ? next : started;
+        logDirs.forEach(next::write);
+        return next.write(quorum) ? next : started;
     }
 
     /// Returns false instead of throwing, because a node must be able to start and stop on a full
@@ -93,8 +93,7 @@ record DirectoryGeneration(Uuid metadataId, long number, long completed) {
                 """
                         .formatted(metadataId, number, completed);
         try {
-            var content = StandardCharsets.UTF_8.encode(text);
-            AtomicFile.replace(directory, directory.root().resolve(FILE), content, true);
+            store(directory, StandardCharsets.UTF_8.encode(text));
             return true;
         } catch (UncheckedIOException e) {
             LOGGER.atWarn()
@@ -102,6 +101,31 @@ record DirectoryGeneration(Uuid metadataId, long number, long completed) {
                     .addKeyValue("reason", e.getMessage())
                     .log("failed to write generation.properties");
             return false;
+        }
+    }
+
+    private static void store(PinnedDisk directory, ByteBuffer content) {
+        var file = directory.root().resolve(FILE);
+        try {
+            AtomicFile.replace(directory, file, content.duplicate(), true);
+        } catch (UncheckedIOException e) {
+            if (DiskErrorType.of(e) != DiskErrorType.FULL || !directory.exists(file)) {
+                throw e;
+            }
+            overwrite(directory, file, content);
+        }
+    }
+
+    /// Needs no free space, unless the file system copies on write. The content fits in one sector.
+    private static void overwrite(PinnedDisk directory, Path file, ByteBuffer content) {
+        try (var channel = directory.open(file)) {
+            while (content.hasRemaining()) {
+                channel.write(content, content.position());
+            }
+            channel.truncate(content.limit());
+            channel.force(true);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot write " + file, e);
         }
     }
 }
