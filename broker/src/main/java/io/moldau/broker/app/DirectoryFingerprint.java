@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,8 +25,11 @@ final class DirectoryFingerprint {
     private static final Logger LOGGER = LoggerFactory.getLogger(DirectoryFingerprint.class);
     private static final String UNKNOWN = "unknown";
 
-    /// File systems that can be rolled back while they stay mounted, which leaves no trace.
-    private static final Set<String> REVERTIBLE = Set.of("zfs", "nfs", "nfs4", "cifs", "ceph");
+    private static final Path MOUNTS = Path.of("/proc/self/mountinfo");
+
+    /// Other file systems may be rolled back without a trace: ZFS and those with a server while
+    /// they stay mounted, and Btrfs because its files do not name their block device.
+    private static final Set<String> TRUSTED = Set.of("ext4", "xfs", "tmpfs", "overlay");
 
     private DirectoryFingerprint() {}
 
@@ -33,31 +37,53 @@ final class DirectoryFingerprint {
     ///
     /// @param lock a file in the directory that is never written
     static String of(Path lock) {
+        return of(lock, MOUNTS);
+    }
+
+    /// @param mounts a file in the format of `/proc/self/mountinfo`
+    static String of(Path lock, Path mounts) {
         try {
-            var store = Files.getFileStore(lock);
-            if (REVERTIBLE.contains(store.type())) {
+            var file = Files.readAttributes(lock, "unix:dev,ino,ctime");
+            var device = deviceName((long) file.get("dev"));
+            var type = typeOf(lock, device, mounts);
+            if (!TRUSTED.contains(type)) {
                 return UNKNOWN;
             }
-            var file = Files.readAttributes(lock, "unix:dev,ino,ctime");
             return "device=%s inode=%s changed=%s mount=%s"
                     .formatted(
                             file.get("dev"),
                             file.get("ino"),
                             file.get("ctime"),
-                            mountOf(store.type(), (long) file.get("dev")));
+                            mountOf(type, device));
         } catch (IOException | UnsupportedOperationException e) {
             LOGGER.atDebug().addKeyValue("file", lock).setCause(e).log("failed to identify file");
             return UNKNOWN;
         }
     }
 
-    /// Returns 0 for a file system without an entry in `/sys/fs`; ext4 and XFS have one.
-    private static Object mountOf(String type, long device) throws IOException {
-        // See makedev(3).
+    /// The JDK reports the first mount on a path, which is `autofs` for an automounted disk. It is
+    /// asked only if no mount has the file's device, as in an overlay or a Btrfs subvolume.
+    private static String typeOf(Path file, String device, Path mounts) throws IOException {
+        for (var line : Files.readAllLines(mounts, StandardCharsets.ISO_8859_1)) {
+            var fields = List.of(line.split(" ", -1));
+            if (fields.indexOf(device) == 2) {
+                return fields.get(fields.indexOf("-") + 1);
+            }
+        }
+        return Files.getFileStore(file).type();
+    }
+
+    /// Returns `major:minor`; see makedev(3).
+    static String deviceName(long device) {
         long major = ((device >>> 8) & 0xfff) | ((device >>> 32) & 0xfffff000L);
         long minor = (device & 0xff) | ((device >>> 12) & 0xffffff00L);
+        return major + ":" + minor;
+    }
+
+    /// Returns 0 for a file system without an entry in `/sys/fs`; ext4 and XFS have one.
+    private static Object mountOf(String type, String device) throws IOException {
         try {
-            var name = Path.of("/sys/dev/block", major + ":" + minor).toRealPath().getFileName();
+            var name = Path.of("/sys/dev/block", device).toRealPath().getFileName();
             return Files.getAttribute(Path.of("/sys/fs", type).resolve(name), "unix:ino");
         } catch (NoSuchFileException _) {
             return 0;
