@@ -26,7 +26,9 @@ final class StalledDiskHandler {
     private static final RateLimitedLogger BLOCKED = new RateLimitedLogger(LOGGER, Level.ERROR);
     private static final RateLimitedLogger RESPONDS = new RateLimitedLogger(LOGGER, Level.INFO);
 
-    /// The stall that blocks a directory which the controller has found impaired.
+    /// The stall that blocks a directory which the controller has found impaired, if this node
+    /// leads no partition. The clients of one that it leads have no other node to go to, so they
+    /// wait for `broker.stall.timeout.ms`.
     private static final long IMPAIRED_STALLED_MS_MIN = 400;
 
     /// The stall that blocks any directory, as a multiple of `broker.stall.timeout.ms`.
@@ -38,7 +40,7 @@ final class StalledDiskHandler {
     private final ReplicaManager replicas;
     private final SocketServer server;
     private final List<DataDir> directories;
-    private final long stalledMsMax;
+    private final long stallTimeoutMs;
 
     /// The stall at which each blocked directory was blocked.
     private final Map<DataDir, Long> blockedAtMs = new HashMap<>();
@@ -55,7 +57,7 @@ final class StalledDiskHandler {
                     Thread.ofPlatform().name("disk-watchdog-log").daemon(true).factory());
 
     StalledDiskHandler(ReplicaManager replicas, SocketServer server, long stallTimeoutMs) {
-        this.stalledMsMax = STALL_TIMEOUTS_MAX * stallTimeoutMs;
+        this.stallTimeoutMs = stallTimeoutMs;
         this.replicas = replicas;
         this.server = server;
         this.directories = replicas.logManager().directories();
@@ -67,8 +69,11 @@ final class StalledDiskHandler {
 
     private void check(DataDir directory) {
         long stalledMs = directory.stalledMs();
-        boolean isImpaired = stalledMs >= IMPAIRED_STALLED_MS_MIN && isImpaired(directory);
-        boolean isBlocked = isImpaired || stalledMs >= stalledMsMax;
+        boolean isImpaired =
+                stalledMs >= IMPAIRED_STALLED_MS_MIN
+                        && isImpaired(directory)
+                        && (stalledMs >= stallTimeoutMs || !leadsAnyPartition());
+        boolean isBlocked = isImpaired || stalledMs >= STALL_TIMEOUTS_MAX * stallTimeoutMs;
         boolean hasChanged = isBlocked != blockedAtMs.containsKey(directory);
         if (hasChanged) {
             setBlocked(directory, isBlocked);
@@ -83,6 +88,11 @@ final class StalledDiskHandler {
         if (hasChanged) {
             logWriter.execute(() -> log(directory, isBlocked, stalledMs));
         }
+    }
+
+    private boolean leadsAnyPartition() {
+        return replicas.all().stream()
+                .anyMatch(partition -> partition.leadership().leader() == replicas.nodeId());
     }
 
     private boolean isImpaired(DataDir directory) {

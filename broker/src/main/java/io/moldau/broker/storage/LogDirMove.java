@@ -30,6 +30,10 @@ final class LogDirMove {
 
     private static final long LAST_ROUND_BYTES_MAX = 16 << 20;
 
+    /// No round begins during such a stall of the target, because the last one would block a shard
+    /// of the source.
+    private static final long TARGET_STALLED_MS = 400;
+
     /// How soon a waiting move notices a new throttle or a cancellation.
     private static final long PARK_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -139,6 +143,9 @@ final class LogDirMove {
     }
 
     private boolean planOrFinish(LogCopier running, long lastRoundBytes) {
+        while (target.stalledMs() >= TARGET_STALLED_MS) {
+            park(PARK_NANOS_MAX);
+        }
         try {
             return CompletableFuture.supplyAsync(
                             () -> step(running, lastRoundBytes), replica.shard())

@@ -122,6 +122,52 @@ class StalledDiskTest {
     }
 
     @Test
+    void moveWaitsWhileItsTargetIsStalled() throws Exception {
+        var settings = Map.of("broker.stall.timeout.ms", "20000");
+        try (var node = DataFixture.start(settings, root.resolve("a"), root.resolve("b"))) {
+            createAndFill(node, TOPIC, "before");
+            var logs = node.storage().replicaManager().logManager();
+            var moved = new TopicPartition(TOPIC, 1);
+            var target = logs.directoryOf(new TopicPartition(TOPIC, 0));
+
+            try (var _ = new HungDisk(node, target)) {
+                await().atMost(TIMEOUT).until(() -> target.stalledMs() >= 600);
+                node.storage().mover().move(moved, target.root()).join();
+
+                await().atMost(TIMEOUT).until(() -> target.stalledMs() >= 2_000);
+                assertThat(logs.directoryOf(moved)).isNotEqualTo(target);
+            }
+            await().atMost(TIMEOUT).until(() -> target.equals(logs.directoryOf(moved)));
+        }
+    }
+
+    @Test
+    void impairedNodeThatStillLeadsKeepsItsClientsDuringAShortStall() throws Exception {
+        // given
+        var settings = Map.of("broker.stall.timeout.ms", "1600");
+        try (var nodes = new ThreeNodes(root, settings, id -> logDirs(id, 1))) {
+            var node = nodes.get(1);
+            await().atMost(TIMEOUT).until(() -> node.image().supports(FeatureLevel.IMPAIRMENTS));
+            createTopic(node, new NewTopic(TOPIC, Map.of(0, List.of(1))));
+            produce(node, TOPIC, 0, "before");
+            var directory = node.storage().directories().getFirst();
+            try (var _ = new HungDisk(node, directory)) {
+                await().atMost(TIMEOUT).until(() -> !node.image().node(1).impairments().isEmpty());
+                await().atMost(TIMEOUT).until(() -> !directory.isResponsive());
+            }
+            await().atMost(TIMEOUT).until(directory::isResponsive);
+
+            // when
+            try (var _ = new HungDisk(node, directory)) {
+                await().atMost(TIMEOUT).until(() -> !directory.isResponsive());
+
+                // then
+                assertThat(directory.stalledMs()).isGreaterThanOrEqualTo(1_600);
+            }
+        }
+    }
+
+    @Test
     void singleNodeNamesItsStalledDirectory() throws Exception {
         var settings = Map.of("broker.stall.timeout.ms", "1000", "admin.listen", "127.0.0.1:0");
         try (var node = DataFixture.start(settings, root.resolve("a"));
