@@ -112,9 +112,9 @@ public final class Main implements Callable<Integer>, CliSessionProvider {
             TestNodeMain.run();
         }
         var session = CliSession.ofProcess();
-        if (args.length > 0
-                && !args[0].equals("start")
-                && System.getenv("MOLDAU_LOG_LEVEL") == null) {
+        if (args.length > 0 && args[0].equals("start")) {
+            Logging.startWriter();
+        } else if (args.length > 0 && System.getenv("MOLDAU_LOG_LEVEL") == null) {
             // Commands report their own errors; the logs of Kafka's clients would repeat them.
             Logging.setLevels("off,org.apache.kafka=off");
         }

@@ -5,6 +5,11 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.event.KeyValuePair;
+import org.slf4j.event.Level;
 
 /// Writes log events to standard error in the configured format.
 ///
@@ -12,7 +17,13 @@ import java.nio.file.Path;
 final class LogOutput {
     private static final Path ERROR_STREAM = Path.of("/proc/self/fd/2");
 
+    /// Below the lowest `broker.slow.threshold.ms`.
+    private static final long WAIT_MS_MAX = 250;
+
+    private static final long QUEUED_BYTES_MAX = 4 << 20;
+
     private volatile EventFormat format;
+    private volatile Consumer<byte[]> destination = LogOutput::writeLine;
 
     LogOutput(Logging.Format format) {
         this.format = formatter(format);
@@ -22,8 +33,35 @@ final class LogOutput {
         format = formatter(changed);
     }
 
+    void startWriter() {
+        var writer =
+                new LogWriter(
+                        LogOutput::writeLine, this::droppedNotice, WAIT_MS_MAX, QUEUED_BYTES_MAX);
+        writer.start();
+        destination = writer::write;
+    }
+
     void write(LogEvent event) {
-        byte[] line = format.format(event).getBytes(StandardCharsets.UTF_8);
+        destination.accept(encode(event));
+    }
+
+    private byte[] encode(LogEvent event) {
+        return format.format(event).getBytes(StandardCharsets.UTF_8);
+    }
+
+    private byte[] droppedNotice(long count) {
+        return encode(
+                new LogEvent(
+                        System.currentTimeMillis(),
+                        Level.WARN,
+                        LogOutput.class.getName(),
+                        Thread.currentThread().getName(),
+                        "dropped log events: standard error was blocked; check its disk or its reader",
+                        List.of(new KeyValuePair("count", count)),
+                        Optional.empty()));
+    }
+
+    private static void writeLine(byte[] line) {
         // Read on every write, because tests and embedding applications replace the stream.
         PrintStream stream = System.err;
         stream.write(line, 0, line.length);

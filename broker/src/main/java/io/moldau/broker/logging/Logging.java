@@ -35,6 +35,12 @@ public final class Logging {
                 "java.util.logging.config.class", JdkLogForwarding.Setup.class.getName());
     }
 
+    /// Limits how long a thread waits for standard error; see [LogWriter]. Must be called at most
+    /// once.
+    public static void startWriter() {
+        OUTPUT.startWriter();
+    }
+
     static Logger logger(String name) {
         return LEVELS.logger(name, OUTPUT);
     }
