@@ -20,6 +20,8 @@ import org.slf4j.event.Level;
 
 /// The replicas that this node's metadata has assigned to it and whose directories it has not
 /// deleted yet. A replica that is listed here and absent from later metadata was deleted or moved.
+/// A replica is not listed while it waits for its directory to be created, because a listed one
+/// without a directory counts as lost.
 ///
 /// The file is stored next to the metadata log, so that both are copied, restored and lost
 /// together. It is written in the background; a missing entry only causes a directory to be marked

@@ -182,11 +182,14 @@ public final class LogManager implements LogProvider, AutoCloseable {
                             "a disk error interrupted the move of %s to another directory: restart the node"
                                     .formatted(name)));
         }
-        assigned.add(new AssignedReplicas.Id(topicId, name.partition()));
-        return directoryByPartition
-                .computeIfAbsent(name, _ -> directoryFor(name, topicId))
-                .logs()
-                .openLog(name, topicId, config);
+        try {
+            return directoryByPartition
+                    .computeIfAbsent(name, _ -> directoryFor(name, topicId))
+                    .logs()
+                    .openLog(name, topicId, config);
+        } finally {
+            assigned.add(new AssignedReplicas.Id(topicId, name.partition()));
+        }
     }
 
     @Override
@@ -196,7 +199,6 @@ public final class LogManager implements LogProvider, AutoCloseable {
             LogConfig config,
             BooleanSupplier isAssigned,
             Runnable done) {
-        assigned.add(new AssignedReplicas.Id(topicId, name.partition()));
         if (assignDirectory(name, topicId) == null) {
             done.run();
             return;
@@ -205,6 +207,7 @@ public final class LogManager implements LogProvider, AutoCloseable {
         managed.openExecutor.execute(() -> {
             if (!unresolvedMoves.contains(name)) {
                 preload(managed, name, topicId, config, isAssigned);
+                assigned.add(new AssignedReplicas.Id(topicId, name.partition()));
             }
             done.run();
         });

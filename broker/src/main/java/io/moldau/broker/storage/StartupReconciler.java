@@ -85,6 +85,7 @@ record StartupReconciler(
                         .filter(managed -> managed.dir.logs() == null)
                         .findFirst();
         var current = trash.reconcile(nodeId, image, offline.map(each -> each.dir).orElse(null));
+        current.forEach(assigned::add);
         for (var topic : image.topics()) {
             for (int i = 0; i < topic.partitions().size(); i++) {
                 if (topic.partitions().get(i).replicas().contains(nodeId)) {
@@ -96,10 +97,12 @@ record StartupReconciler(
                             && directoryByPartition.putIfAbsent(name, offline.get()) == null) {
                         offline.get().partitions++;
                     }
+                    if (directoryByPartition.containsKey(name) || trash.locationOf(id) != null) {
+                        assigned.add(id);
+                    }
                 }
             }
         }
-        current.forEach(assigned::add);
         if (offline.isEmpty()) { // Otherwise some deletions are still pending.
             assigned.retain(current);
         }
