@@ -61,6 +61,10 @@ final class AcceptedConnections {
 
     /// Tells the client that the connection has ended. The event loop still owns the socket, and
     /// closes it when it runs again.
+    ///
+    /// The JDK excludes a concurrent close with a lock. Netty's native socket only checks for one
+    /// before the system call, so the descriptor can be reused in between. Because this runs on the
+    /// acceptor thread, it cannot be another client's; at worst, a peer has to reconnect.
     private static void shutDown(Channel channel) {
         if (!channel.isOpen()) {
             return;
