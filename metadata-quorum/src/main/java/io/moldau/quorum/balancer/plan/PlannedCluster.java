@@ -57,6 +57,10 @@ final class PlannedCluster {
         nodes.forEach(node -> Collections.shuffle(node.partitions, random));
     }
 
+    int rackOf(int nodeId) {
+        return nodesById.get(nodeId).rack;
+    }
+
     private void addNodes(List<TopicImage> topics) {
         var ids = new HashSet<Integer>();
         image.brokers().forEach(node -> ids.add(node.id()));

@@ -153,12 +153,13 @@ public final class Planner {
         return steps;
     }
 
-    private static void addSteps(PlannedPartition partition, List<Step> steps) {
+    private void addSteps(PlannedPartition partition, List<Step> steps) {
+        var order = new StepOrder(model::rackOf);
         var target = partition.replicaIds();
         var source = partition.image.targetReplicas();
         boolean hasLeader = partition.image.leader() != PartitionImage.NO_LEADER;
         while (!source.equals(target)) {
-            var next = hasLeader ? nextTarget(source, target, partition.image.isr()) : target;
+            var next = hasLeader ? order.next(source, target, partition.image.isr()) : target;
             boolean copies = !source.containsAll(next);
             var reason = Objects.requireNonNull(partition.reason);
             steps.add(
@@ -170,24 +171,5 @@ public final class Planner {
                             copies ? partition.size : 0));
             source = next;
         }
-    }
-
-    /// Returns the replicas after a step toward `target` that adds at most one. A replica that is
-    /// not in sync is replaced first.
-    private static List<Integer> nextTarget(
-            List<Integer> source, List<Integer> target, List<Integer> isr) {
-        var added = new ArrayList<>(target);
-        added.removeAll(source);
-        if (added.size() <= 1) {
-            return target;
-        }
-        var next = new ArrayList<>(source);
-        source.reversed().stream()
-                .filter(id -> !target.contains(id))
-                .min(Comparator.comparing(isr::contains))
-                .ifPresentOrElse(
-                        removed -> next.set(next.indexOf(removed), added.getLast()),
-                        () -> next.add(added.getFirst()));
-        return List.copyOf(next);
     }
 }
