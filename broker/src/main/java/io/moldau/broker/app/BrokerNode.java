@@ -14,6 +14,7 @@ import io.moldau.broker.net.BoundListener;
 import io.moldau.broker.net.SocketServer;
 import io.moldau.broker.storage.LogManager;
 import io.moldau.env.Clock;
+import io.moldau.env.Disk;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
@@ -99,7 +100,8 @@ public final class BrokerNode implements AutoCloseable {
     }
 
     private void open(StartOptions options) {
-        // Runs first, so that an invalid certificate is reported before anything else is opened.
+        StartupDiskCheck.awaitResponses(config, Disk.system());
+        // Runs next, so that an invalid certificate is reported before anything else is opened.
         boolean hasStartedBefore = ClusterMembership.hasStartedBefore(config);
         var authentication =
                 components.add(

@@ -169,6 +169,12 @@ public final class FaultyDisk implements Disk {
     }
 
     @Override
+    public void setLastModifiedMs(Path file, long timeMs) {
+        recordCall("setLastModifiedMs", file);
+        delegate.setLastModifiedMs(file, timeMs);
+    }
+
+    @Override
     public void rename(Path source, Path target) {
         recordCall("rename", source);
         checkUnchecked(source, false);

@@ -1,0 +1,53 @@
+package io.moldau.broker.app;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.moldau.broker.disk.FaultyDisk;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class StartupDiskCheckTest {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    @Test
+    void namesAHungDirectoryAndContinuesWhenItResponds(@TempDir Path hung, @TempDir Path other) {
+        // given
+        var config =
+                DataFixture.config(
+                        Map.of("broker.stall.timeout.ms", "1000"), other.resolve("missing"), hung);
+        var released = new CompletableFuture<Void>();
+        var disk = new FaultyDisk();
+        disk.observe(call -> {
+            if (call.path().equals(hung)) {
+                released.join();
+            }
+        });
+        var log = new ByteArrayOutputStream();
+        var original = System.err;
+        System.setErr(new PrintStream(log, true, UTF_8));
+
+        // when
+        var check = CompletableFuture.runAsync(() -> StartupDiskCheck.awaitResponses(config, disk));
+
+        // then
+        try {
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() ->
+                            assertThat(log.toString(UTF_8))
+                                    .contains("does not respond", hung.toString()));
+            assertThat(check).isNotDone();
+        } finally {
+            System.setErr(original);
+            released.complete(null);
+        }
+        assertThat(check).succeedsWithin(TIMEOUT);
+    }
+}
