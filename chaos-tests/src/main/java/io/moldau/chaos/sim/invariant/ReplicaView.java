@@ -204,11 +204,22 @@ public final class ReplicaView {
         }
         var open = observed == null ? null : observed.openLog();
         if (open != log) {
+            observeLastCommit();
             onOpened(open);
         }
         if (log != null) {
             observeLog();
             observeRole();
+        }
+    }
+
+    /// A leader can commit and acknowledge records in the step in which its log fails.
+    private void observeLastCommit() {
+        if (log != null && activeLeaderEpoch != NONE && !mayHaveStaleHighWatermark()) {
+            long committed = Math.min(log.highWatermark(), contents.end());
+            if (committed > highWatermark) {
+                listener.onCommitted(this, committed);
+            }
         }
     }
 
