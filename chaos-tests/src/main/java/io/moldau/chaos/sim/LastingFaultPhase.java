@@ -10,11 +10,13 @@ import io.moldau.chaos.sim.group.SimStandaloneCommitter;
 import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.chaos.sim.world.SimFault;
 import io.moldau.chaos.sim.world.SimRandom;
+import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.decision.PartitionRules;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /// Injects one fault into a cluster that has recovered, keeps it for longer than the deadline for a
@@ -77,7 +79,8 @@ final class LastingFaultPhase {
         var scheduler = cluster.scheduler();
         scheduler.runUntil(scheduler.nowMs() + random.between(50, 300));
         var node = chooseNode();
-        var available = availableLogs(TimedFaults.affectedNodes(cluster, fault, node));
+        var faulty = TimedFaults.affectedNodes(cluster, fault, node);
+        var available = availableLogs(faulty, PartitionImage::isr);
         long startMs = scheduler.nowMs();
         long deadlineMs = deadlineMs();
         long durationMs = deadlineMs + OBSERVATION_MS;
@@ -92,6 +95,11 @@ final class LastingFaultPhase {
         new TimedFaults(cluster).inject(fault, node, durationMs, random);
         for (long ms = STEP_MS; ms < durationMs; ms += STEP_MS) {
             scheduler.runUntil(startMs + ms);
+            // A move to a slow node can complete before the fault is detected.
+            if (SLOW_FAULTS.contains(fault)
+                    && !cluster.metadata().latestImage().hasImpairedNodes()) {
+                available.retainAll(availableLogs(faulty, PartitionImage::replicas));
+            }
             for (int logIndex : available) {
                 checkAcknowledged(logIndex, node, startMs);
                 if (ms > deadlineMs && SLOW_FAULTS.contains(fault)) {
@@ -146,15 +154,16 @@ final class LastingFaultPhase {
                 role > 1 && leader > 0 ? leader : 1 + random.below(cluster.scenario().nodes()));
     }
 
-    /// Returns the logs that have enough in-sync replicas on other nodes. Offsets are stored in the
-    /// quorum, so a coordinator needs no follower.
-    private List<Integer> availableLogs(List<SimNode> faulty) {
+    /// Returns the logs that have enough of the `counted` replicas on other nodes. Offsets are
+    /// stored in the quorum, so a coordinator needs no follower.
+    private List<Integer> availableLogs(
+            List<SimNode> faulty, Function<PartitionImage, List<Integer>> counted) {
         var available = new ArrayList<Integer>();
         int minIsr = PartitionRules.of(Scenario.TOPIC, cluster.metadata().latestImage()).minIsr();
         for (int logIndex = 0; logIndex < cluster.scenario().logCount(); logIndex++) {
             var partition = cluster.partition(logIndex);
             long healthy =
-                    partition.isr().stream()
+                    counted.apply(partition).stream()
                             .filter(id -> !faulty.contains(cluster.node(id)))
                             .count();
             int needed = isDataLog(logIndex) ? ImpairmentChecker.effective(minIsr, partition) : 1;
