@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.env.sim.SimDisk;
+import io.moldau.log.batch.BatchLayout;
 import io.moldau.log.batch.TestBatches;
 import io.moldau.log.segment.CorruptLogException;
 import java.io.IOException;
@@ -167,11 +168,37 @@ class LogCleaningTest {
         put("a");
         putInNewSegment("b");
         putInNewSegment("c");
-        disk.delete(ROOT.resolve(fixture.log.partition().toString()).resolve("00000000000000000001.log"));
+        disk.delete(
+                ROOT.resolve(fixture.log.partition().toString())
+                        .resolve("00000000000000000001.log"));
 
         fixture.reopenAfterKill();
 
         assertThat(fixture.log.logEndOffset()).isOne();
+    }
+
+    @Test
+    void maximumLagAppliesToASegmentThatStartsWithAnEmptyBatch() {
+        var lagging =
+                new LogFixture(
+                        Path.of("/sim/lagging"),
+                        disk,
+                        CONFIG.with("max.compaction.lag.ms", "1000"));
+        lagging.log.append(
+                BatchLayout.withoutRecords(0, 0, LogFixture.EPOCH),
+                AppendMode.REPLICA,
+                LogFixture.EPOCH,
+                lagging.clock.wallMs());
+        for (int i = 0; i < 4; i++) { // The last one starts the second segment.
+            lagging.append(TestBatches.batch().record(10_000, "a", "v").build());
+        }
+        lagging.log.flush();
+
+        var plan = lagging.log.cleaning().plan(20_000, lagging.log.logEndOffset());
+
+        assertThat(plan.segments()).isOne();
+        assertThat(plan.overdue()).isTrue();
+        lagging.close();
     }
 
     @Test

@@ -222,9 +222,10 @@ public final class Segment {
         return first >= 0 ? first : createdMs;
     }
 
-    /// Returns the timestamp of the first batch, or -1 if there is none.
+    /// Returns the timestamp of the first batch, or -1 if there is none. Skips the empty batches
+    /// that compaction leaves at the start of a leader epoch, which have no timestamp.
     public long firstTimestampMs() {
-        return firstTimestamp();
+        return firstTimestamp() >= 0 ? firstTimestamp() : search.firstDataTimestamp();
     }
 
     private long firstTimestamp() {

@@ -230,4 +230,15 @@ public final class SegmentSearch {
     private Optional<TimestampAndOffset> firstWithTimestamp(long timestampMs, long fromOffset) {
         return timestampMs < 0 ? Optional.empty() : firstAtOrAfter(timestampMs, fromOffset);
     }
+
+    /// Returns the largest timestamp of the first batch with data records, or -1 if there is none.
+    long firstDataTimestamp() {
+        var batches = segment.batchesFrom(0);
+        while (batches.next()) {
+            if (batches.hasDataRecords()) {
+                return batches.maxTimestamp();
+            }
+        }
+        return BatchLayout.NO_TIMESTAMP;
+    }
 }
