@@ -264,6 +264,9 @@ final class RaftService {
     private RaftLink.Serving targetServer(RaftRpcRequestProto header) throws IOException {
         var serving = link.serving();
         checkTarget(serving.server().getId(), header.getReplyId());
+        if (serving.info().getLifeCycleState().isClosingOrClosed()) {
+            throw new IOException("the node is stopping"); // Ratis would log this as an error.
+        }
         var sender = SENDER_ADDRESS.get();
         if (sender != null) {
             addresses.onAnnouncement(
