@@ -141,7 +141,8 @@ final class DataDirectories implements AutoCloseable {
             LOGGER.atInfo()
                     .addKeyValue("directory", directory)
                     .addKeyValue("reason", reason)
-                    .log("data directory may lack records; its replicas do not count as in sync");
+                    .log(
+                            "data directory may lack records; no replica of this node counts as in sync");
         }
     }
 
