@@ -48,7 +48,7 @@ public final class ReplicaManager {
     private final Map<TopicPartition, Partition> partitions = new ConcurrentHashMap<>();
 
     /// The removed partitions whose shards have not deleted them yet.
-    private final Map<TopicPartition, Partition> deleting = new ConcurrentHashMap<>();
+    private final Map<TopicPartition, PendingDeletion> deleting = new ConcurrentHashMap<>();
 
     private final FetchesAwaitingEpoch awaitingEpoch = new FetchesAwaitingEpoch();
     private final NodeTraffic traffic = new NodeTraffic();
@@ -206,7 +206,8 @@ public final class ReplicaManager {
 
     private void addPartition(TopicPartition name, Uuid topicId, PartitionView view) {
         boolean isNew = logManager.directoryOf(name) == null;
-        var shard = selectShard(name, topicId);
+        var previous = deleting.get(name);
+        var shard = selectShard(name, topicId, previous);
         var context = new ReplicaContext(nodeId, name, topicId, shard, clock, () -> peers);
         var partition =
                 new Partition(
@@ -216,6 +217,9 @@ public final class ReplicaManager {
                         () -> configOf.apply(name.topic()),
                         this::image,
                         view);
+        if (previous != null) {
+            partition.replica().logHandle().setPredecessorDeletion(previous);
+        }
         partitions.put(name, partition);
         if (isNew) {
             shard.execute(partition::create);
@@ -227,12 +231,12 @@ public final class ReplicaManager {
 
     /// Returns a shard of the partition's directory. A partition that replaces another of the same
     /// name gets that one's shard, so that it is created after the deletion.
-    private Shard selectShard(TopicPartition name, Uuid topicId) {
+    private Shard selectShard(
+            TopicPartition name, Uuid topicId, @Nullable PendingDeletion previous) {
         if (!shards.arePerDirectory()) {
             return shards.of(name.hashCode());
         }
         var directories = logManager.directories();
-        var previous = deleting.get(name);
         if (previous == null) {
             var directory = logManager.assignDirectory(name, topicId);
             return shards.of(
@@ -277,14 +281,15 @@ public final class ReplicaManager {
         var partition = partitions.remove(name);
         if (partition != null) {
             logManager.recovery().remove(name);
-            deleting.put(name, partition);
+            var deletion = new PendingDeletion(partition, toTrash);
+            deleting.put(name, deletion);
             partition
                     .shard()
                     .execute(() -> {
                         try {
-                            partition.delete(toTrash);
+                            deletion.run();
                         } finally {
-                            deleting.remove(name, partition);
+                            deleting.remove(name, deletion);
                         }
                     });
         }

@@ -75,6 +75,7 @@ public final class ReplicaLogHandle {
     private volatile @Nullable Throwable failure;
     private volatile @Nullable LogCorruption corruption;
     private long appendedBytes;
+    private @Nullable Runnable predecessorDeletion;
 
     ReplicaLogHandle(
             ReplicaContext context,
@@ -99,9 +100,25 @@ public final class ReplicaLogHandle {
                         error -> markFailed(error, true));
     }
 
+    /// Sets the pending deletion of the previous replica of this name. A timer can run before that
+    /// task, and would otherwise open the log that it deletes. Must be called before the shard can
+    /// see this replica.
+    public void setPredecessorDeletion(Runnable deletion) {
+        predecessorDeletion = deletion;
+    }
+
+    private void deletePredecessor() {
+        var deletion = predecessorDeletion;
+        if (deletion != null) {
+            predecessorDeletion = null;
+            deletion.run();
+        }
+    }
+
     /// Returns true while the log is being opened on another thread. The first call starts the
     /// open. A caller that cannot wait may still call [#log()].
     boolean isOpeningAsync() {
+        deletePredecessor();
         boolean mayOpen = failure == null || nowMs() >= reopenAtMs;
         return log == null && !deleted && mayOpen && asyncOpener.isOpening();
     }
@@ -117,6 +134,7 @@ public final class ReplicaLogHandle {
     }
 
     private void open() {
+        deletePredecessor();
         if (deleted) {
             throw new KafkaStorageException(name + " was deleted");
         }
@@ -375,6 +393,7 @@ public final class ReplicaLogHandle {
 
     /// Deletes the log's files, or moves them to the trash.
     void delete(boolean toTrash) {
+        deletePredecessor();
         asyncOpener.cancel();
         reopenAtMs = nowMs(); // A recently failed log may have been opened asynchronously since.
         try {

@@ -43,6 +43,25 @@ class ReplicaManagerTest {
     }
 
     @Test
+    void aRecreatedPartitionGetsANewLogEvenBeforeTheDeletionTaskRuns() {
+        // given
+        var oldId = fixture.createTopic("t", 1);
+        var old = fixture.partition("t", 0);
+        var recreated = new CompletableFuture<Partition>();
+        var oldLog = CompletableFuture.supplyAsync(old::log, old.shard()).join();
+        var newLog = CompletableFuture.supplyAsync(() -> recreated.join().log(), old.shard());
+
+        // when
+        fixture.apply(new MetadataCommand.DeleteTopic(oldId));
+        var newId = fixture.createTopic("t", 1);
+        recreated.complete(fixture.partition("t", 0));
+
+        // then
+        assertThat(newLog.join()).isNotSameAs(oldLog);
+        assertThat(newLog.join().topicId()).isEqualTo(newId);
+    }
+
+    @Test
     void aChangeIsNotVisibleBeforeThePartitionsApplyIt() {
         // given
         fixture.createTopic("t", 1);

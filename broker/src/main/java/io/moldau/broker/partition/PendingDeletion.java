@@ -1,0 +1,28 @@
+package io.moldau.broker.partition;
+
+import io.moldau.broker.shard.Shard;
+
+/// Deletes a removed partition once. It runs on the partition's shard: as a task, or earlier if a
+/// new partition of the same name needs its log.
+final class PendingDeletion implements Runnable {
+    private final Partition partition;
+    private final boolean toTrash;
+    private boolean hasRun;
+
+    PendingDeletion(Partition partition, boolean toTrash) {
+        this.partition = partition;
+        this.toTrash = toTrash;
+    }
+
+    Shard shard() {
+        return partition.shard();
+    }
+
+    @Override
+    public void run() {
+        if (!hasRun) {
+            hasRun = true;
+            partition.delete(toTrash);
+        }
+    }
+}
