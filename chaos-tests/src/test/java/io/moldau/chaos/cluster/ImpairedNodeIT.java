@@ -9,14 +9,17 @@ import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.testing.Tier;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -32,6 +35,7 @@ class ImpairedNodeIT {
     private static final Duration GAP_MAX = Duration.ofSeconds(5);
     private static final Duration TIMEOUT = Duration.ofSeconds(45);
     private static final long MIN_FREE_BYTES = 32 << 20;
+    private static final String SECOND_LOG_DIR = "second";
 
     enum Role {
         FOLLOWER,
@@ -75,6 +79,30 @@ class ImpairedNodeIT {
 
         assertClientsResume("hung disk of the " + role);
         assertDemoted();
+        disk().thaw();
+        assertRecovers();
+    }
+
+    @Test
+    void onlyTheReplicasOnAHungLogDirectoryAreDemoted() throws IOException {
+        start("hung-log-dir", Role.FOLLOWER, SECOND_LOG_DIR);
+        var hung = cluster.node(impaired).data().resolveSibling(SECOND_LOG_DIR);
+        Predicate<TopicPartitionInfo> isOnHungDisk =
+                partition -> Files.exists(hung.resolve(TOPIC + "-" + partition.partition()));
+        var before = view.partitions(TOPIC);
+        assertThat(before)
+                .filteredOn(isOnHungDisk)
+                .anyMatch(partition -> partition.leader().id() == impaired);
+
+        disk().freeze();
+
+        assertClientsResume("one hung log directory of two");
+        var after = view.partitions(TOPIC);
+        assertThat(after)
+                .filteredOn(isOnHungDisk)
+                .flatMap(TopicPartitionInfo::isr)
+                .noneMatch(node -> node.id() == impaired);
+        assertThat(after).filteredOn(isOnHungDisk.negate()).isNotEmpty().isSubsetOf(before);
         disk().thaw();
         assertRecovers();
     }
@@ -150,6 +178,9 @@ class ImpairedNodeIT {
                 AcceptanceSupport.cluster(name + "-" + role, 3, settings.toArray(String[]::new));
         for (var node : mounted.isEmpty() ? List.<BrokerProcess>of() : processes.nodes()) {
             disks.add(LoopDisk.mount(node.data().resolveSibling(mounted)));
+            if (mounted.equals(SECOND_LOG_DIR)) {
+                node.addArguments("--data", "data," + SECOND_LOG_DIR);
+            }
         }
         cluster = ReplicatedTopicCluster.start(processes, PARTITIONS);
         int controller = cluster.view().controller();
