@@ -344,6 +344,18 @@ declare namespace Api {
     total: number;
     unavailableNodes: Array<UnavailableNode>;
   }
+  interface LinkCheck {
+    subject: string;
+    result: "equal" | "different" | "unchecked" | "skipped";
+    accepted: boolean;
+    compared: number;
+    findings: Array<string>;
+  }
+  interface LinkComparison {
+    timeMs: number;
+    topics: number;
+    checks: Array<LinkCheck>;
+  }
   interface LinkSummary {
     name: string;
     source: string;
@@ -352,6 +364,7 @@ declare namespace Api {
     failedTopics: number;
     lagRecords: string;
     problem: string | null;
+    comparison: LinkComparison | null;
   }
   interface LinkSummaryPage {
     items: Array<LinkSummary>;

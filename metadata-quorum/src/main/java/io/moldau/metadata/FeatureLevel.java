@@ -65,11 +65,18 @@ public enum FeatureLevel {
     /// Deleted topics that can be restored.
     TOPIC_TRASH(7),
 
+    /// The comparisons of cluster links, their losses on the way back, and the mark of the offsets
+    /// that they copy.
+    LINK_COMPARISONS(8),
+
     /// Impairments of nodes and data directories, which move leadership to other replicas.
     IMPAIRMENTS(8);
 
     /// The highest level that this build supports. It also supports all lower levels.
     public static final int NEWEST = 8;
+
+    /// The name under which ApiVersions reports the level.
+    public static final String FEATURE_NAME = "moldau.version";
 
     private final int number;
 

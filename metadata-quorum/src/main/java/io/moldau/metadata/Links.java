@@ -63,6 +63,11 @@ public record Links(
         return topic.getState() == State.REVERSING || topic.getState() == State.REVERSE_FAILED;
     }
 
+    /// Returns true if the topic's clients are to return to the source, or have returned.
+    public static boolean movesToSource(LinkedTopic topic) {
+        return isReversed(topic) || topic.getState() == State.RETURNED;
+    }
+
     /// Returns true if records of the topic are being copied, in either direction.
     public static boolean isActive(LinkedTopic topic) {
         return topic.getState() == State.COPYING || topic.getState() == State.REVERSING;

@@ -5,7 +5,7 @@ import org.apache.kafka.common.Uuid;
 /// A committed offset.
 ///
 /// @param leaderEpoch the leader epoch of the last consumed record, or -1
-/// @param expireTimestampMs the expiry time that the client requested, or -1
+/// @param expireTimestampMs the expiry time that the client requested, -1 or [#COPIED]
 /// @param topicId the ID of the topic for which the offset was committed
 public record OffsetAndMetadata(
         long offset,
@@ -13,4 +13,12 @@ public record OffsetAndMetadata(
         String metadata,
         long commitTimestampMs,
         long expireTimestampMs,
-        Uuid topicId) {}
+        Uuid topicId) {
+    /// In place of an expiry time, marks an offset that a cluster link wrote. It expires like one
+    /// with -1, and a client's next commit removes the mark.
+    public static final long COPIED = -2;
+
+    public boolean isCopied() {
+        return expireTimestampMs == COPIED;
+    }
+}

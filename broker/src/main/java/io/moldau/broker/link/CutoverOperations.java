@@ -8,6 +8,9 @@ import io.moldau.broker.coordinator.ClientRegex;
 import io.moldau.broker.link.common.CopyDefects;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
+import io.moldau.broker.link.common.LocalGroups;
+import io.moldau.broker.link.compare.Comparisons;
+import io.moldau.broker.link.source.TopicConfigs;
 import io.moldau.metadata.Links;
 import io.moldau.proto.link.Cutover;
 import io.moldau.proto.link.LinkChange;
@@ -17,6 +20,7 @@ import io.moldau.proto.link.LinkedTopic.State;
 import io.moldau.proto.link.Progress;
 import io.moldau.proto.link.PromoteRequest;
 import io.moldau.proto.link.ReverseRequest;
+import io.moldau.proto.link.Subject;
 import io.moldau.proto.link.TopicNames;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,16 +59,29 @@ final class CutoverOperations {
         }
         var names = isAll ? List.<String>of() : namesOf(topics);
         if (request.getForce()) {
+            new LocalGroups(link, topics).renewCopies();
             link.apply(
                     LinkChange.newBuilder()
                             .setForcePromotion(TopicNames.newBuilder().addAllTopics(names)));
-            return responseFor(topics).addAllNotices(possibleLosses(topics));
+            var comparison =
+                    Comparisons.unchecked(
+                            topics.size(),
+                            link.clock().wallMs(),
+                            "--force does not contact the source");
+            if (link.storesComparisons()) {
+                link.submit(LinkChange.newBuilder().setSaveComparison(comparison)).join();
+            }
+            return responseFor(topics)
+                    .setComparison(comparison)
+                    .addAllNotices(current.getReport().getNoticesList())
+                    .addAllNotices(possibleLosses(topics));
         }
         return begin(
                 topics,
                 Cutover.newBuilder()
                         .addAllTopics(names)
                         .setFenceSource(request.getFenceSource())
+                        .addAllAccepted(known(request.getAcceptedList()))
                         .setIdleMs(request.getIdleMs()),
                 request.getTimeoutMs());
     }
@@ -115,6 +132,7 @@ final class CutoverOperations {
                     topics,
                     Cutover.newBuilder()
                             .setToSource(true)
+                            .addAllAccepted(known(request.getAcceptedList()))
                             .addAllTopics(
                                     request.getTopics().isEmpty() ? List.of() : namesOf(topics)),
                     request.getTimeoutMs());
@@ -133,8 +151,23 @@ final class CutoverOperations {
             response.addNotices(
                     "The ACLs that deny writes in the source are removed, because they deny the link's too.");
         }
+        var limited = namesOf(topics).stream().filter(this::rejectsOldRecords).toList();
+        if (!limited.isEmpty()) {
+            response.addNotices(
+                    "These topics limit the age of records, so the source may reject those that are written back late; raise %s there: %s."
+                            .formatted(TopicConfigs.TIMESTAMP_BEFORE, summary(limited)));
+        }
         return response.addNotices(
                 "No other client may write to these topics in the source; its first record ends the way back.");
+    }
+
+    /// The local setting is a copy of the source's.
+    private boolean rejectsOldRecords(String topic) {
+        var overrides = link.image().configs(TopicConfigs.resourceOf(topic));
+        return !link.settings()
+                .get()
+                .topicValue(TopicConfigs.TIMESTAMP_BEFORE, overrides)
+                .equals(TopicConfigs.UNLIMITED);
     }
 
     private LinkResponse.Builder begin(
@@ -159,6 +192,10 @@ final class CutoverOperations {
                 .filter(hasState)
                 .filter(topic -> pattern.matches(topic.getName()))
                 .toList();
+    }
+
+    private static List<Subject> known(List<Subject> subjects) {
+        return Comparisons.SUBJECTS.stream().filter(subjects::contains).toList();
     }
 
     private static List<String> namesOf(List<LinkedTopic> topics) {

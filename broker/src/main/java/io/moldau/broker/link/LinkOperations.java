@@ -5,10 +5,8 @@ import static io.moldau.broker.link.common.LinkContext.summary;
 import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
-import io.moldau.broker.link.copy.PartitionVerifier;
+import io.moldau.broker.link.sync.AccessSync;
 import io.moldau.broker.link.sync.SourceCheck;
-import io.moldau.broker.partition.PartitionLookup;
-import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.metadata.Links;
 import io.moldau.metadata.MetadataCommand.DeleteTopic;
 import io.moldau.proto.link.AlterLink;
@@ -22,26 +20,21 @@ import io.moldau.proto.link.LinkChange;
 import io.moldau.proto.link.LinkResponse;
 import io.moldau.proto.link.LinkSettings;
 import io.moldau.proto.link.LinkedTopic;
-import io.moldau.proto.link.VerifyRequest;
-import java.io.IOException;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
-/// The requests that create, describe, alter, verify and delete a link. They block.
+/// The requests that create, describe, alter and delete a link. They block.
 final class LinkOperations {
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9._-]{1,64}");
     private static final int SETTINGS_BYTES_MAX = 1024 * 1024;
 
     private final LinkContext link;
-    private final ReplicaManager replicas;
 
-    LinkOperations(LinkContext link, ReplicaManager replicas) {
+    LinkOperations(LinkContext link) {
         this.link = link;
-        this.replicas = replicas;
     }
 
     static Link require(LinkContext link) throws LinkException {
@@ -176,6 +169,7 @@ final class LinkOperations {
                         .filter(LinkedTopic::getFenced)
                         .map(LinkedTopic::getName)
                         .toList();
+        boolean hasDeletedCopies = false;
         if (request.getDeleteTopics() && !current.hasCutover()) {
             // Paused, the link does not create them again.
             link.apply(LinkChange.newBuilder().setAlter(AlterLink.newBuilder().setPaused(true)));
@@ -186,40 +180,20 @@ final class LinkOperations {
                     response.putSelected(topic.getName(), topic.getProgressCount());
                 }
             }
+            hasDeletedCopies = AccessSync.deleteCopies(link, require(link));
         }
         link.apply(LinkChange.newBuilder().setDelete(DeleteLink.getDefaultInstance()));
+        if (current.getCopiesCount() > 0) {
+            response.addNotices(
+                    hasDeletedCopies
+                            ? "The ACLs and quotas that the link had copied were deleted too."
+                            : "The ACLs and quotas that the link has copied stay, and no longer follow the source.");
+        }
         if (!fenced.isEmpty()) {
             response.addNotices(
                     "The source keeps the ACLs that deny Write to User:* on %s."
                             .formatted(summary(fenced)));
         }
         return response;
-    }
-
-    LinkResponse.Builder verify(VerifyRequest request) throws LinkException {
-        var current = require(link);
-        var name = new TopicPartition(request.getTopic(), request.getPartition());
-        var topic = link.image().links().topic(name.topic());
-        if (topic == null || !topic.getLink().equals(link.name())) {
-            throw new LinkException("The link has no topic %s.".formatted(name.topic()));
-        }
-        if (!(replicas.findLeader(name, -1) instanceof PartitionLookup.Found(var partition))) {
-            throw LinkException.retriable("The leader of %s has changed.".formatted(name));
-        }
-        var source = new SourceConfig(link.name(), current.getSettings());
-        try {
-            return LinkResponse.newBuilder()
-                    .setVerified(
-                            PartitionVerifier.verify(
-                                    link,
-                                    source,
-                                    topic,
-                                    partition,
-                                    request.getFromOffset(),
-                                    request.getToOffset()));
-        } catch (IOException e) {
-            throw LinkException.retriable(
-                    "Cannot verify %s: %s.".formatted(name, source.describe(e)));
-        }
     }
 }

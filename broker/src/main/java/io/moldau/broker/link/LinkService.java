@@ -40,7 +40,7 @@ public final class LinkService {
 
     private LinkResponse run(LinkRequest request) {
         var context = contexts.apply(request.getLink());
-        var operations = new LinkOperations(context, replicas);
+        var operations = new LinkOperations(context);
         try {
             context.awaitCurrentImage();
             var response =
@@ -49,7 +49,15 @@ public final class LinkService {
                         case CREATE -> operations.create(request.getCreate());
                         case ALTER -> operations.alter(request.getAlter());
                         case DELETE -> operations.delete(request.getDelete());
-                        case VERIFY -> operations.verify(request.getVerify());
+                        case VERIFY ->
+                                new VerifyOperations(context, request)
+                                        .verify(request.getVerify(), replicas);
+                        case COMPARE ->
+                                new VerifyOperations(context, request)
+                                        .compare(request.getCompare());
+                        case SAVE_COMPARISON ->
+                                new VerifyOperations(context, request)
+                                        .save(request.getSaveComparison());
                         case PROMOTE ->
                                 new CutoverOperations(context).promote(request.getPromote());
                         case REVERSE ->

@@ -19,5 +19,8 @@ public final class ExitStatus {
     /// `cluster health`: the cluster rejects some reads or writes.
     public static final int UNAVAILABLE = 10;
 
+    /// `link verify`: no difference was found, but something could not be checked.
+    public static final int UNCHECKED = 11;
+
     private ExitStatus() {}
 }

@@ -8,10 +8,13 @@ import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.LinkedTopic.State;
 import io.moldau.proto.link.PromoteRequest;
 import io.moldau.proto.link.ReverseRequest;
+import io.moldau.proto.link.Subject;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// A command that moves the writes of topics between the two clusters.
@@ -31,6 +34,12 @@ abstract class CutoverCommand extends NamedLinkCommand {
             defaultValue = "60",
             description = "roll the cutover back after this time (default: ${DEFAULT-VALUE})")
     private double timeoutSeconds;
+
+    @Mixin private AcceptOption accept;
+
+    final List<Subject> accepted() {
+        return accept.subjects();
+    }
 
     final String topics() {
         return topics;
@@ -62,6 +71,9 @@ abstract class CutoverCommand extends NamedLinkCommand {
                             .formatted(name()));
         }
         if (!result.getError().isEmpty()) {
+            if (result.hasComparison()) {
+                printComparison(List.of(), result);
+            }
             throw CliException.failure(
                     "The cutover was rolled back: %s. %s"
                             .formatted(
@@ -73,10 +85,31 @@ abstract class CutoverCommand extends NamedLinkCommand {
         return result;
     }
 
+    /// In JSON, this prints the whole result.
+    private void printComparison(Collection<String> changed, CutoverResult result) {
+        if (asJson()) {
+            var object = resultOf(changed, result.getNoticesList());
+            object.put("checks", ComparisonOutput.asObjects(result.getComparison()));
+            printJson(object);
+        } else if (result.hasComparison()) {
+            ComparisonOutput.print(result.getComparison(), session());
+        } else {
+            printStatus(
+                    "There is no comparison report until the cluster's upgrade is finalized; run 'moldau link verify'.");
+        }
+    }
+
+    final void printCutover(String message, Collection<String> changed, CutoverResult result) {
+        printComparison(changed, result);
+        if (!asJson()) {
+            printResult(message, changed, result.getNoticesList());
+        }
+    }
+
     @Command(
             name = "promote",
             description = {
-                "Wait until the source receives no more writes and all records are copied, copy the committed offsets once more, and open the topics for writes. It completes for all topics or for none, even if this command is interrupted.",
+                "Wait until the source receives no more writes and all records are copied, copy the committed offsets once more, compare the clusters, and open the topics for writes. It completes for all topics or for none, even if this command is interrupted.",
                 "moldau link promote old --fence-source"
             })
     static final class Promote extends CutoverCommand {
@@ -116,17 +149,28 @@ abstract class CutoverCommand extends NamedLinkCommand {
                                                     .setTopics(topics())
                                                     .setFenceSource(fenceSource)
                                                     .setForce(force)
+                                                    .addAllAccepted(accepted())
                                                     .setIdleMs((long) (idleSeconds * 1000))
                                                     .setTimeoutMs(timeoutMs())));
-            var notices = force ? begun.getNoticesList() : await(cluster, begun).getNoticesList();
+            var result = force ? forcedResult(begun) : await(cluster, begun);
             // The cutover includes the topics that the source has created meanwhile.
             var topics = new TreeSet<>(promoted(cluster));
             before.forEach(topics::remove);
-            printResult(
-                    "Promoted %s. Clients can now use this cluster."
-                            .formatted(count(topics.size(), "topic")),
+            printCutover(
+                    "Promoted %s%s. Clients can now use this cluster."
+                            .formatted(
+                                    count(topics.size(), "topic"),
+                                    force ? " without a comparison" : ""),
                     topics,
-                    notices);
+                    result);
+        }
+
+        private static CutoverResult forcedResult(LinkResponse response) {
+            var result = CutoverResult.newBuilder().addAllNotices(response.getNoticesList());
+            return (response.hasComparison()
+                            ? result.setComparison(response.getComparison())
+                            : result)
+                    .build();
         }
 
         private List<String> promoted(LinkClient cluster) throws InterruptedException {
@@ -150,6 +194,9 @@ abstract class CutoverCommand extends NamedLinkCommand {
 
         @Override
         void run(LinkClient cluster) throws Exception {
+            if (!finish && !accepted().isEmpty()) {
+                throw CliException.usage("--accept needs --finish, which compares the clusters.");
+            }
             var begun =
                     cluster.send(
                             request()
@@ -157,16 +204,22 @@ abstract class CutoverCommand extends NamedLinkCommand {
                                             ReverseRequest.newBuilder()
                                                     .setTopics(topics())
                                                     .setFinish(finish)
+                                                    .addAllAccepted(accepted())
                                                     .setTimeoutMs(timeoutMs())));
             var topics = begun.getSelectedMap().keySet();
             var size = count(topics.size(), "topic");
-            printResult(
-                    finish
-                            ? "Returned %s to the source. Clients can now use it.".formatted(size)
-                            : "Writing %s back to the source. To return to it, run: moldau link reverse %s --finish"
-                                    .formatted(size, name()),
-                    topics,
-                    finish ? await(cluster, begun).getNoticesList() : begun.getNoticesList());
+            if (finish) {
+                printCutover(
+                        "Returned %s to the source. Clients can now use it.".formatted(size),
+                        topics,
+                        await(cluster, begun));
+            } else {
+                printResult(
+                        "Writing %s back to the source. To return to it, run: moldau link reverse %s --finish"
+                                .formatted(size, name()),
+                        topics,
+                        begun.getNoticesList());
+            }
         }
     }
 }

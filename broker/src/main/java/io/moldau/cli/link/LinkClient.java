@@ -59,6 +59,11 @@ final class LinkClient implements AutoCloseable {
                 LinkRequest.newBuilder()
                         .setLink(link)
                         .setDescribe(DescribeRequest.newBuilder().setWithoutTopics(!withTopics));
+        return sendRepeatable(request);
+    }
+
+    /// Sends a request that may be repeated to any node.
+    LinkResponse sendRepeatable(LinkRequest.Builder request) throws InterruptedException {
         return retry(() -> sendTo(client.anyBroker(), request));
     }
 

@@ -171,7 +171,7 @@ public final class LinkCommand extends CommandGroup {
         @Option(
                 names = "--delete-topics",
                 description =
-                        "also delete, in this cluster, the topics that were not promoted or were returned to the source")
+                        "also delete, in this cluster, the topics that were not promoted or were returned to the source and, if nothing was promoted, the copied ACLs and quotas")
         private boolean deleteTopics;
 
         @Override

@@ -6,6 +6,7 @@ import io.moldau.proto.link.LinkRequest;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Parameters;
@@ -38,15 +39,19 @@ abstract class NamedLinkCommand extends AdminCommand {
     /// @param topics the topics that the command affected
     final void printResult(String message, Collection<String> topics, List<String> notices) {
         if (asJson()) {
-            var result = new LinkedHashMap<String, Object>();
-            result.put("link", name);
-            result.put("topics", new TreeSet<>(topics));
-            result.put("notices", notices);
-            printJson(result);
+            printJson(resultOf(topics, notices));
         } else {
             session().out().println(message);
             notices.forEach(notice -> session().out().println("- " + notice));
         }
+    }
+
+    final Map<String, Object> resultOf(Collection<String> topics, List<String> notices) {
+        var result = new LinkedHashMap<String, Object>();
+        result.put("link", name);
+        result.put("topics", new TreeSet<>(topics));
+        result.put("notices", notices);
+        return result;
     }
 
     static String count(long count, String noun) {

@@ -82,6 +82,10 @@ class LinkCommandTest {
         target.transact("orders", true, "b");
         target.awaitRecords("orders", "2=a", "4=b");
         assertThat(target.run("configs describe topic orders")).containsPattern("retention.ms +-1");
+        assertThat(target.run("link verify old"))
+                .containsPattern("(?m)^offsets +equal +1 +0$")
+                .contains(
+                        "Equal: topics, end-offsets, records, transactions, offsets, settings, acls, quotas, users.");
     }
 
     @Test
@@ -350,7 +354,9 @@ class LinkCommandTest {
 
         // then
         target.awaitStatus("may keep deleted keys or aborted records: table");
-        assertThat(target.run("link promote old --idle 0")).contains("may keep deleted keys");
+        assertThat(target.failure("link promote old --idle 0")).contains("--accept records");
+        assertThat(target.run("link promote old --idle 0 --accept records"))
+                .contains("may keep deleted keys");
     }
 
     @Test

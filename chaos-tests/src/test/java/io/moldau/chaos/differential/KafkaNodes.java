@@ -82,6 +82,7 @@ public final class KafkaNodes implements AutoCloseable {
         var directory = home.resolve("node-" + (index + 1));
         var data = directory.resolve("data");
         var lines = new ArrayList<>(settings);
+        lines.addFirst("log.dirs=" + data); // The settings may name more, as in "data,second".
         lines.addAll(
                 List.of(
                         "node.id=" + (index + 1),
@@ -97,7 +98,6 @@ public final class KafkaNodes implements AutoCloseable {
                                 + controllerPorts.stream()
                                         .map(port -> "127.0.0.1:" + port)
                                         .collect(Collectors.joining(",")),
-                        "log.dirs=" + data,
                         "num.io.threads=2",
                         "num.network.threads=1",
                         "num.replica.fetchers=1",

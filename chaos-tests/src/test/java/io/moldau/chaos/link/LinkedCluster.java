@@ -11,15 +11,26 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.core.ConditionFactory;
@@ -32,16 +43,22 @@ record LinkedCluster(String bootstrap) {
                 .pollInSameThread();
     }
 
-    /// Runs a `moldau` command in this process and returns its output.
-    String run(int expectedStatus, String line) {
+    record Output(int status, String text) {}
+
+    /// Runs a `moldau` command in this process.
+    Output attempt(String line) {
         var bytes = new ByteArrayOutputStream();
         var out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
         var words = (line + " -b " + bootstrap).split(" ", -1);
         int status =
                 Main.run(new CliSession(InputStream.nullInputStream(), out, out, false), words);
-        var output = bytes.toString(StandardCharsets.UTF_8);
-        assertThat(status).as("%s: %s", line, output).isEqualTo(expectedStatus);
-        return output;
+        return new Output(status, bytes.toString(StandardCharsets.UTF_8));
+    }
+
+    String run(int expectedStatus, String line) {
+        var output = attempt(line);
+        assertThat(output.status()).as("%s: %s", line, output.text()).isEqualTo(expectedStatus);
+        return output.text();
     }
 
     String run(String line) {
@@ -141,5 +158,59 @@ record LinkedCluster(String bootstrap) {
 
     void awaitValues(String topic, String... expected) {
         eventually().untilAsserted(() -> assertThat(values(topic)).containsExactly(expected));
+    }
+
+    static AclBinding allow(String user, AclOperation operation, ResourceType type, String prefix) {
+        return new AclBinding(
+                new ResourcePattern(type, prefix, PatternType.PREFIXED),
+                new AccessControlEntry("User:" + user, "*", operation, AclPermissionType.ALLOW));
+    }
+
+    Collection<AclBinding> acls() throws Exception {
+        try (var admin = admin()) {
+            return admin.describeAcls(AclBindingFilter.ANY).values().get();
+        }
+    }
+
+    /// Creates or deletes an ACL, and waits until a broker shows the change.
+    void setAcl(AclBinding acl, boolean exists) throws Exception {
+        try (var admin = admin()) {
+            if (exists) {
+                admin.createAcls(List.of(acl)).all().get();
+            } else {
+                admin.deleteAcls(List.of(acl.toFilter())).all().get();
+            }
+        }
+        eventually().pollDelay(Duration.ZERO).until(() -> acls().contains(acl) == exists);
+    }
+
+    /// Returns the effective value of a topic setting.
+    String setting(String topic, String name) throws Exception {
+        var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+        try (var admin = admin()) {
+            return admin.describeConfigs(List.of(resource))
+                    .all()
+                    .get()
+                    .get(resource)
+                    .get(name)
+                    .value();
+        }
+    }
+
+    /// Changes a topic setting, and waits until a broker shows the change.
+    void set(String topic, String name, String value) {
+        run("configs set topic %s %s=%s".formatted(topic, name, value));
+        eventually().pollDelay(Duration.ZERO).until(() -> setting(topic, name).equals(value));
+    }
+
+    void deleteRecords(String topic, long beforeOffset) throws Exception {
+        try (var admin = admin()) {
+            admin.deleteRecords(
+                            Map.of(
+                                    new TopicPartition(topic, 0),
+                                    RecordsToDelete.beforeOffset(beforeOffset)))
+                    .all()
+                    .get();
+        }
     }
 }

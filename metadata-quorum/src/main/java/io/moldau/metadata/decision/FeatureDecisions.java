@@ -114,6 +114,13 @@ public final class FeatureDecisions {
                     "Cluster links require a higher feature level: upgrade every node to this"
                             + " version, then run 'moldau cluster upgrade finalize'.");
         }
+        if (command instanceof ChangeLink(var change)
+                && LinkDecisions.usesComparisons(change)
+                && !image.supports(FeatureLevel.LINK_COMPARISONS)) {
+            return new Outcome.Rejected(
+                    Errors.UNSUPPORTED_VERSION,
+                    "Recording or accepting the differences of a link requires a higher feature level: upgrade every node to this version, then run 'moldau cluster upgrade finalize'.");
+        }
         return command instanceof SecurityCommand && !image.supports(FeatureLevel.SECURITY)
                 ? new Outcome.Rejected(
                         Errors.UNSUPPORTED_VERSION,

@@ -49,6 +49,14 @@ final class LinkDecisions {
                 : change(link, change, image);
     }
 
+    /// Returns true if the command needs [io.moldau.metadata.FeatureLevel#LINK_COMPARISONS].
+    static boolean usesComparisons(LinkChange change) {
+        return change.hasSaveComparison()
+                || change.hasReportUnwritten()
+                || change.getBeginCutover().getAcceptedCount() > 0
+                || change.getEndCutover().getResult().hasComparison();
+    }
+
     private static Decision change(Link link, LinkChange change, ClusterImage image) {
         return switch (change.getKindCase()) {
             case ALTER -> alter(link, change.getAlter(), image);
@@ -66,6 +74,10 @@ final class LinkDecisions {
             case RAISE_LEADER_EPOCH ->
                     LinkedTopicDecisions.raiseEpoch(change.getRaiseLeaderEpoch(), image);
             case REPORT_PROGRESS -> LinkedTopicDecisions.report(change.getReportProgress(), image);
+            case SAVE_COMPARISON ->
+                    put(link.toBuilder().setComparison(change.getSaveComparison()), image);
+            case REPORT_UNWRITTEN ->
+                    LinkedTopicDecisions.reportUnwritten(change.getReportUnwritten(), image);
             case CREATE, KIND_NOT_SET -> invalid(image, "The link command is not supported.");
         };
     }
@@ -186,6 +198,9 @@ final class LinkDecisions {
             return invalid(image, "The cutover has already ended.");
         }
         var ended = link.toBuilder().clearCutover().setResult(command.getResult());
+        if (command.getResult().hasComparison()) {
+            ended.setComparison(command.getResult().getComparison());
+        }
         if (!command.getResult().getError().isEmpty()) {
             return put(ended, image);
         }

@@ -18,6 +18,7 @@ import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.LinkedTopic.State;
 import io.moldau.proto.link.RaiseLeaderEpoch;
 import io.moldau.proto.link.ReportProgress;
+import io.moldau.proto.link.ReportUnwritten;
 import io.moldau.proto.link.SetFenced;
 import java.util.HashMap;
 import java.util.List;
@@ -116,6 +117,29 @@ final class LinkedTopicDecisions {
             edit.links(image.links().with(noted.build()));
         }
         return done(edit.build());
+    }
+
+    static Decision reportUnwritten(ReportUnwritten command, ClusterImage image) {
+        var topic = find(command.getTopicId(), image);
+        if (topic == null || !Links.isReversed(topic)) {
+            return invalid(image, "The state of the topic has changed.");
+        }
+        int partition = command.getPartition();
+        long from =
+                Math.max(command.getFromOffset(), topic.getUnwrittenEndsOrDefault(partition, 0));
+        long to = command.getToOffset();
+        if (from >= to) {
+            return done(image);
+        }
+        var loss =
+                "this cluster deleted offsets %s to %s of partition %s before they were written back"
+                        .formatted(from, to - 1, partition);
+        var noted =
+                topic.toBuilder()
+                        .setLoss(loss)
+                        .setLostRecords(topic.getLostRecords() + to - from)
+                        .putUnwrittenEnds(partition, to);
+        return put(image.links().with(noted.build()), image);
     }
 
     static Decision report(ReportProgress command, ClusterImage image) {

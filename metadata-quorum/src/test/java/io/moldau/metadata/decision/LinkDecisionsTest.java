@@ -15,6 +15,7 @@ import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.codec.CommandCodec;
 import io.moldau.metadata.codec.SnapshotCodec;
 import io.moldau.proto.link.AlterLink;
+import io.moldau.proto.link.Comparison;
 import io.moldau.proto.link.CreateLink;
 import io.moldau.proto.link.CreateLinkedTopic;
 import io.moldau.proto.link.Cutover;
@@ -29,6 +30,8 @@ import io.moldau.proto.link.LinkedTopic.State;
 import io.moldau.proto.link.Progress;
 import io.moldau.proto.link.RaiseLeaderEpoch;
 import io.moldau.proto.link.ReportProgress;
+import io.moldau.proto.link.ReportUnwritten;
+import io.moldau.proto.link.Subject;
 import io.moldau.proto.link.TopicNames;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -234,5 +237,41 @@ class LinkDecisionsTest {
         linkOrders();
 
         assertThat(command(creation()) + " " + state.image().parts()).doesNotContain("hunter2");
+    }
+
+    @Test
+    void rejectsComparisonsBeforeTheirFeatureLevel() {
+        linkOrders();
+        var accepting =
+                LinkChange.newBuilder()
+                        .setBeginCutover(Cutover.newBuilder().addAccepted(Subject.ACLS));
+        var saving = LinkChange.newBuilder().setSaveComparison(Comparison.getDefaultInstance());
+
+        assertThat(List.of(apply(accepting), apply(saving), reportUnwritten(0, 1)))
+                .allSatisfy(
+                        outcome -> assertThat(outcome).asString().contains("higher feature level"));
+    }
+
+    @Test
+    void countsAnUnwrittenOffsetOnce() {
+        linkOrders();
+        state.apply(new RaiseFeatureLevel("", FeatureLevel.LINK_COMPARISONS.number()));
+        forcePromotion();
+        apply(LinkChange.newBuilder().setReverse(TopicNames.newBuilder().addTopics("orders")));
+        reportUnwritten(10, 20);
+
+        reportUnwritten(15, 25);
+
+        assertThat(orders().getLostRecords()).isEqualTo(15);
+    }
+
+    private Outcome reportUnwritten(long from, long to) {
+        return apply(
+                LinkChange.newBuilder()
+                        .setReportUnwritten(
+                                ReportUnwritten.newBuilder()
+                                        .setTopicId(ID)
+                                        .setFromOffset(from)
+                                        .setToOffset(to)));
     }
 }

@@ -1,5 +1,6 @@
 package io.moldau.broker.admin.model;
 
+import io.moldau.broker.link.compare.Verdict;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -130,6 +131,7 @@ public final class ClusterModel {
     /// A cluster link.
     ///
     /// @param source the bootstrap servers of the source
+    /// @param comparison the report of the latest verification or cutover
     public record LinkSummary(
             String name,
             String source,
@@ -137,7 +139,19 @@ public final class ClusterModel {
             int topics,
             int failedTopics,
             @Exact long lagRecords,
-            @Nullable String problem) {}
+            @Nullable String problem,
+            @Nullable LinkComparison comparison) {}
+
+    /// @param topics the number of topics that were selected
+    public record LinkComparison(long timeMs, int topics, List<LinkCheck> checks) {}
+
+    /// @param accepted whether the operator has accepted the findings
+    public record LinkCheck(
+            String subject,
+            Verdict result,
+            boolean accepted,
+            long compared,
+            List<String> findings) {}
 
     /// A client connection. The counters cover its lifetime.
     ///

@@ -5,6 +5,8 @@ import io.moldau.broker.admin.cluster.NodeQueries;
 import io.moldau.broker.admin.cluster.NodeQueries.ClientsReport;
 import io.moldau.broker.admin.cluster.NodeQueries.NodeReport;
 import io.moldau.broker.admin.model.ClusterModel.Client;
+import io.moldau.broker.admin.model.ClusterModel.LinkCheck;
+import io.moldau.broker.admin.model.ClusterModel.LinkComparison;
 import io.moldau.broker.admin.model.ClusterModel.LinkState;
 import io.moldau.broker.admin.model.ClusterModel.LinkSummary;
 import io.moldau.broker.admin.model.ClusterModel.Move;
@@ -16,12 +18,15 @@ import io.moldau.broker.admin.model.Page;
 import io.moldau.broker.admin.model.PageQuery;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.admin.route.Download;
+import io.moldau.broker.link.compare.Comparisons;
+import io.moldau.broker.link.compare.Verdict;
 import io.moldau.env.Clock;
 import io.moldau.env.HostPort;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.Links;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.PartitionImage;
+import io.moldau.proto.link.Comparison;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.Progress;
@@ -219,7 +224,22 @@ record ClusterResource(Supplier<QuorumStatus> quorum, GroupSummaries groups, Clo
                 topics.size(),
                 failures.size(),
                 progress.stream().mapToLong(Links::lagOf).sum(),
-                problem);
+                problem,
+                link.hasComparison() ? reportOf(link.getComparison()) : null);
+    }
+
+    private static LinkComparison reportOf(Comparison comparison) {
+        var checks =
+                comparison.getChecksList().stream()
+                        .map(check ->
+                                new LinkCheck(
+                                        Comparisons.nameOf(check.getSubject()),
+                                        Verdict.of(check),
+                                        check.getAccepted(),
+                                        check.getCompared(),
+                                        Comparisons.findingsOf(check)))
+                        .toList();
+        return new LinkComparison(comparison.getTimeMs(), comparison.getTopics(), checks);
     }
 
     private static LinkState stateOf(Link link, List<LinkedTopic> topics) {

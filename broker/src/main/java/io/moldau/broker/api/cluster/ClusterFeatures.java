@@ -12,7 +12,7 @@ import java.util.TreeMap;
 /// `transaction.version`, `group.version` and `share.version`.
 public final class ClusterFeatures {
     /// The feature level that gates inter-node messages and metadata log entries.
-    public static final String MOLDAU_VERSION = "moldau.version";
+    public static final String MOLDAU_VERSION = FeatureLevel.FEATURE_NAME;
 
     /// The Kafka features that every cluster has, each at a fixed level.
     ///

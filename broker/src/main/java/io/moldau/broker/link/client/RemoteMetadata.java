@@ -55,6 +55,12 @@ public final class RemoteMetadata {
         return leader != null && leader.topicId().equals(topicId);
     }
 
+    /// Returns true if the cluster has no topic with this name.
+    public boolean lacks(String topic) {
+        return topicErrors.getOrDefault(topic, Errors.NONE.code())
+                == Errors.UNKNOWN_TOPIC_OR_PARTITION.code();
+    }
+
     /// @throws IOException if the partition has no leader or cannot be described
     public Leader leaderOf(TopicPartition partition) throws IOException {
         var leader = leaders.get(partition);

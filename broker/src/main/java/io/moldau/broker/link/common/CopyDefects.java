@@ -5,7 +5,7 @@ import io.moldau.proto.link.Progress;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Describes what the source deleted before a link could copy it.
+/// Describes what either cluster deleted before a link could copy it.
 public final class CopyDefects {
     private static final int LOSSES_SHOWN_MAX = 20;
 
@@ -21,7 +21,7 @@ public final class CopyDefects {
                         notices.add("%s: %s.".formatted(topic.getName(), topic.getLoss())));
         if (overtaken.size() > LOSSES_SHOWN_MAX) {
             notices.add(
-                    "The source also deleted records of %s more topics before they were copied."
+                    "Records of %s more topics were also deleted before they were copied."
                             .formatted(overtaken.size() - LOSSES_SHOWN_MAX));
         }
         var compacted =
@@ -33,7 +33,7 @@ public final class CopyDefects {
                         .toList();
         if (!compacted.isEmpty()) {
             notices.add(
-                    "These compacted topics fell behind by more than delete.retention.ms, and may keep deleted keys or aborted records: %s. Before the promotion, delete them here to copy them again."
+                    "These compacted topics fell behind by more than delete.retention.ms, and may keep deleted keys or aborted records: %s. One that is not promoted yet can be deleted here to copy it again."
                             .formatted(LinkContext.summary(compacted)));
         }
         return notices;

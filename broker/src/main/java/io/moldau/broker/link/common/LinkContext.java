@@ -4,6 +4,7 @@ import io.moldau.broker.config.BrokerConfig;
 import io.moldau.env.Clock;
 import io.moldau.log.LogConfig;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.ChangeLink;
 import io.moldau.metadata.MetadataStore;
@@ -54,6 +55,11 @@ public record LinkContext(
     public LogConfig topicConfig(String topic) {
         return settings.get()
                 .topic(image().configs(new ConfigResource(ConfigResource.Type.TOPIC, topic)));
+    }
+
+    /// Returns true if the cluster has finalized [FeatureLevel#LINK_COMPARISONS].
+    public boolean storesComparisons() {
+        return image().supports(FeatureLevel.LINK_COMPARISONS);
     }
 
     /// Returns the monotonic time.

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +28,7 @@ abstract class BrokerSession<P extends BrokerSession.Assignment> {
     private static final long IDLE_WAIT_MS = 1_000;
 
     /// A task while this session has it.
-    static class Assignment {
+    static class Assignment implements SourcePartition {
         final PartitionTask task;
         final Leader leader;
         boolean released;
@@ -35,6 +36,16 @@ abstract class BrokerSession<P extends BrokerSession.Assignment> {
         Assignment(PartitionTask task) {
             this.task = task;
             this.leader = Objects.requireNonNull(task.source());
+        }
+
+        @Override
+        public TopicPartition name() {
+            return task.name();
+        }
+
+        @Override
+        public Leader leader() {
+            return leader;
         }
     }
 

@@ -179,8 +179,11 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
     }
 
     private static boolean hasDiverged(Copy copy, SourceOffsets.Result epochEnd) {
+        boolean isForgotten = epochEnd.epoch() < 0 && copy.local.endOffset() <= copy.sourceStart;
         return epochEnd.offset() < copy.local.endOffset()
-                || (epochEnd.epoch() < copy.local.lastEpoch() && !endsWithFiller(copy));
+                || (epochEnd.epoch() < copy.local.lastEpoch()
+                        && !isForgotten
+                        && !endsWithFiller(copy));
     }
 
     /// The epoch of a filler may have no records in the source, which then forgets it.

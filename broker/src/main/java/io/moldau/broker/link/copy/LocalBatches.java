@@ -53,6 +53,19 @@ record LocalBatches(Position position, ByteBuffer bytes, List<AbortedTransaction
         return true;
     }
 
+    /// Returns true if compaction has removed records from `offset` to the end of the batches.
+    boolean hasGapsFrom(long offset) {
+        long next = Math.max(offset, position.startOffset());
+        for (var batch : batches()) {
+            if (batch.baseOffset() > next
+                    || batch.countOrNull() < batch.nextOffset() - batch.baseOffset()) {
+                return true;
+            }
+            next = batch.nextOffset();
+        }
+        return false;
+    }
+
     /// Returns true if the first batch is a [FetchedBatches#filler].
     boolean startsWithFiller() {
         return bytes.remaining() >= BatchLayout.HEADER_BYTES

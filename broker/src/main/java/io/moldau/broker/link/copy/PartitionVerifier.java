@@ -46,7 +46,11 @@ public final class PartitionVerifier {
             long to)
             throws IOException {
         try (var client = source.newClient()) {
-            var leader = client.metadata(List.of(topic.getName())).leaderOf(partition.name());
+            var metadata = client.metadata(List.of(topic.getName()));
+            if (metadata.lacks(topic.getName())) {
+                return emptyAt(from).setDifference("the source has no such topic").build();
+            }
+            var leader = metadata.leaderOf(partition.name());
             return SourceConfig.isSameTopic(topic.getSourceTopicId(), leader.topicId())
                     ? new PartitionVerifier(link, client, leader, partition)
                             .verifyWithEnds(from, to)

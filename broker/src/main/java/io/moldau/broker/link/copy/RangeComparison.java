@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.zip.CRC32C;
 import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -124,9 +125,12 @@ final class RangeComparison {
         boolean hasOwnTime = batch.timestampType() == TimestampType.CREATE_TIME;
         for (var record : batch) {
             if (record.offset() >= from && record.offset() < to) {
-                entries.put(
-                        record.offset(),
-                        new Entry(checksumOf(record, hasOwnTime), isVisible, isFiller));
+                // After an import, each cluster ends the open transactions with markers of its own.
+                long checksum =
+                        batch.isControlBatch()
+                                ? ControlRecordType.parseTypeId(record.key())
+                                : checksumOf(record, hasOwnTime);
+                entries.put(record.offset(), new Entry(checksum, isVisible, isFiller));
             }
         }
     }

@@ -8,6 +8,8 @@ import io.moldau.env.HostPort;
 import io.moldau.log.batch.BatchLayout;
 import io.moldau.metadata.Links;
 import io.moldau.proto.link.Link;
+import io.moldau.proto.link.LinkChange;
+import io.moldau.proto.link.ReportUnwritten;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -15,8 +17,10 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
@@ -33,8 +37,10 @@ final class ReverseSession extends BrokerSession<ReverseSession.Reverse> {
     private static final int MARKERS_PER_REQUEST_MAX = 2_000;
     private static final int READ_BYTES_MAX = 1024 * 1024;
 
-    /// With [#READ_BYTES_MAX], this bounds the memory and the size of a request.
     private static final int PLANS_MAX = 32;
+
+    /// Bounds the memory. A read exceeds [#READ_BYTES_MAX] if one batch does.
+    private static final int PLANNED_BYTES_MAX = PLANS_MAX * READ_BYTES_MAX;
 
     private static final Set<Errors> PERMANENT_ERRORS =
             Set.of(
@@ -43,6 +49,16 @@ final class ReverseSession extends BrokerSession<ReverseSession.Reverse> {
                     Errors.INVALID_RECORD,
                     Errors.INVALID_TIMESTAMP,
                     Errors.UNSUPPORTED_FOR_MESSAGE_FORMAT);
+
+    /// The topic settings that cause errors.
+    private static final Map<Errors, String> LIMITS =
+            Map.of(
+                    Errors.MESSAGE_TOO_LARGE,
+                    "max.message.bytes",
+                    Errors.RECORD_LIST_TOO_LARGE,
+                    "segment.bytes",
+                    Errors.INVALID_TIMESTAMP,
+                    "message.timestamp.before.max.ms or message.timestamp.after.max.ms (message.timestamp.difference.max.ms before Kafka 3.6)");
 
     static final class Reverse extends Assignment {
         /// The source's log end offset; -1 until the logs have been compared.
@@ -58,6 +74,12 @@ final class ReverseSession extends BrokerSession<ReverseSession.Reverse> {
 
         Reverse(PartitionTask task) {
             super(task);
+        }
+
+        long plannedBytes() {
+            return steps.stream()
+                    .mapToLong(step -> step.batch() == null ? 0 : step.batch().remaining())
+                    .sum();
         }
     }
 
@@ -129,7 +151,11 @@ final class ReverseSession extends BrokerSession<ReverseSession.Reverse> {
             } else if (matchesUpTo(client, each, end.offset())) {
                 each.next = end.offset();
                 each.producerEpoch = (short) (producer.epoch() + 1);
+                var problem = each.task.progress.current().getProblem();
                 recordProgress(each);
+                if (each.next < each.localEnd) {
+                    each.task.progress.onProblem(problem); // The write that failed is still due.
+                }
             }
         }
     }
@@ -176,8 +202,14 @@ final class ReverseSession extends BrokerSession<ReverseSession.Reverse> {
 
     private void plan(List<Reverse> partitions) {
         long plans = partitions.stream().filter(each -> !each.steps.isEmpty()).count();
+        long bytes =
+                partitions.stream()
+                        .filter(each -> !each.steps.isEmpty())
+                        .mapToLong(Reverse::plannedBytes)
+                        .sum();
         for (var each : partitions) {
             if (plans < PLANS_MAX
+                    && bytes < PLANNED_BYTES_MAX
                     && each.steps.isEmpty()
                     && each.task.log.endOffsetHint() > each.next) {
                 int maxBytes = Math.min(READ_BYTES_MAX, context.requestBytes());
@@ -189,17 +221,54 @@ final class ReverseSession extends BrokerSession<ReverseSession.Reverse> {
                 each.localStart = local.position().startOffset();
                 each.localEnd = local.position().endOffset();
                 var config = context.link.topicConfig(each.task.name().topic());
+                if (each.localStart > each.next && !reportUnwritten(each)) {
+                    continue;
+                }
+                if (config.compacts() && local.hasGapsFrom(each.next)) {
+                    each.task.progress.onCompactedBatches(
+                            config.deleteRetentionMs(), context.link.clock().wallMs());
+                }
                 each.steps = ReversePlan.of(local, each.next, config.maxMessageBytes());
                 plans += each.steps.isEmpty() ? 0 : 1;
+                bytes += each.plannedBytes();
             }
+        }
+    }
+
+    /// Records a loss before markers fill its offsets, after which no leader could find it.
+    /// Releases the task if it returns false.
+    private boolean reportUnwritten(Reverse each) {
+        var topic = each.name().topic();
+        // Kafka Streams creates such topics, and deletes only the records that it has processed.
+        if (topic.endsWith("-repartition") && context.link.topicConfig(topic).retentionMs() < 0) {
+            return true;
+        }
+        var report =
+                ReportUnwritten.newBuilder()
+                        .setTopicId(each.task.topic.getTopicId())
+                        .setPartition(each.name().partition())
+                        .setFromOffset(each.next)
+                        .setToOffset(each.localStart);
+        try {
+            context.link.apply(LinkChange.newBuilder().setReportUnwritten(report));
+            return true;
+        } catch (LinkException e) {
+            release(
+                    each,
+                    "records were deleted before they were written back, and the loss cannot be recorded (%s)"
+                            .formatted(e.getMessage()));
+            return false;
         }
     }
 
     private boolean produce(ReverseRequests requests, List<Reverse> partitions) throws IOException {
         var batches = new HashMap<TopicPartition, ByteBuffer>();
+        long bytes = 0;
         for (var each : partitions) {
             var batch = each.steps.isEmpty() ? null : each.steps.getFirst().batch();
-            if (batch != null) {
+            if (batch != null
+                    && (batches.isEmpty() || bytes + batch.remaining() <= context.requestBytes())) {
+                bytes += batch.remaining();
                 BatchLayout.putProducer(
                         batch, 0, Links.REVERSE_PRODUCER_ID, each.producerEpoch, each.sequence);
                 BatchLayout.updateCrc(batch, 0, batch.remaining());
@@ -209,7 +278,15 @@ final class ReverseSession extends BrokerSession<ReverseSession.Reverse> {
         if (batches.isEmpty()) {
             return false;
         }
-        var results = requests.produce(batches);
+        Map<TopicPartition, PartitionProduceResponse> results;
+        try {
+            results = requests.produce(batches);
+        } catch (IOException e) {
+            throw new IOException(
+                    "%s during a write of %s bytes; if this repeats, check the source's socket.request.max.bytes"
+                            .formatted(e.getMessage(), bytes),
+                    e);
+        }
         for (var each : partitions) {
             var result = results.get(each.task.name());
             if (result == null) {
@@ -219,8 +296,11 @@ final class ReverseSession extends BrokerSession<ReverseSession.Reverse> {
             } else if (PERMANENT_ERRORS.contains(Errors.forCode(result.errorCode()))) {
                 fail(
                         each,
-                        "the source rejects the records at offset %s with %s"
-                                .formatted(each.next, ClusterClient.describe(result.errorCode())));
+                        "the source rejects the records at offset %s with %s%s"
+                                .formatted(
+                                        each.next,
+                                        ClusterClient.describe(result.errorCode()),
+                                        remedyFor(result)));
             } else if (result.errorCode() != Errors.NONE.code()) {
                 releaseForError(each, result.errorCode());
             } else if (result.baseOffset() != each.next) {
@@ -233,6 +313,16 @@ final class ReverseSession extends BrokerSession<ReverseSession.Reverse> {
             }
         }
         return true;
+    }
+
+    private static String remedyFor(PartitionProduceResponse rejection) {
+        var setting = LIMITS.get(Errors.forCode(rejection.errorCode()));
+        if (setting != null) {
+            return "; raise the topic's %s in the source".formatted(setting);
+        }
+        return rejection.recordErrors().isEmpty()
+                ? ""
+                : ": " + rejection.recordErrors().getFirst().batchIndexErrorMessage();
     }
 
     private void onProduced(Reverse each) {

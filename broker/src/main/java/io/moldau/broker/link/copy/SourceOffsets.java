@@ -2,7 +2,6 @@ package io.moldau.broker.link.copy;
 
 import io.moldau.broker.link.client.ClusterClient;
 import io.moldau.broker.link.client.RemoteMetadata.Leader;
-import io.moldau.broker.link.copy.BrokerSession.Assignment;
 import io.moldau.env.HostPort;
 import java.io.IOException;
 import java.util.Collection;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
@@ -23,7 +23,7 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
-/// Looks up offsets on one broker of the source, in the leader epochs of the assignments.
+/// Looks up offsets on one broker of the source, in the leader epochs of the partitions.
 final class SourceOffsets {
     private static final int LIST_OFFSETS_VERSION = 6;
     private static final int EPOCH_VERSION = 4;
@@ -42,26 +42,40 @@ final class SourceOffsets {
 
     private SourceOffsets() {}
 
-    Result of(Assignment assignment) {
-        return results.getOrDefault(assignment.task.name(), Result.MISSING);
+    Result of(SourcePartition partition) {
+        return results.getOrDefault(partition.name(), Result.MISSING);
     }
 
     /// @param timestamp the constant for the log start offset or the high watermark
     static SourceOffsets list(
             ClusterClient client,
             HostPort broker,
-            Collection<? extends Assignment> partitions,
+            Collection<? extends SourcePartition> partitions,
             long timestamp)
             throws IOException {
-        var request = new ListOffsetsRequestData().setReplicaId(CONSUMER_REPLICA_ID);
+        return list(
+                client,
+                broker,
+                partitions,
+                timestamp,
+                new ListOffsetsRequestData().setReplicaId(CONSUMER_REPLICA_ID));
+    }
+
+    private static SourceOffsets list(
+            ClusterClient client,
+            HostPort broker,
+            Collection<? extends SourcePartition> partitions,
+            long timestamp,
+            ListOffsetsRequestData request)
+            throws IOException {
         for (var topic : byTopic(partitions).entrySet()) {
             var query = new ListOffsetsTopic().setName(topic.getKey());
             for (var each : topic.getValue()) {
                 query.partitions()
                         .add(
                                 new ListOffsetsPartition()
-                                        .setPartitionIndex(each.task.name().partition())
-                                        .setCurrentLeaderEpoch(each.leader.epoch())
+                                        .setPartitionIndex(each.name().partition())
+                                        .setCurrentLeaderEpoch(each.leader().epoch())
                                         .setTimestamp(timestamp));
             }
             request.topics().add(query);
@@ -83,6 +97,20 @@ final class SourceOffsets {
             }
         }
         return offsets;
+    }
+
+    /// Returns the last stable offsets.
+    static SourceOffsets stableEnds(
+            ClusterClient client, HostPort broker, Collection<? extends SourcePartition> partitions)
+            throws IOException {
+        return list(
+                client,
+                broker,
+                partitions,
+                ListOffsetsRequest.LATEST_TIMESTAMP,
+                new ListOffsetsRequestData()
+                        .setReplicaId(CONSUMER_REPLICA_ID)
+                        .setIsolationLevel(IsolationLevel.READ_COMMITTED.id()));
     }
 
     /// Returns the log start offset of one partition.
@@ -107,13 +135,17 @@ final class SourceOffsets {
 
     /// Returns the log end offsets, which include uncommitted records.
     static SourceOffsets logEnds(
-            ClusterClient client, HostPort broker, Collection<? extends Assignment> partitions)
+            ClusterClient client, HostPort broker, Collection<? extends SourcePartition> partitions)
             throws IOException {
-        return epochEnds(client, broker, partitions, each -> each.leader.epoch());
+        return epochEnds(client, broker, partitions, each -> each.leader().epoch());
     }
 
     /// Returns where a leader epoch ends in each partition (KIP-320).
-    static <P extends Assignment> SourceOffsets epochEnds(
+    ///
+    /// Kafka forgets the epochs without records when it moves a log to another directory, even the
+    /// current one. For an epoch above all that it knows, the result is the log end offset, with
+    /// epoch -1.
+    static <P extends SourcePartition> SourceOffsets epochEnds(
             ClusterClient client, HostPort broker, Collection<P> partitions, ToIntFunction<P> epoch)
             throws IOException {
         var request = new OffsetForLeaderEpochRequestData().setReplicaId(CONSUMER_REPLICA_ID);
@@ -123,8 +155,8 @@ final class SourceOffsets {
                 query.partitions()
                         .add(
                                 new OffsetForLeaderPartition()
-                                        .setPartition(each.task.name().partition())
-                                        .setCurrentLeaderEpoch(each.leader.epoch())
+                                        .setPartition(each.name().partition())
+                                        .setCurrentLeaderEpoch(each.leader().epoch())
                                         .setLeaderEpoch(epoch.applyAsInt(each)));
             }
             request.topics().add(query);
@@ -139,10 +171,30 @@ final class SourceOffsets {
                         new Result(each.errorCode(), each.endOffset(), each.leaderEpoch()));
             }
         }
+        var unknown =
+                partitions.stream()
+                        .filter(each ->
+                                !offsets.of(each).isError() && offsets.of(each).offset() < 0)
+                        .toList();
+        if (!unknown.isEmpty()) {
+            // With this replica ID, Kafka does not stop at the high watermark.
+            var ends =
+                    list(
+                            client,
+                            broker,
+                            unknown,
+                            ListOffsetsRequest.LATEST_TIMESTAMP,
+                            new ListOffsetsRequestData()
+                                    .setReplicaId(ListOffsetsRequest.DEBUGGING_REPLICA_ID));
+            for (var each : unknown) {
+                var end = ends.of(each);
+                offsets.results.put(each.name(), new Result(end.errorCode(), end.offset(), -1));
+            }
+        }
         return offsets;
     }
 
-    static <P extends Assignment> Map<String, List<P>> byTopic(Collection<P> partitions) {
-        return partitions.stream().collect(Collectors.groupingBy(each -> each.task.name().topic()));
+    static <P extends SourcePartition> Map<String, List<P>> byTopic(Collection<P> partitions) {
+        return partitions.stream().collect(Collectors.groupingBy(each -> each.name().topic()));
     }
 }

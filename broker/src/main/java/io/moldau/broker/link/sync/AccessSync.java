@@ -1,7 +1,11 @@
 package io.moldau.broker.link.sync;
 
+import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
+import io.moldau.broker.link.common.TopicAcls;
+import io.moldau.broker.link.source.SourceAccess;
+import io.moldau.broker.link.source.SourceCluster;
 import io.moldau.broker.text.Json;
 import io.moldau.metadata.Links;
 import io.moldau.metadata.MetadataCommand;
@@ -13,47 +17,86 @@ import io.moldau.metadata.Outcome;
 import io.moldau.metadata.QuotaEntity;
 import io.moldau.metadata.QuotaEntity.Name;
 import io.moldau.metadata.QuotaKey;
+import io.moldau.metadata.TopicImage;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkChange;
+import io.moldau.proto.link.LinkedTopic;
+import io.moldau.proto.link.LinkedTopic.State;
 import io.moldau.proto.link.TrackCopies;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.acl.AclBindingFilter;
-import org.apache.kafka.common.errors.SecurityDisabledException;
-import org.apache.kafka.common.quota.ClientQuotaEntity;
-import org.apache.kafka.common.quota.ClientQuotaFilter;
-import org.apache.kafka.common.resource.PatternType;
-import org.apache.kafka.common.resource.ResourcePattern;
-import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 
 /// Copies the source's ACLs and client quotas. It changes and deletes only those that it created,
 /// whose keys the link records before they are created.
-final class AccessSync {
+///
+/// Once an application has moved, the operator may remove or restrict its access in the source. The
+/// link therefore gives up the ACLs of promoted topics ([TopicAcls]) and, because a quota names no
+/// topic, all existing quotas at the first promotion.
+public final class AccessSync {
     private static final int KEYS_PER_COMMAND = 1_000;
 
     private final LinkContext link;
-    private final SourceCluster source;
+
     private final Link current;
     private final Set<String> copies;
+    private final List<String> promoted;
     private final List<String> added = new ArrayList<>();
     private final List<String> removed = new ArrayList<>();
     private final List<MetadataCommand> creations = new ArrayList<>();
     private final List<MetadataCommand> deletions = new ArrayList<>();
     private final List<String> notices = new ArrayList<>();
 
-    private AccessSync(LinkContext link, SourceCluster source, Link current) {
+    private AccessSync(LinkContext link, Link current) {
         this.link = link;
-        this.source = source;
         this.current = current;
         this.copies = new HashSet<>(current.getCopiesList());
+        var links = link.image().links();
+        // Another link from the same source may have promoted a topic whose ACLs this one copied.
+        this.promoted =
+                links.links().values().stream()
+                        .filter(each ->
+                                each.getSourceClusterId().equals(current.getSourceClusterId()))
+                        .flatMap(each -> links.topicsOf(each.getName()).stream())
+                        .filter(topic ->
+                                topic.getState() == State.PROMOTED || Links.isReversed(topic))
+                        .map(LinkedTopic::getName)
+                        .toList();
+    }
+
+    /// Deletes the ACLs and quotas that a paused link created, unless a remaining topic may need
+    /// them. Returns true if it has deleted them.
+    public static boolean deleteCopies(LinkContext link, Link current) throws LinkException {
+        var sync = new AccessSync(link, current);
+        if (current.getPromoted() || !sync.promoted.isEmpty()) {
+            return false;
+        }
+        // A topic outlives the link that promoted it.
+        var acls = link.image().acls().sorted();
+        var needed =
+                new TopicAcls(
+                        link.image().topics().stream()
+                                .map(TopicImage::name)
+                                .filter(name -> !Topic.isInternal(name))
+                                .toList(),
+                        acls);
+        var own = acls.stream().filter(acl -> sync.copies.contains(keyOf(acl))).toList();
+        if (own.stream().anyMatch(needed::contains)) {
+            return false;
+        }
+        own.forEach(acl -> sync.deletions.add(new DeleteAcl(acl)));
+        sync.compareQuotas(Map.of());
+        for (var deletion : sync.deletions.stream().map(link::submit).toList()) {
+            LinkContext.await(deletion);
+        }
+        return true;
     }
 
     /// Returns what was left out.
@@ -61,15 +104,28 @@ final class AccessSync {
         var current = link.link();
         return current == null || current.getPromoted()
                 ? List.of()
-                : new AccessSync(link, source, current).run();
+                : new AccessSync(link, current).run(source);
     }
 
-    private List<String> run() throws LinkException {
-        if (!current.getSettings().getSkipAcls()) {
-            compareAcls();
+    private List<String> run(SourceCluster source) throws LinkException {
+        try {
+            var acls = current.getSettings().getSkipAcls() ? null : SourceAccess.acls(link, source);
+            if (acls != null) {
+                compareAcls(acls, source.config());
+            }
+        } catch (LinkException e) {
+            notices.add("ACLs are not copied (%s).".formatted(e.getMessage()));
         }
-        if (!current.getSettings().getSkipQuotas()) {
-            compareQuotas();
+        try {
+            if (!current.getSettings().getSkipQuotas()) {
+                compareQuotas(SourceAccess.quotas(source));
+            }
+        } catch (LinkException e) {
+            notices.add("Quotas are not copied (%s).".formatted(e.getMessage()));
+        }
+        var latest = link.link();
+        if (latest == null || latest.getPaused() || latest.getPromoted()) {
+            return notices; // The deletion of a link pauses it, and then deletes its copies.
         }
         for (int i = 0; i < added.size(); i += KEYS_PER_COMMAND) {
             track(TrackCopies.newBuilder().addAllAdded(part(added, i)));
@@ -105,29 +161,41 @@ final class AccessSync {
         return reasons.isEmpty();
     }
 
-    private void compareAcls() {
-        var described =
-                SourceCluster.attempt(source.admin().describeAcls(AclBindingFilter.ANY).values());
-        if (described.failure() != null) {
-            if (!(described.failure() instanceof SecurityDisabledException)) {
-                notices.add(notCopied("ACLs", described.failure()));
-            }
-            return;
-        }
-        var wanted = new HashSet<>(described.value());
-        wanted.removeIf(acl -> !follows(acl) || isFence(acl));
+    private void compareAcls(Set<AclBinding> wanted, SourceConfig config) {
         var local = link.image().acls();
-        for (var acl : wanted) {
-            if (!local.contains(acl)) {
-                create(keyOf(acl), new CreateAcl(acl));
-            }
-        }
-        local.forEach(acl -> {
-            if (!wanted.contains(acl) && follows(acl) && copies.contains(keyOf(acl))) {
-                removed.add(keyOf(acl));
+        var all = new HashSet<>(wanted);
+        local.forEach(all::add);
+        var released = new TopicAcls(promoted, all);
+        var stillCopied =
+                new TopicAcls(
+                        link.topics().stream()
+                                .filter(Links::isCopy)
+                                .map(LinkedTopic::getName)
+                                .toList(),
+                        all);
+        int diverged = 0;
+        for (var acl : all) {
+            var key = keyOf(acl);
+            if (released.contains(acl)) {
+                diverged +=
+                        stillCopied.contains(acl) && wanted.contains(acl) != local.contains(acl)
+                                ? 1
+                                : 0;
+                if (copies.contains(key)) {
+                    removed.add(key);
+                }
+            } else if (follows(acl, config) && !local.contains(acl)) {
+                create(key, new CreateAcl(acl));
+            } else if (follows(acl, config) && !wanted.contains(acl) && copies.contains(key)) {
+                removed.add(key);
                 deletions.add(new DeleteAcl(acl));
             }
-        });
+        }
+        if (diverged > 0) {
+            notices.add(
+                    "ACLs that also apply to promoted topics no longer follow the source, and the clusters differ in %s of them; 'moldau link verify' lists them."
+                            .formatted(diverged));
+        }
     }
 
     private void create(String key, MetadataCommand command) {
@@ -139,58 +207,36 @@ final class AccessSync {
 
     /// Returns false for the ACL of a single topic that is not, or is no longer, a copy of this
     /// link.
-    private boolean follows(AclBinding acl) {
-        var pattern = acl.pattern();
-        if (pattern.resourceType() != ResourceType.TOPIC
-                || pattern.patternType() != PatternType.LITERAL
-                || pattern.name().equals(ResourcePattern.WILDCARD_RESOURCE)) {
+    private boolean follows(AclBinding acl, SourceConfig config) {
+        if (!TopicAcls.isForOneTopic(acl)) {
             return true;
         }
+        var pattern = acl.pattern();
         var image = link.image();
         var linked = image.links().topic(pattern.name());
         return linked == null
-                ? image.topic(pattern.name()) == null && source.config().selects(pattern.name())
+                ? image.topic(pattern.name()) == null && config.selects(pattern.name())
                 : linked.getLink().equals(link.name()) && Links.isCopy(linked);
     }
 
-    private boolean isFence(AclBinding acl) {
-        var linked = link.image().links().topic(acl.pattern().name());
-        return linked != null
-                && linked.getFenced()
-                && acl.equals(SourceFence.aclOf(linked.getName()));
+    private boolean owns(QuotaEntity entity) {
+        return promoted.isEmpty() && copies.contains(keyOf(entity));
     }
 
-    private void compareQuotas() {
-        var described =
-                SourceCluster.attempt(
-                        source.admin().describeClientQuotas(ClientQuotaFilter.all()).entities());
-        if (described.failure() != null) {
-            notices.add(notCopied("Quotas", described.failure()));
-            return;
-        }
-        var wanted = new HashMap<QuotaEntity, Map<QuotaKey, Double>>();
-        described
-                .value()
-                .forEach((entity, values) -> wanted.put(entityOf(entity), valuesOf(values)));
-        wanted.values().removeIf(Map::isEmpty);
+    private void compareQuotas(Map<QuotaEntity, Map<QuotaKey, Double>> wanted) {
         var local = link.image().quotas();
         wanted.forEach((entity, values) -> {
             var existing = local.get(entity);
-            if (existing == null || (!values.equals(existing) && copies.contains(keyOf(entity)))) {
+            if (existing == null || (!values.equals(existing) && owns(entity))) {
                 create(keyOf(entity), replacement(entity, values));
             }
         });
         for (var entity : local.keySet()) {
-            if (!wanted.containsKey(entity) && copies.contains(keyOf(entity))) {
+            if (!wanted.containsKey(entity) && owns(entity)) {
                 removed.add(keyOf(entity));
                 deletions.add(replacement(entity, Map.of()));
             }
         }
-    }
-
-    private String notCopied(String subject, Throwable failure) {
-        return "%s are not copied (%s)."
-                .formatted(subject, source.failure("read them", failure).getMessage());
     }
 
     private static AlterQuotas replacement(QuotaEntity entity, Map<QuotaKey, Double> values) {
@@ -199,24 +245,6 @@ final class AccessSync {
                 Arrays.stream(QuotaKey.values())
                         .map(key -> new QuotaChange(key, values.get(key)))
                         .toList());
-    }
-
-    private static Map<QuotaKey, Double> valuesOf(Map<String, Double> values) {
-        var known = new HashMap<QuotaKey, Double>();
-        values.forEach(
-                (name, value) -> QuotaKey.forName(name).ifPresent(key -> known.put(key, value)));
-        return known;
-    }
-
-    private static QuotaEntity entityOf(ClientQuotaEntity entity) {
-        return new QuotaEntity(
-                nameOf(entity, ClientQuotaEntity.USER),
-                nameOf(entity, ClientQuotaEntity.CLIENT_ID),
-                nameOf(entity, ClientQuotaEntity.IP));
-    }
-
-    private static @Nullable Name nameOf(ClientQuotaEntity entity, String type) {
-        return entity.entries().containsKey(type) ? new Name(entity.entries().get(type)) : null;
     }
 
     /// The keys are stored, so their format must not change.

@@ -5,13 +5,19 @@ import static io.moldau.broker.link.common.LinkContext.summary;
 import io.moldau.broker.link.common.CopyDefects;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
+import io.moldau.broker.link.compare.ClusterComparison;
+import io.moldau.broker.link.compare.Comparisons;
+import io.moldau.broker.link.source.SourceCluster;
+import io.moldau.broker.link.source.SourceGroups;
 import io.moldau.metadata.Links;
+import io.moldau.proto.link.Comparison;
 import io.moldau.proto.link.CutoverResult;
 import io.moldau.proto.link.EndCutover;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkChange;
 import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.Progress;
+import io.moldau.proto.link.Subject;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -23,6 +29,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +38,12 @@ import org.slf4j.LoggerFactory;
 final class CutoverRun {
     private static final Logger LOGGER = LoggerFactory.getLogger(CutoverRun.class);
     private static final long TOPIC_SYNC_INTERVAL_MS = 2_000;
+
+    /// A difference must last this long, because a change of the source may be on its way.
+    private static final long DIFFERENCE_MS_MIN = 1_000;
+
+    private static final long COMPARISON_INTERVAL_MS = 250;
+
     private static final String WRITES_TO_STOP = "the writes to the source to stop";
 
     private final LinkContext link;
@@ -43,6 +56,13 @@ final class CutoverRun {
     private long nextTopicSyncMs;
     private String waitingFor = "the source to respond";
     private Collection<String> waitingTopics = List.of();
+
+    /// The latest comparison, if it had obstacles and the cutover has waited for nothing else
+    /// since.
+    private @Nullable Comparison blocked;
+
+    private long blockedSinceMs;
+    private long comparedAtMs;
 
     CutoverRun(LinkContext link, TopicSync topicSync, int id) {
         this.link = link;
@@ -71,8 +91,23 @@ final class CutoverRun {
                     "%s has failed (%s)".formatted(first.getName(), first.getFailure()));
         } else if (link.clock().wallMs() >= current.getCutover().getDeadlineMs()) {
             var topics = waitingTopics.isEmpty() ? "" : " (%s)".formatted(summary(waitingTopics));
-            rollBack(source, current, "it timed out waiting for " + waitingFor + topics);
-        } else if (current.getCutover().getToSource() || tryFence(source, current)) {
+            var problem =
+                    partitionsOf(current).stream()
+                            .map(each -> progressOf(each).getProblem())
+                            .filter(text -> !text.isEmpty())
+                            .findFirst()
+                            .map(text -> ": " + text)
+                            .orElse("");
+            rollBack(
+                    source,
+                    current,
+                    blocked != null
+                            ? Comparisons.describeObstacles(blocked)
+                            : "it timed out waiting for " + waitingFor + topics + problem);
+        } else if (blocked != null && comparedAtMs - blockedSinceMs >= DIFFERENCE_MS_MIN) {
+            rollBack(source, current, Comparisons.describeObstacles(blocked));
+        } else if ((blocked == null || link.nowMs() - comparedAtMs >= COMPARISON_INTERVAL_MS)
+                && (current.getCutover().getToSource() || tryFence(source, current))) {
             try {
                 if (link.nowMs() - nextTopicSyncMs >= 0) {
                     topicSync.run(source, current);
@@ -138,16 +173,38 @@ final class CutoverRun {
         if (current.getCutover().getTopicsCount() > 0) {
             skipped.keySet().retainAll(current.getCutover().getTopicsList());
         }
-        if (!skipped.isEmpty()) {
+        if (!skipped.isEmpty()
+                && !current.getCutover().getAcceptedList().contains(Subject.TOPICS)) {
             waitFor("topics that the link cannot copy; see 'moldau link status'", skipped.keySet());
             return;
         }
         var notices = new ArrayList<>(AccessSync.run(link, source));
-        notices.addAll(new OffsetSync(link, source, topicsOf(current), true).copyFromSource());
-        notices.addAll(CopyDefects.describe(topicsOf(current)));
-        if (isSourceUnchanged(source, current) && unfenced(current).isEmpty()) {
-            complete(ends.keySet(), notices);
+        var topics = topicsOf(current);
+        // One reading serves both, so a consumer that still commits in the source is no difference.
+        var groups = SourceGroups.read(link, source, topics, true);
+        notices.addAll(new OffsetSync(link, source, topics, true).copyFromSource(groups));
+        notices.addAll(CopyDefects.describe(topics));
+        var comparison =
+                ClusterComparison.forCutover(link, source, current.getCutover(), topics, groups);
+        if (isSourceUnchanged(source, current)
+                && unfenced(current).isEmpty()
+                && passes(comparison)) {
+            complete(ends.keySet(), notices, comparison);
         }
+    }
+
+    private boolean passes(Comparison comparison) {
+        if (Comparisons.obstacles(comparison).isEmpty()) {
+            blocked = null;
+            return true;
+        }
+        comparedAtMs = link.nowMs();
+        if (blocked == null) {
+            waitFor("the clusters to be equal", List.of());
+            blockedSinceMs = comparedAtMs;
+        }
+        blocked = comparison;
+        return false;
     }
 
     private boolean isSourceUnchanged(SourceCluster source, Link current) throws LinkException {
@@ -169,14 +226,24 @@ final class CutoverRun {
     /// after that and has no open transaction below it is final.
     private void tryReturn(SourceCluster source, Link current) throws LinkException {
 
+        SourceFence.removeObsolete(link, source);
         var partitions = partitionsOf(current);
         if (holdsForAll(
                 "the open transactions to end and the remaining records to be written back",
                 partitions,
                 each -> isAt(each, progressOf(each).getEndOffset()))) {
-            complete(
-                    partitions,
-                    new OffsetSync(link, source, topicsOf(current), true).copyToSource());
+            var topics = topicsOf(current);
+            var notices = new OffsetSync(link, source, topics, true).copyToSource();
+            var comparison =
+                    ClusterComparison.forCutover(
+                            link,
+                            source,
+                            current.getCutover(),
+                            topics,
+                            SourceGroups.read(link, source, topics, false));
+            if (passes(comparison)) {
+                complete(partitions, notices, comparison);
+            }
         }
     }
 
@@ -228,16 +295,17 @@ final class CutoverRun {
         }
         waitingFor = condition;
         waitingTopics = topics;
+        blocked = null;
     }
 
-    private void complete(Collection<TopicPartition> partitions, List<String> notices)
+    private void complete(
+            Collection<TopicPartition> partitions, List<String> notices, Comparison comparison)
             throws LinkException {
         var counts = new HashMap<String, Integer>();
         partitions.forEach(partition -> counts.merge(partition.topic(), 1, Integer::sum));
         end(
                 EndCutover.newBuilder()
-                        .setResult(
-                                CutoverResult.newBuilder().setCutoverId(id).addAllNotices(notices))
+                        .setResult(resultWith(comparison).addAllNotices(notices))
                         .putAllPartitionCounts(counts));
         LOGGER.atInfo()
                 .addKeyValue("link", link.name())
@@ -253,7 +321,7 @@ final class CutoverRun {
         if (latest == null || !latest.hasCutover() || latest.getCutoverId() != id) {
             return;
         }
-        var result = CutoverResult.newBuilder().setCutoverId(id).setError(reason);
+        var result = resultWith(blocked).setError(reason);
         try {
             SourceFence.remove(
                     link,
@@ -272,6 +340,13 @@ final class CutoverRun {
                 .addKeyValue("link", link.name())
                 .addKeyValue("reason", reason)
                 .log("cutover rolled back");
+    }
+
+    private CutoverResult.Builder resultWith(@Nullable Comparison comparison) {
+        var result = CutoverResult.newBuilder().setCutoverId(id);
+        return comparison != null && link.storesComparisons()
+                ? result.setComparison(comparison)
+                : result;
     }
 
     private void end(EndCutover.Builder command) throws LinkException {

@@ -4,6 +4,8 @@ import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.common.Signal;
+import io.moldau.broker.link.source.SourceCluster;
+import io.moldau.broker.link.source.SourceGroups;
 import io.moldau.env.Tasks;
 import io.moldau.metadata.Links;
 import io.moldau.proto.link.CutoverResult;
@@ -150,9 +152,10 @@ public final class LinkController implements Runnable {
             if (!current.getPaused()) {
                 notices.addAll(topicSync.run(cluster, current).notices());
                 notices.addAll(AccessSync.run(link, cluster));
+                var copies = topicsIn(State.COPYING);
                 notices.addAll(
-                        new OffsetSync(link, cluster, topicsIn(State.COPYING), false)
-                                .copyFromSource());
+                        new OffsetSync(link, cluster, copies, false)
+                                .copyFromSource(SourceGroups.read(link, cluster, copies, false)));
                 notices.addAll(
                         new OffsetSync(link, cluster, topicsIn(State.REVERSING), false)
                                 .copyToSource());

@@ -2,161 +2,113 @@ package io.moldau.broker.link.sync;
 
 import static io.moldau.broker.link.common.LinkContext.summary;
 
+import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
-import io.moldau.metadata.ClusterImage;
+import io.moldau.broker.link.common.LocalGroups;
+import io.moldau.broker.link.source.SourceCluster;
+import io.moldau.broker.link.source.SourceGroups;
 import io.moldau.metadata.Links;
 import io.moldau.metadata.MetadataCommand;
-import io.moldau.metadata.MetadataCommand.CommitOffsets;
+import io.moldau.metadata.MetadataCommand.DeleteOffsets;
 import io.moldau.metadata.MetadataCommand.PartitionCommit;
-import io.moldau.metadata.MetadataCommand.TopicCommits;
+import io.moldau.metadata.MetadataCommand.TopicPartitions;
 import io.moldau.metadata.Outcome;
 import io.moldau.proto.link.LinkedTopic;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
-import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.GroupState;
-import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.GroupAuthorizationException;
-import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.jspecify.annotations.Nullable;
 
 /// Copies the committed offsets of groups for some linked topics, in either direction. An offset is
 /// limited to the records that the other cluster has.
+///
+/// The link owns an offset that it copied until a client commits over it. Only its own offsets
+/// follow the source's resets and deletions, and only the clients' offsets overwrite the source's.
 final class OffsetSync {
+    /// An unchanged copy is committed again this many times per retention period.
+    private static final int RENEWALS_PER_RETENTION = 10;
+
     private final LinkContext link;
     private final SourceCluster source;
-    private final Set<String> topics;
+    private final List<LinkedTopic> topics;
+    private final LocalGroups local;
     private final boolean isFinal;
     private final List<String> notices = new ArrayList<>();
 
-    /// @param isFinal true during a cutover, where pending transactional offsets must be awaited
+    /// @param isFinal true during a cutover
     OffsetSync(LinkContext link, SourceCluster source, List<LinkedTopic> topics, boolean isFinal) {
         this.link = link;
         this.source = source;
-        this.topics = topics.stream().map(LinkedTopic::getName).collect(Collectors.toSet());
+        this.topics = topics;
+        this.local = new LocalGroups(link, topics);
         this.isFinal = isFinal;
     }
 
-    private boolean isSkipped() {
-        return topics.isEmpty() || source.config().settings().getSkipOffsets();
-    }
-
     /// Returns what was left out.
-    List<String> copyFromSource() throws LinkException {
-        if (isSkipped()) {
-            return notices;
-        }
-        var groups = new TreeSet<String>();
-        var shareGroups = new TreeSet<String>();
-        var active = new TreeSet<String>();
-        for (var group :
-                source.get(source.admin().listGroups().all(), "list the source's groups")) {
-            if (group.type().orElse(GroupType.CLASSIC) == GroupType.SHARE) {
-                shareGroups.add(group.groupId());
-            } else {
-                groups.add(group.groupId());
-                if (group.groupState().filter(state -> state == GroupState.STABLE).isPresent()) {
-                    active.add(group.groupId());
-                }
-            }
-        }
-        var offsets = isFinal ? stableSourceOffsets(groups) : sourceOffsets(groups, false);
+    List<String> copyFromSource(SourceGroups groups) throws LinkException {
+        // The source does not reveal when an offset expires, so the period starts at the promotion.
+        long retentionMs =
+                TimeUnit.MINUTES.toMillis(
+                        link.settings().get().getInt("offsets.retention.minutes"));
+        long renewBeforeMs =
+                isFinal
+                        ? Long.MAX_VALUE
+                        : link.clock().wallMs() - retentionMs / RENEWALS_PER_RETENTION;
         var withMembers = new TreeSet<String>();
-        var commits = new ArrayList<CompletableFuture<Outcome>>();
-        offsets.forEach((group, committed) -> {
-            var changes = changesOf(group, committed);
-            if (!changes.isEmpty() && hasMembers(link.image(), group)) {
-                withMembers.add(group);
-            } else if (!changes.isEmpty()) {
-                commits.add(link.submit(commandOf(group, changes)));
-            }
-        });
-        for (var commit : commits) {
-            LinkContext.await(commit);
+        var commands = new ArrayList<CompletableFuture<Outcome>>();
+        groups.committed()
+                .forEach((group, committed) -> {
+                    boolean hasMembers = local.hasMembers(group);
+                    var changes =
+                            changesOf(
+                                    group,
+                                    committed,
+                                    here ->
+                                            !hasMembers
+                                                    && (here.commitTimestampMs() < renewBeforeMs
+                                                            || (link.storesComparisons()
+                                                                    && !here.isCopied())));
+                    if (!changes.isEmpty() && hasMembers) {
+                        withMembers.add(group);
+                    } else if (!changes.isEmpty()) {
+                        commands.add(local.commitCopies(group, changes));
+                    }
+                });
+        deletionsOf(groups).forEach(deletion -> commands.add(link.submit(deletion)));
+        for (var command : commands) {
+            LinkContext.await(command);
         }
+        noteGaps(groups);
         note("Offsets are not copied for groups that have members in this cluster: ", withMembers);
         if (isFinal) {
-            active.removeIf(group -> offsets.getOrDefault(group, Map.of()).isEmpty());
             note(
                     "These groups still have members in the source, whose later commits are not copied: ",
-                    active);
+                    groups.active());
         }
-        notices.addAll(new ShareOffsetSync(link, source, topics).copyFromSource(shareGroups));
+        notices.addAll(new ShareOffsetSync(link, source, local).copyFromSource(groups));
         return notices;
     }
 
-    /// The admin client omits a partition for which a transaction has an offset pending, and
-    /// reports no error. Only a second read shows that the partition is missing.
+    /// A client's offset only advances, because its group may have moved already.
     ///
-    /// @throws LinkException also if an offset is pending
-    private Map<String, Map<TopicPartition, OffsetAndMetadata>> stableSourceOffsets(
-            Set<String> groups) throws LinkException {
-        var all = sourceOffsets(groups, false);
-        var stable = sourceOffsets(all.keySet(), true);
-        var pending = new TreeSet<>(all.keySet());
-        pending.removeIf(group ->
-                stable.getOrDefault(group, Map.of()).keySet().containsAll(all.get(group).keySet()));
-        if (!pending.isEmpty()) {
-            throw new LinkException(
-                    "these groups have offsets in an open transaction in the source: "
-                            + summary(pending));
-        }
-        return stable;
-    }
-
-    /// Returns the offsets for the topics of this run.
-    private Map<String, Map<TopicPartition, OffsetAndMetadata>> sourceOffsets(
-            Set<String> groups, boolean requireStable) throws LinkException {
-        var offsets = new HashMap<String, Map<TopicPartition, OffsetAndMetadata>>();
-        if (groups.isEmpty()) {
-            return offsets;
-        }
-        var query =
-                groups.stream()
-                        .collect(
-                                Collectors.toMap(
-                                        id -> id, _ -> new ListConsumerGroupOffsetsSpec()));
-        var result =
-                source.admin()
-                        .listConsumerGroupOffsets(
-                                query,
-                                new ListConsumerGroupOffsetsOptions().requireStable(requireStable));
-        var denied = new TreeSet<String>();
-        for (var group : groups) {
-            var future = result.partitionsToOffsetAndMetadata(group);
-            var failure = SourceCluster.attempt(future).failure();
-            if (failure instanceof GroupAuthorizationException) {
-                denied.add(group);
-            } else if (!(failure instanceof GroupIdNotFoundException)) {
-                var committed = new HashMap<>(source.get(future, "read the offsets of " + group));
-                committed
-                        .entrySet()
-                        .removeIf(each ->
-                                each.getValue() == null || !topics.contains(each.getKey().topic()));
-                offsets.put(group, committed);
-            }
-        }
-        note("Offsets are not copied for groups that the link may not describe: ", denied);
-        return offsets;
-    }
-
-    /// A group that has had members here may have moved already, so its offsets only advance.
+    /// @param needsRenewal selects the unchanged offsets to commit again
     private Map<String, List<PartitionCommit>> changesOf(
-            String group, Map<TopicPartition, OffsetAndMetadata> committed) {
+            String group,
+            Map<TopicPartition, OffsetAndMetadata> committed,
+            Predicate<io.moldau.metadata.OffsetAndMetadata> needsRenewal) {
         var image = link.image();
         var changes = new HashMap<String, List<PartitionCommit>>();
         committed.forEach((partition, there) -> {
@@ -171,8 +123,9 @@ final class OffsetSync {
             boolean isCurrent =
                     here != null
                             && ((here.offset() == offset
-                                            && here.metadata().equals(there.metadata()))
-                                    || (here.offset() > offset && image.hasGroup(group)));
+                                            && here.metadata().equals(there.metadata())
+                                            && !needsRenewal.test(here))
+                                    || (here.offset() > offset && local.isFromClient(group, here)));
             if (progress.getKnown() && !isCurrent) {
                 // A consumer would wait forever for an epoch above the partition's.
                 int epoch = there.leaderEpoch().orElse(-1);
@@ -189,54 +142,68 @@ final class OffsetSync {
         return changes;
     }
 
-    private CommitOffsets commandOf(String group, Map<String, List<PartitionCommit>> changes) {
-        var image = link.image();
-        var commits = new ArrayList<TopicCommits>();
-        changes.forEach((name, partitions) -> {
-            var topic = image.topic(name);
-            if (topic != null) {
-                commits.add(new TopicCommits(topic.id(), name, partitions));
-            }
-        });
-        return new CommitOffsets(
-                group, link.clock().wallMs(), -1, commits, MetadataCommand.ANY_COORDINATOR);
+    /// A group that is used here keeps its copies: it is deleted or expires in the source because
+    /// it has moved.
+    private List<DeleteOffsets> deletionsOf(SourceGroups groups) {
+        var deletions = new ArrayList<DeleteOffsets>();
+        var isIntact = new HashMap<String, Boolean>();
+        groups.committed()
+                .forEach((group, committed) -> {
+                    var deleted = new HashSet<>(local.committed(group).keySet());
+                    deleted.removeAll(committed.keySet());
+                    if (deleted.isEmpty() || local.isUsed(group)) {
+                        return;
+                    }
+                    var partitions =
+                            deleted.stream()
+                                    .filter(each ->
+                                            isIntact.computeIfAbsent(
+                                                    each.topic(), this::isIntactCopy))
+                                    .map(each ->
+                                            new TopicPartitions(
+                                                    each.topic(), List.of(each.partition())))
+                                    .toList();
+                    if (!partitions.isEmpty()) {
+                        deletions.add(
+                                new DeleteOffsets(
+                                        group, partitions, MetadataCommand.ANY_COORDINATOR));
+                    }
+                });
+        return deletions;
     }
 
-    private static boolean hasMembers(ClusterImage image, String id) {
-        var classic = image.group(id);
-        var consumer = image.consumerGroup(id);
-        var streams = image.streamsGroup(id);
-        return (classic != null && !classic.members().isEmpty())
-                || (consumer != null && !consumer.members().isEmpty())
-                || (streams != null && !streams.members().isEmpty());
+    /// The source also omits the offsets of a topic that was deleted or may not be described. Its
+    /// copy keeps them, like its records.
+    private boolean isIntactCopy(String name) {
+        var there =
+                SourceCluster.attempt(
+                                source.admin()
+                                        .describeTopics(List.of(name))
+                                        .topicNameValues()
+                                        .get(name))
+                        .value();
+        var linked = link.image().links().topic(name);
+        return there != null
+                && linked != null
+                && Links.isCopy(linked)
+                && SourceConfig.isSameTopic(linked.getSourceTopicId(), there.topicId());
     }
 
     /// Returns what was left out.
     ///
     /// @throws LinkException also if this is the final run and a group's offsets cannot be written
     List<String> copyToSource() throws LinkException {
-        if (isSkipped()) {
-            return notices;
-        }
-        var local = new HashMap<String, Map<TopicPartition, OffsetAndMetadata>>();
-        for (var group : link.store().offsets().groups()) {
-            var offsets = offsetsToWriteBack(group);
-            if (!offsets.isEmpty()) {
-                local.put(group, offsets);
-            }
-        }
-        var remote = sourceOffsets(local.keySet(), false);
+        var groups = SourceGroups.read(link, source, topics, false);
         var writes = new HashMap<String, KafkaFuture<Void>>();
-        local.forEach((group, offsets) -> {
-            var there = remote.getOrDefault(group, Map.of());
-            boolean mayRewind = hasMembers(link.image(), group);
-            offsets.entrySet()
-                    .removeIf(each ->
-                            isCurrent(there.get(each.getKey()), each.getValue(), mayRewind));
-            if (!offsets.isEmpty()) {
-                writes.put(group, source.admin().alterConsumerGroupOffsets(group, offsets).all());
-            }
-        });
+        groups.committed()
+                .forEach((group, committed) -> {
+                    var offsets = offsetsToWriteBack(group, committed);
+                    if (!offsets.isEmpty()) {
+                        writes.put(
+                                group,
+                                source.admin().alterConsumerGroupOffsets(group, offsets).all());
+                    }
+                });
         var withMembers = new TreeSet<String>();
         for (var write : writes.entrySet()) {
             if (SourceCluster.attempt(write.getValue()).failure()
@@ -250,31 +217,39 @@ final class OffsetSync {
             throw new LinkException(
                     "these groups have members in the source: " + summary(withMembers));
         }
+        noteGaps(groups);
         note(
                 "Offsets are not written back for groups that have members in the source: ",
                 withMembers);
-        notices.addAll(new ShareOffsetSync(link, source, topics).copyToSource());
+        notices.addAll(new ShareOffsetSync(link, source, local).copyToSource(groups));
         return notices;
     }
 
-    /// The offsets have no leader epoch, because this cluster's are higher than the source's.
-    private Map<TopicPartition, OffsetAndMetadata> offsetsToWriteBack(String group) {
-        var links = link.image().links();
+    /// The offsets have no leader epoch, because this cluster's are higher than the source's. A
+    /// copy is written only if its group has moved here and the original has expired meanwhile.
+    private Map<TopicPartition, OffsetAndMetadata> offsetsToWriteBack(
+            String group, Map<TopicPartition, OffsetAndMetadata> remote) {
         var offsets = new HashMap<TopicPartition, OffsetAndMetadata>();
-        link.store()
-                .offsets()
-                .all(group)
-                .forEach((partition, committed) -> {
+        if (!local.isUsed(group)) {
+            return offsets;
+        }
+        var links = link.image().links();
+        boolean mayRewind = local.hasMembers(group);
+        local.committed(group)
+                .forEach((partition, here) -> {
                     var linked = links.topic(partition.topic());
-                    if (linked != null && topics.contains(partition.topic())) {
-                        var progress = Links.progressOf(linked, partition.partition());
-                        long offset = Math.min(committed.offset(), progress.getCopiedOffset());
-                        if (progress.getKnown() && offset >= 0) {
-                            offsets.put(
-                                    partition, new OffsetAndMetadata(offset, committed.metadata()));
-                        }
+                    var there = remote.get(partition);
+                    if (linked == null || (here.isCopied() && there != null)) {
+                        return;
+                    }
+                    var progress = Links.progressOf(linked, partition.partition());
+                    long offset = Math.min(here.offset(), progress.getCopiedOffset());
+                    if (progress.getKnown() && offset >= 0) {
+                        offsets.put(partition, new OffsetAndMetadata(offset, here.metadata()));
                     }
                 });
+        offsets.entrySet()
+                .removeIf(each -> isCurrent(remote.get(each.getKey()), each.getValue(), mayRewind));
         return offsets;
     }
 
@@ -287,6 +262,17 @@ final class OffsetSync {
         return there.offset() == here.offset()
                 ? Objects.equals(here.metadata(), there.metadata())
                 : there.offset() > here.offset() && !mayRewind;
+    }
+
+    /// In a cutover, the comparison reports them.
+    private void noteGaps(SourceGroups groups) {
+        if (!isFinal) {
+            groups.gaps().forEach(gap -> notices.add(gapNotice(gap)));
+        }
+    }
+
+    static String gapNotice(String gap) {
+        return "Committed offsets may be missing: %s.".formatted(gap);
     }
 
     private void note(String prefix, Collection<String> groups) {

@@ -6,6 +6,9 @@ import io.moldau.broker.config.Authorizers;
 import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
+import io.moldau.broker.link.source.GroupList;
+import io.moldau.broker.link.source.SourceCluster;
+import io.moldau.broker.link.source.TopicConfigs;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,8 +16,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
-import org.apache.kafka.clients.admin.GroupListing;
-import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
@@ -97,7 +98,7 @@ public final class SourceCheck {
                         "describe the source's topics");
         var configs =
                 source.admin()
-                        .describeConfigs(names.stream().map(TopicSync::resourceOf).toList())
+                        .describeConfigs(names.stream().map(TopicConfigs::resourceOf).toList())
                         .values();
         var partitionCounts = new TreeMap<String, Integer>();
         var denied = new TreeSet<String>();
@@ -105,7 +106,8 @@ public final class SourceCheck {
         for (var topic : topics.values()) {
             partitionCounts.put(topic.name(), topic.partitions().size());
             var config =
-                    SourceCluster.attempt(configs.get(TopicSync.resourceOf(topic.name()))).value();
+                    SourceCluster.attempt(configs.get(TopicConfigs.resourceOf(topic.name())))
+                            .value();
             var allowed = topic.authorizedOperations();
             if (config == null
                     || (allowed != null
@@ -136,14 +138,9 @@ public final class SourceCheck {
 
     private void checkGroups() throws LinkException {
         if (!source.config().settings().getSkipOffsets()) {
-            var shareGroups =
-                    source
-                            .get(source.admin().listGroups().all(), "list the source's groups")
-                            .stream()
-                            .filter(group ->
-                                    group.type().orElse(GroupType.CLASSIC) == GroupType.SHARE)
-                            .map(GroupListing::groupId)
-                            .toList();
+            var listed = GroupList.read(source);
+            listed.gaps().forEach(gap -> notices.add(OffsetSync.gapNotice(gap)));
+            var shareGroups = listed.shareGroups();
             if (!shareGroups.isEmpty()) {
                 notices.add(
                         "Only the start offsets of share groups are copied, so acknowledged records after them are delivered again: %s."

@@ -2,31 +2,20 @@ package io.moldau.broker.link.sync;
 
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
+import io.moldau.broker.link.source.SourceAccess;
+import io.moldau.broker.link.source.SourceCluster;
 import io.moldau.metadata.Links;
 import io.moldau.proto.link.LinkChange;
 import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.SetFenced;
 import java.util.HashSet;
 import java.util.List;
-import org.apache.kafka.common.acl.AccessControlEntry;
-import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
-import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.acl.AclPermissionType;
-import org.apache.kafka.common.resource.PatternType;
-import org.apache.kafka.common.resource.ResourcePattern;
-import org.apache.kafka.common.resource.ResourceType;
 
 /// Denies writes to topics of the source with ACLs. The link records each ACL before it creates it,
 /// so any controller can remove it again. An equal ACL that existed before is left alone.
 final class SourceFence {
     private SourceFence() {}
-
-    static AclBinding aclOf(String topic) {
-        return new AclBinding(
-                new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL),
-                new AccessControlEntry("User:*", "*", AclOperation.WRITE, AclPermissionType.DENY));
-    }
 
     static void create(LinkContext link, SourceCluster source, List<LinkedTopic> topics)
             throws LinkException {
@@ -38,11 +27,11 @@ final class SourceFence {
         var names =
                 topics.stream()
                         .map(LinkedTopic::getName)
-                        .filter(name -> !existing.contains(aclOf(name)))
+                        .filter(name -> !existing.contains(SourceAccess.fenceOf(name)))
                         .toList();
         if (!names.isEmpty()) {
             record(link, names, true);
-            var acls = names.stream().map(SourceFence::aclOf).toList();
+            var acls = names.stream().map(SourceAccess::fenceOf).toList();
             source.get(source.admin().createAcls(acls).all(), "fence the source");
         }
     }
@@ -74,7 +63,8 @@ final class SourceFence {
     static void remove(LinkContext link, SourceCluster source, List<String> names)
             throws LinkException {
         if (!names.isEmpty()) {
-            var filters = names.stream().map(name -> aclOf(name).toFilter()).toList();
+            var filters =
+                    names.stream().map(name -> SourceAccess.fenceOf(name).toFilter()).toList();
             source.get(
                     source.admin().deleteAcls(filters).all(),
                     "remove the ACLs that deny writes in the source");

@@ -5,6 +5,8 @@ import static io.moldau.broker.link.common.LinkContext.summary;
 import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
+import io.moldau.broker.link.source.SourceCluster;
+import io.moldau.broker.link.source.TopicConfigs;
 import io.moldau.metadata.Links;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
 import io.moldau.metadata.MetadataCommand.ConfigChange;
@@ -31,7 +33,6 @@ import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +63,7 @@ final class TopicSync {
         var descriptions = source.admin().describeTopics(names).topicNameValues();
         var configs =
                 source.admin()
-                        .describeConfigs(names.stream().map(TopicSync::resourceOf).toList())
+                        .describeConfigs(names.stream().map(TopicConfigs::resourceOf).toList())
                         .values();
         var skipped = new TreeMap<String, String>();
         var unsupported = new TreeSet<String>();
@@ -77,7 +78,9 @@ final class TopicSync {
                     growSource(source, description);
                 } else {
                     Config config =
-                            source.get(configs.get(resourceOf(name)), "read its configuration");
+                            source.get(
+                                    configs.get(TopicConfigs.resourceOf(name)),
+                                    "read its configuration");
                     var copied = TopicConfigs.of(config, link.settings().get());
                     unsupported.addAll(copied.unsupported());
                     sync(linked, description, copied.overrides());
@@ -87,10 +90,6 @@ final class TopicSync {
             }
         }
         return new Result(skipped, notices(skipped, unsupported));
-    }
-
-    static ConfigResource resourceOf(String topic) {
-        return new ConfigResource(ConfigResource.Type.TOPIC, topic);
     }
 
     private boolean isOwn(@Nullable LinkedTopic linked) {
@@ -187,7 +186,7 @@ final class TopicSync {
                             local.name(), count, List.of(), ThreadLocalRandom.current().nextLong());
             LinkContext.await(link.submit(TopicPlacement.withAssignment(grow, link.image(), load)));
         }
-        var resource = resourceOf(local.name());
+        var resource = TopicConfigs.resourceOf(local.name());
         if (!overrides.equals(link.image().configs(resource))) {
             var changes =
                     overrides.entrySet().stream()

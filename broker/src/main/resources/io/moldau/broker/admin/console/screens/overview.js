@@ -20,6 +20,7 @@ import {
 } from "../ui/parts.js";
 import { dataTable } from "../ui/table.js";
 import { escaped, mono, muted, text, topicLink } from "../ui/text.js";
+import { Links } from "./links.js";
 
 const SAMPLE_MS = 2000;
 const HISTORY_MS = 600_000;
@@ -213,32 +214,6 @@ function Moves() {
   ];
   return data?.total
     ? titled(plural(data.total, "running move"), div("card list", dataTable("Moves", columns, data.items)))
-    : null;
-}
-
-function Links() {
-  const { data } = useApi("GET /links", {});
-  /** @type {import("../ui/table.js").Column<Api.LinkSummary>[]} */
-  const columns = [
-    { label: "Link", cell: (link) => span("name", text(link.name)) },
-    { label: "Source", style: "optional", cell: (link) => mono(link.source) },
-    {
-      label: "State",
-      cell: (link) => badge(words(link.state), link.state === "paused" || link.problem ? "warning" : "info"),
-    },
-    {
-      label: "Topics",
-      style: "number",
-      cell: (link) => count(link.topics) + (link.failedTopics > 0 ? `, ${link.failedTopics} failed` : ""),
-    },
-    { label: "Lag", style: "number", cell: (link) => count(link.lagRecords) },
-    { label: "Problem", style: "wide", cell: (link) => text(link.problem) },
-  ];
-  return data?.total
-    ? titled(
-        "Cluster links",
-        div("card list", dataTable("Links", columns, data.items), commandLine("moldau link list")),
-      )
     : null;
 }
 

@@ -1,4 +1,4 @@
-package io.moldau.broker.link.sync;
+package io.moldau.broker.link.source;
 
 import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.LinkException;
@@ -26,7 +26,7 @@ public final class SourceCluster implements AutoCloseable {
     private static final String REMOTE_LOG_METADATA = "__remote_log_metadata";
 
     /// The value of a request, or its failure.
-    record Attempt<T>(@Nullable T value, @Nullable Throwable failure) {}
+    public record Attempt<T>(@Nullable T value, @Nullable Throwable failure) {}
 
     private final SourceConfig config;
     private final Admin admin;
@@ -40,16 +40,16 @@ public final class SourceCluster implements AutoCloseable {
         }
     }
 
-    SourceConfig config() {
+    public SourceConfig config() {
         return config;
     }
 
-    Admin admin() {
+    public Admin admin() {
         return admin;
     }
 
     /// @param action completes the sentence "cannot …"
-    <T> T get(KafkaFuture<T> future, String action) throws LinkException {
+    public <T> T get(KafkaFuture<T> future, String action) throws LinkException {
         var attempt = attempt(future);
         if (attempt.failure() != null) {
             throw failure(action, attempt.failure());
@@ -57,7 +57,7 @@ public final class SourceCluster implements AutoCloseable {
         return attempt.value();
     }
 
-    static <T> Attempt<T> attempt(KafkaFuture<T> future) {
+    public static <T> Attempt<T> attempt(KafkaFuture<T> future) {
         try {
             return new Attempt<>(future.get(), null);
         } catch (ExecutionException e) {
@@ -68,7 +68,7 @@ public final class SourceCluster implements AutoCloseable {
         }
     }
 
-    LinkException failure(String action, Throwable cause) {
+    public LinkException failure(String action, Throwable cause) {
         // The message of a timeout has timestamps, which would make every report differ.
         var reason =
                 cause instanceof TimeoutException
@@ -77,7 +77,7 @@ public final class SourceCluster implements AutoCloseable {
         return new LinkException("cannot %s: %s".formatted(action, reason));
     }
 
-    void checkClusterId(String expected) throws LinkException {
+    public void checkClusterId(String expected) throws LinkException {
         var id = get(admin.describeCluster().clusterId(), "reach the source");
         if (!Objects.requireNonNullElse(id, "").equals(expected)) {
             throw new LinkException(
@@ -87,7 +87,7 @@ public final class SourceCluster implements AutoCloseable {
     }
 
     /// Returns the topics that the link's expression selects, sorted.
-    List<String> selectedTopics() throws LinkException {
+    public List<String> selectedTopics() throws LinkException {
         return get(admin.listTopics().names(), "list the source's topics").stream()
                 .filter(name -> !name.equals(REMOTE_LOG_METADATA) && config.selects(name))
                 .sorted()
@@ -95,7 +95,7 @@ public final class SourceCluster implements AutoCloseable {
     }
 
     /// Returns the high watermarks or the last stable offsets.
-    Map<TopicPartition, Long> endOffsets(
+    public Map<TopicPartition, Long> endOffsets(
             Collection<TopicPartition> partitions, IsolationLevel level) throws LinkException {
         var query =
                 partitions.stream()

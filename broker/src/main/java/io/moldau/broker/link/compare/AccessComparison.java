@@ -1,0 +1,148 @@
+package io.moldau.broker.link.compare;
+
+import static io.moldau.broker.link.common.LinkContext.summary;
+
+import io.moldau.broker.config.Authorizers;
+import io.moldau.broker.link.common.LinkException;
+import io.moldau.broker.link.common.TopicAcls;
+import io.moldau.broker.link.source.SourceAccess;
+import io.moldau.metadata.QuotaEntity;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.common.acl.AclBinding;
+
+/// Compares the ACLs, the quotas and the SCRAM users, whoever created them.
+record AccessComparison(Scope scope) {
+    void compareAcls(Findings findings) throws LinkException {
+        var there = SourceAccess.acls(scope.link(), scope.source());
+        boolean isEnforced =
+                scope.link()
+                        .settings()
+                        .get()
+                        .find(Authorizers.SETTING)
+                        .filter(name -> !name.isBlank())
+                        .isPresent();
+        if (there == null) {
+            if (isEnforced) {
+                findings.differs("only this cluster has an authorizer");
+            }
+            return;
+        }
+        if (!isEnforced && there.isEmpty()) {
+            findings.note("only the source has an authorizer, which has no ACLs");
+        } else if (!isEnforced) {
+            findings.differs("this cluster does not enforce ACLs; set " + Authorizers.SETTING);
+        }
+        var here = scope.link().image().acls();
+        var all = new HashSet<>(there);
+        here.forEach(all::add);
+        for (var acl : relevant(all)) {
+            findings.compared();
+            if (here.contains(acl) != there.contains(acl)) {
+                findings.differs(
+                        "only %s has %s"
+                                .formatted(
+                                        here.contains(acl) ? "this cluster" : "the source",
+                                        TopicAcls.describe(acl)));
+            } else if (acl.equals(SourceAccess.fenceOf(acl.pattern().name()))) {
+                findings.note(
+                        "both clusters deny all writes to %s, as after --fence-source of a deleted link"
+                                .formatted(acl.pattern().name()));
+            }
+        }
+    }
+
+    /// Omits the ACLs that concern only the clients of other topics.
+    private List<AclBinding> relevant(Set<AclBinding> all) {
+        var selected = new TopicAcls(scope.topics().keySet(), all);
+        var others = new TopicAcls(scope.otherTopics(), all);
+        return all.stream()
+                .filter(acl ->
+                        selected.contains(acl)
+                                || (!others.contains(acl)
+                                        && (!TopicAcls.isForOneTopic(acl)
+                                                || isFutureTopic(acl.pattern().name()))))
+                .toList();
+    }
+
+    private boolean isFutureTopic(String name) {
+        return scope.selects().test(name) && scope.link().image().links().topic(name) == null;
+    }
+
+    void compareQuotas(Findings findings) throws LinkException {
+        var there = SourceAccess.quotas(scope.source());
+        var here = scope.link().image().quotas();
+        var entities = new HashSet<>(there.keySet());
+        entities.addAll(here.keySet());
+        for (var entity : entities) {
+            findings.compared();
+            if (!here.containsKey(entity) || !there.containsKey(entity)) {
+                findings.differs(
+                        "only %s has a quota for %s"
+                                .formatted(
+                                        here.containsKey(entity) ? "this cluster" : "the source",
+                                        describe(entity)));
+            } else if (!there.get(entity).equals(here.get(entity))) {
+                findings.differs(
+                        "the quotas for %s have different values".formatted(describe(entity)));
+            }
+        }
+    }
+
+    private static String describe(QuotaEntity entity) {
+        var parts = new ArrayList<String>();
+        if (entity.user() != null) {
+            parts.add("user " + entity.user());
+        }
+        if (entity.clientId() != null) {
+            parts.add("client ID " + entity.clientId());
+        }
+        if (entity.ip() != null) {
+            parts.add("IP " + entity.ip());
+        }
+        return String.join(" and ", parts);
+    }
+
+    /// The cluster to which the clients move needs every credential of the other one.
+    void compareUsers(Findings findings) throws LinkException {
+        var there = SourceAccess.users(scope.source());
+        var here = new TreeMap<String, Set<ScramMechanism>>();
+        boolean toSource = scope.movesToSource();
+        for (var user : scope.link().image().users().values()) {
+            // The administrators of this cluster do not move.
+            if (!toSource || !user.admin()) {
+                here.put(user.name(), user.credentials().keySet());
+            }
+        }
+        var origin = toSource ? here : there;
+        var destination = toSource ? there : here;
+        origin.forEach((name, mechanisms) -> {
+            findings.compared();
+            for (var mechanism : new TreeSet<>(mechanisms)) {
+                if (!destination.getOrDefault(name, Set.of()).contains(mechanism)) {
+                    findings.differs(
+                            "%s has no %s credential %s"
+                                    .formatted(
+                                            name,
+                                            mechanism.mechanismName(),
+                                            toSource
+                                                    ? "in the source"
+                                                    : "here; create it with 'moldau users add'"));
+                }
+            }
+        });
+        var extra =
+                destination.keySet().stream().filter(name -> !origin.containsKey(name)).toList();
+        if (!extra.isEmpty() && !toSource) {
+            findings.note("only this cluster has " + summary(extra));
+        }
+        if (!origin.isEmpty()) {
+            findings.note("the protocol does not reveal whether the passwords are the same");
+        }
+    }
+}

@@ -1,0 +1,115 @@
+package io.moldau.broker.link.compare;
+
+import io.moldau.proto.link.Check;
+import io.moldau.proto.link.Comparison;
+import io.moldau.proto.link.Subject;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/// Creates and interprets the reports of comparisons.
+public final class Comparisons {
+    public static final List<Subject> SUBJECTS =
+            Arrays.stream(Subject.values())
+                    .filter(subject -> subject != Subject.UNRECOGNIZED)
+                    .toList();
+
+    private Comparisons() {}
+
+    static Comparison.Builder begin(int topics, long wallMs) {
+        var comparison = Comparison.newBuilder().setTopics(topics).setTimeMs(wallMs);
+        SUBJECTS.forEach(subject -> comparison.addChecksBuilder().setSubject(subject));
+        return comparison;
+    }
+
+    /// Returns the report of a comparison that could not run.
+    public static Comparison.Builder unchecked(int topics, long wallMs, String reason) {
+        var comparison = begin(topics, wallMs);
+        SUBJECTS.forEach(subject -> new Findings(comparison, subject).unchecked(reason));
+        return comparison;
+    }
+
+    /// Checksums cover only the stable offsets that both logs have, and the markers among them are
+    /// the outcomes of the transactions. Neither subject is equal unless those are all offsets.
+    public static void limitToComparedRecords(Comparison.Builder comparison) {
+        Predicate<Subject> hasFailed =
+                subject -> Verdict.of(comparison.getChecks(subject.getNumber())).isFailure();
+        if (!hasFailed.test(Subject.RECORDS)
+                && (hasFailed.test(Subject.END_OFFSETS) || hasFailed.test(Subject.TRANSACTIONS))) {
+            new Findings(comparison, Subject.RECORDS)
+                    .unchecked("only the stable offsets that both clusters have were compared");
+        }
+        if (hasFailed.test(Subject.RECORDS) && !hasFailed.test(Subject.TRANSACTIONS)) {
+            new Findings(comparison, Subject.TRANSACTIONS)
+                    .unchecked("the outcomes are known only as far as the records are equal");
+        }
+    }
+
+    public static Comparison accept(Comparison.Builder comparison, Collection<Subject> accepted) {
+        for (var check : comparison.getChecksBuilderList()) {
+            check.setAccepted(
+                    accepted.contains(check.getSubject()) && Verdict.of(check).isFailure());
+        }
+        return comparison.build();
+    }
+
+    /// Returns the checks that have failed and were not accepted.
+    public static List<Check> failures(Comparison comparison) {
+        return comparison.getChecksList().stream()
+                .filter(check -> Verdict.of(check).isFailure() && !check.getAccepted())
+                .toList();
+    }
+
+    /// Returns the failures that stop a cutover. A quota neither loses data nor changes access.
+    public static List<Check> obstacles(Comparison comparison) {
+        return failures(comparison).stream()
+                .filter(check -> check.getSubject() != Subject.QUOTAS)
+                .toList();
+    }
+
+    /// Returns the reason for a rollback, with the first finding of each obstacle.
+    public static String describeObstacles(Comparison comparison) {
+        var obstacles = obstacles(comparison);
+        var reasons =
+                obstacles.stream()
+                        .map(check ->
+                                Verdict.of(check) == Verdict.DIFFERENT
+                                        ? "the %s differ (%s)"
+                                                .formatted(
+                                                        nameOf(check.getSubject()),
+                                                        check.getDifferences(0))
+                                        : "the %s could not be checked (%s)"
+                                                .formatted(
+                                                        nameOf(check.getSubject()),
+                                                        check.getUnchecked(0)))
+                        .collect(Collectors.joining("; "));
+        return "%s. Resolve that, or add --accept %s"
+                .formatted(reasons, String.join(",", namesOf(obstacles)));
+    }
+
+    /// Returns the name in reports and in `--accept`.
+    public static String nameOf(Subject subject) {
+        return subject.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    public static List<String> namesOf(List<Check> checks) {
+        return checks.stream().map(check -> nameOf(check.getSubject())).toList();
+    }
+
+    /// Returns all findings of a check, the differences first.
+    public static List<String> findingsOf(Check check) {
+        var findings = new ArrayList<>(check.getDifferencesList());
+        if (check.getDifferenceCount() > check.getDifferencesCount()) {
+            findings.add(
+                    "and %s more"
+                            .formatted(check.getDifferenceCount() - check.getDifferencesCount()));
+        }
+        findings.addAll(check.getUncheckedList());
+        check.getNotesList().forEach(note -> findings.add("note: " + note));
+        return findings;
+    }
+}

@@ -1,0 +1,11 @@
+package io.moldau.broker.link.copy;
+
+import io.moldau.broker.link.client.RemoteMetadata.Leader;
+import org.apache.kafka.common.TopicPartition;
+
+/// A partition of the source, with its leader there.
+interface SourcePartition {
+    TopicPartition name();
+
+    Leader leader();
+}

@@ -1,0 +1,72 @@
+package io.moldau.cli.link;
+
+import io.moldau.broker.link.compare.Comparisons;
+import io.moldau.broker.link.compare.Verdict;
+import io.moldau.cli.common.CliSession;
+import io.moldau.cli.text.Table;
+import io.moldau.proto.link.Check;
+import io.moldau.proto.link.Comparison;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/// Formats the report of a comparison.
+final class ComparisonOutput {
+    private ComparisonOutput() {}
+
+    static void print(Comparison comparison, CliSession session) {
+        var table = new Table("subject", "result", "compared", "differences");
+        var subjectsByFinding = new LinkedHashMap<String, List<String>>();
+        for (var check : comparison.getChecksList()) {
+            var name = Comparisons.nameOf(check.getSubject());
+            table.row(
+                    name,
+                    resultOf(check) + (check.getAccepted() ? " (accepted)" : ""),
+                    check.getCompared(),
+                    check.getDifferenceCount());
+            Comparisons.findingsOf(check)
+                    .forEach(finding ->
+                            subjectsByFinding
+                                    .computeIfAbsent(finding, _ -> new ArrayList<>())
+                                    .add(name));
+        }
+        var out = session.out();
+        out.print(table.asText(session::bold) + "\n");
+        subjectsByFinding.forEach(
+                (finding, names) -> out.println(String.join(", ", names) + ": " + finding));
+        if (!subjectsByFinding.isEmpty()) {
+            out.println("");
+        }
+    }
+
+    static List<Map<String, Object>> asObjects(Comparison comparison) {
+        var table =
+                new Table(
+                        "subject",
+                        "result",
+                        "accepted",
+                        "compared",
+                        "differenceCount",
+                        "differences",
+                        "unchecked",
+                        "notes");
+        for (var check : comparison.getChecksList()) {
+            table.row(
+                    Comparisons.nameOf(check.getSubject()),
+                    resultOf(check),
+                    check.getAccepted(),
+                    check.getCompared(),
+                    check.getDifferenceCount(),
+                    check.getDifferencesList(),
+                    check.getUncheckedList(),
+                    check.getNotesList());
+        }
+        return table.asObjects();
+    }
+
+    private static String resultOf(Check check) {
+        return Verdict.of(check).name().toLowerCase(Locale.ROOT);
+    }
+}
