@@ -167,6 +167,16 @@ class LinkComparisonTest {
     }
 
     @Test
+    void forcedPromotionWithoutASourceChecksNothing() throws Exception {
+        source.close();
+
+        var output = target.run("link promote old --force");
+
+        assertThat(output).containsPattern("(?m)^records +unchecked").doesNotContain("equal");
+        target.produce("orders", "d");
+    }
+
+    @Test
     void trialConsumerThatIsAheadStopsThePromotion() throws Exception {
         awaitCopiedOffset();
         target.commit("billing", "orders", new OffsetAndMetadata(3));
