@@ -4,6 +4,7 @@ import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ClusterConfig;
 import io.moldau.broker.config.NodeRole;
 import io.moldau.broker.internode.PeerProtectionPlan;
+import io.moldau.broker.kafkaimport.PendingImport;
 import io.moldau.env.HostPort;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerServer;
@@ -33,6 +34,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -62,6 +64,7 @@ final class ClusterMembership implements AutoCloseable {
     private final boolean hasMetadata;
     private final CompletableFuture<String> failure;
     private final boolean isRejoining;
+    private final Set<Integer> initialNodes;
     private final RollbackCheck rollbackCheck;
     private final Consumer<String> onQuorumProblem;
     private final Deque<AutoCloseable> components = new ArrayDeque<>();
@@ -88,6 +91,8 @@ final class ClusterMembership implements AutoCloseable {
         var identity = directories.identity();
         this.rollbackCheck = new RollbackCheck(plan, directories.metadataMayBeCopy());
         this.isRejoining = plan.data().recovery().rejoining();
+        this.initialNodes =
+                plan.data().pendingImport().map(PendingImport::initialNodes).orElse(Set.of());
         this.onQuorumProblem = onQuorumProblem;
         this.plan = plan.cluster();
         this.peerProtection = plan.peers();
@@ -243,7 +248,8 @@ final class ClusterMembership implements AutoCloseable {
                                 config.role() == NodeRole.BROKER,
                                 settings.isPartialList(),
                                 settings.voterCount(),
-                                isRejoining));
+                                isRejoining,
+                                initialNodes));
         var bootstrap = new ClusterBootstrap(directory, stored, bootstrapConfig, peers.channels());
         service = new MembershipService(peers.channels(), bootstrap::onDiscoveryRequest);
         peers.server().serve(service.bindService());

@@ -55,7 +55,7 @@ final class KafkaDirectory {
             evidence.add(BOOTSTRAP);
         }
         var lines = metaProperties(directory);
-        if (lines.stream().anyMatch(ZOOKEEPER_MODE.asMatchPredicate())) {
+        if (!hasMetadataLog && lines.stream().anyMatch(ZOOKEEPER_MODE.asMatchPredicate())) {
             evidence.add("a meta.properties of a broker in ZooKeeper mode");
         } else if (lines.stream().anyMatch(TIMESTAMP.asMatchPredicate())) {
             evidence.add("a meta.properties written by Kafka");

@@ -339,10 +339,13 @@ public final class CommonSettings {
 
     /// Returns the command with which the first node of a cluster initializes [#ELECTION_SETTINGS].
     /// A controller-only node leaves the values that it does not set to the first broker.
-    static AlterConfigs bootstrapCommand(BrokerConfig firstNode) {
+    ///
+    /// @param isImported whether the cluster comes from Kafka, where writes were subject to the
+    ///   brokers' `min.insync.replicas`, not the controller's
+    static AlterConfigs bootstrapCommand(BrokerConfig firstNode, boolean isImported) {
         var initialValues = new ArrayList<MetadataCommand.ConfigChange>();
         if (firstNode.role() != NodeRole.CONTROLLER
-                || firstNode.staticConfig().containsKey(MIN_ISR)) {
+                || (!isImported && firstNode.staticConfig().containsKey(MIN_ISR))) {
             initialValues.add(ifAbsent(MIN_ISR, Integer.toString(firstNode.getInt(MIN_ISR))));
         }
         if (firstNode.getBoolean(UNCLEAN)) {

@@ -92,7 +92,7 @@ public final class ConfigService implements ImageListener {
 
     /// Returns the command that the first node of a cluster commits before it serves clients.
     public AlterConfigs bootstrapCommand() {
-        return CommonSettings.bootstrapCommand(initialConfig);
+        return CommonSettings.bootstrapCommand(initialConfig, image.kafkaImport().hasStarted());
     }
 
     /// Returns the commands with which this node reports its static config once it is registered.

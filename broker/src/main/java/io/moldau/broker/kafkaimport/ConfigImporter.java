@@ -7,6 +7,7 @@ import io.moldau.broker.config.SettingSources;
 import io.moldau.metadata.ImportEntry;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -23,7 +24,7 @@ import org.apache.kafka.common.protocol.Errors;
 final class ConfigImporter {
     private static final Pattern PROTECTIVE =
             Pattern.compile(
-                    "ssl\\.|sasl\\.|listener|principal|security|authorizer|^(log\\.)?(cleanup\\.policy|retention\\.|delete\\.retention|min\\.compaction|min\\.insync)");
+                    "ssl\\.|sasl\\.|listener|principal|security|authorizer|^unclean\\.|^(log\\.)?(cleanup\\.policy|retention\\.|delete\\.retention|min\\.compaction|min\\.insync)");
 
     /// Kafka 3.x has these, and Kafka 4 and Moldau ignore them.
     private static final Pattern OBSOLETE =
@@ -34,6 +35,10 @@ final class ConfigImporter {
     private final Set<String> ignored;
     private final ImportFindings findings;
 
+    /// The ignored names that have a value that cannot be applied. Only such values are left out,
+    /// so that ignoring one broker's `min.insync.replicas` keeps that of the topics.
+    private final Set<String> ignoredWhereRejected = new HashSet<>();
+
     /// @param ignored the names of the settings that the operator has chosen to leave out
     ConfigImporter(Set<String> ignored, ImportFindings findings) {
         this.ignored = ignored;
@@ -41,6 +46,14 @@ final class ConfigImporter {
     }
 
     List<ImportEntry> entries(Map<ConfigResource, ? extends Map<String, String>> configs) {
+        configs.forEach((resource, overrides) ->
+                overrides.forEach((name, value) -> {
+                    if (ignored.contains(name)
+                            && validate(resource, name, value)
+                                    instanceof ConfigAlteration.Rejected) {
+                        ignoredWhereRejected.add(name);
+                    }
+                }));
         var entries = new ArrayList<ImportEntry>();
         var order = Comparator.comparing(ConfigResource::type).thenComparing(ConfigResource::name);
         for (var resource : configs.keySet().stream().sorted(order).toList()) {
@@ -61,13 +74,12 @@ final class ConfigImporter {
             findings.reject(
                     describe(resource),
                     "it uses tiered storage, and the records in remote storage could not be read: copy it with moldau link, or set remote.storage.enable=false and remote.log.delete.on.disable=true in Kafka, which deletes them");
-        } else if (ignored.contains(name)) {
+        } else if (isIgnored(resource, name, value)) {
             findings.omit(subject, "--ignore-setting names it");
         } else if (OBSOLETE.matcher(name).matches()) {
             findings.omit(subject, "it has no effect since Kafka 4.0");
         } else {
-            switch (validate(
-                    resource, List.of(new ConfigAlteration.Operation(OpType.SET, name, value)))) {
+            switch (validate(resource, name, value)) {
                 case ConfigAlteration.Accepted(var overrides) -> accepted.putAll(overrides);
                 case ConfigAlteration.Rejected(_, var message)
                         when PROTECTIVE.matcher(name).find() ->
@@ -80,8 +92,14 @@ final class ConfigImporter {
         }
     }
 
-    private ConfigAlteration validate(
-            ConfigResource resource, List<ConfigAlteration.Operation> operations) {
+    private boolean isIgnored(ConfigResource resource, String name, String value) {
+        return ignoredWhereRejected.contains(name)
+                ? validate(resource, name, value) instanceof ConfigAlteration.Rejected
+                : ignored.contains(name);
+    }
+
+    private ConfigAlteration validate(ConfigResource resource, String name, String value) {
+        var operations = List.of(new ConfigAlteration.Operation(OpType.SET, name, value));
         return switch (resource.type()) {
             case TOPIC -> validator.topic(Map.of(), operations);
             case BROKER ->

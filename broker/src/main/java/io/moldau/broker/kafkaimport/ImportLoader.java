@@ -71,6 +71,7 @@ public final class ImportLoader {
                     return progress.hasAllOffers();
                 });
         checkNotLater(agreed.latest());
+        checkSource();
         Map<String, List<LoadImportChunk>> chunks =
                 pending.chunks(part -> agreed.sourceOf(part) == offer.nodeId()).stream()
                         .collect(Collectors.groupingBy(LoadImportChunk::part));
@@ -88,6 +89,16 @@ public final class ImportLoader {
                 .addKeyValue("metadataFromNode", agreed.latest().nodeId())
                 .addKeyValue("topics", store.image().topics().size())
                 .log("completed the import from Kafka");
+    }
+
+    /// Repeats the check of the start, because the wait for the other nodes may have been long.
+    private void checkSource() {
+        SourceCheck.run(pending.source())
+                .ifPresent(reason ->
+                        LOGGER.atWarn()
+                                .addKeyValue("reason", reason)
+                                .log(
+                                        "cannot check whether Kafka has run on this node since the import; if it has, its later changes are missing"));
     }
 
     /// Rejects directories from a later run of Kafka than the metadata. Their logs could have
@@ -110,7 +121,7 @@ public final class ImportLoader {
         var latest = progress.latest();
         if (latest.requiredNodes().contains(offer.nodeId()) && offer.isStale(latest)) {
             throw new ImportException(
-                    "Kafka ran on node %s after this node was imported, according to the metadata of node %s: repeat moldau import on this node"
+                    "Kafka ran on node %s after this node was imported, according to the metadata of node %s: repeat moldau import on this node. If this error remains, Kafka stopped while the node was starting: start Kafka, stop it, and import all nodes again"
                             .formatted(offer.nodeId(), latest.nodeId()));
         }
     }

@@ -12,8 +12,11 @@ import org.apache.kafka.common.Uuid;
 /// What the import of one node takes from Kafka's directories. [ImportPlanner] creates it.
 ///
 /// @param parts this node's copy of each part of the cluster's state; see [ImportOffer]
+/// @param initialNodes see [PendingImport#initialNodes]
 public record ImportPlan(
         KafkaNode node,
+        long readAtMs,
+        Set<Integer> initialNodes,
         ImportOffer offer,
         Map<String, List<ImportEntry>> parts,
         List<Replica> replicas,

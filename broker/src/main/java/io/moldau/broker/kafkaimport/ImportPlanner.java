@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -76,7 +77,11 @@ public final class ImportPlanner {
                         requiredNodes(candidates),
                         candidates,
                         metadata.brokerEpochs());
-        return new ImportPlan(node, offer, parts, replicas, findings);
+        return new ImportPlan(node, nowMs, initialNodes(), offer, parts, replicas, findings);
+    }
+
+    private Set<Integer> initialNodes() {
+        return options.absentNodes().isEmpty() ? Set.of() : Set.copyOf(present(log.voters()));
     }
 
     private void checkCluster() {
@@ -98,6 +103,13 @@ public final class ImportPlanner {
     }
 
     private void addMetadata() {
+        int lostVoters = log.voters().size() - present(log.voters()).size();
+        if (lostVoters > log.voters().size() / 2) {
+            findings.omit(
+                    "the latest changes of the metadata",
+                    "--without-node names a majority of the controllers %s, so the remaining nodes may lack committed changes: check the topics, configs and ACLs after the start"
+                            .formatted(log.voters()));
+        }
         var entries = new ArrayList<ImportEntry>();
         entries.add(new ImportEntry.NextProducerId(metadata.nextProducerId()));
         topics.values().forEach(topic -> entries.add(new ImportEntry.Topic(topic)));

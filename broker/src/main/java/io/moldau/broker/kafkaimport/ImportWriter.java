@@ -126,7 +126,11 @@ public final class ImportWriter {
         plan.node().checkStopped();
         PendingImport.write(
                 targets.metadataDir(),
-                new ImportFileCodec.Header(directoryIds, plan.offer()),
+                new ImportFileCodec.Header(
+                        directoryIds,
+                        plan.offer(),
+                        plan.node().state(plan.readAtMs()),
+                        plan.initialNodes()),
                 plan.parts());
         return new Totals(linkedBytes.get(), copiedBytes.get());
     }

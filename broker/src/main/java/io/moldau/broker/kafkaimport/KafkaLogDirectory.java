@@ -15,6 +15,8 @@ import org.apache.kafka.common.Uuid;
 /// One directory of a Kafka node's `log.dirs`, or its `metadata.log.dir`.
 ///
 /// @param directoryId zero before Kafka 3.7
+/// @param hasZooKeeperFormat whether a broker in ZooKeeper mode created it. A migration to KRaft
+///   does not change the version of `meta.properties`
 /// @param holdsLogs false for a directory that Kafka used only for its metadata log
 /// @param clean whether it has the marker of a clean shutdown
 record KafkaLogDirectory(
@@ -22,6 +24,7 @@ record KafkaLogDirectory(
         String clusterId,
         int nodeId,
         Uuid directoryId,
+        boolean hasZooKeeperFormat,
         boolean holdsLogs,
         boolean clean,
         Map<TopicPartition, Long> recoveryPoints,
@@ -32,7 +35,7 @@ record KafkaLogDirectory(
 
     private static final String RECOVERY_POINTS = "recovery-point-offset-checkpoint";
 
-    /// @throws ImportException if the directory is not one of a Kafka node in KRaft mode
+    /// @throws ImportException if the directory is not one of a Kafka node
     static KafkaLogDirectory read(Path root) throws IOException {
         var identity = identity(root);
         try {
@@ -40,8 +43,9 @@ record KafkaLogDirectory(
             return new KafkaLogDirectory(
                     root,
                     identity.get("cluster.id"),
-                    Integer.parseInt(identity.get("node.id")),
+                    Integer.parseInt(identity.get(nodeIdKey(identity))),
                     directoryId == null ? Uuid.ZERO_UUID : Uuid.fromString(directoryId),
+                    isVersionZero(identity),
                     Files.exists(root.resolve(RECOVERY_POINTS))
                             || !Files.exists(root.resolve(METADATA_LOG)),
                     Files.exists(root.resolve(".kafka_cleanshutdown")),
@@ -76,15 +80,28 @@ record KafkaLogDirectory(
         } catch (UnreadableTextException e) {
             throw new ImportException(e.getMessage(), e);
         }
-        if (identity.getOrDefault("version", "0").strip().equals("0")) {
-            throw new ImportException(
-                    "%s belongs to a broker in ZooKeeper mode, whose metadata is in ZooKeeper: migrate the cluster to KRaft first, or copy it with moldau link while it runs"
-                            .formatted(root));
+        if (isVersionZero(identity) && !identity.containsKey("cluster.id")) {
+            throw zooKeeperMode(root); // KRaft mode requires the cluster ID.
         }
-        if (!identity.containsKey("cluster.id") || !identity.containsKey("node.id")) {
-            throw new ImportException("%s lacks cluster.id or node.id: restore it".formatted(file));
+        if (!identity.containsKey("cluster.id") || !identity.containsKey(nodeIdKey(identity))) {
+            throw new ImportException(
+                    "%s lacks cluster.id or %s: restore it".formatted(file, nodeIdKey(identity)));
         }
         return identity;
+    }
+
+    private static boolean isVersionZero(Map<String, String> identity) {
+        return identity.getOrDefault("version", "0").strip().equals("0");
+    }
+
+    private static String nodeIdKey(Map<String, String> identity) {
+        return isVersionZero(identity) ? "broker.id" : "node.id";
+    }
+
+    static ImportException zooKeeperMode(Path root) {
+        return new ImportException(
+                "%s belongs to a broker in ZooKeeper mode, whose metadata is in ZooKeeper: migrate the cluster to KRaft first, or copy it with moldau link while it runs. If it has been migrated, add the directory of metadata.log.dir to --from"
+                        .formatted(root));
     }
 
     /// Kafka creates the files empty and replaces them atomically. Without the log start offsets,

@@ -12,6 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.zip.CRC32;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -74,6 +76,15 @@ final class KafkaLogFiles {
         try (var files = Files.list(directory)) {
             return files.map(file -> file.getFileName().toString()).sorted().toList();
         }
+    }
+
+    /// Returns the sizes of the files in a directory, by name.
+    static Map<String, Long> sizes(Path directory) throws IOException {
+        var sizes = new TreeMap<String, Long>();
+        for (var name : names(directory)) {
+            sizes.put(name, Files.size(directory.resolve(name)));
+        }
+        return sizes;
     }
 
     /// Returns the base offsets of the segments among the sorted `names`.

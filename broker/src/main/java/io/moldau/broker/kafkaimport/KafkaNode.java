@@ -1,5 +1,6 @@
 package io.moldau.broker.kafkaimport;
 
+import io.moldau.metadata.codec.ImportFileCodec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -12,7 +13,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /// The directories of one stopped Kafka node.
@@ -136,12 +136,13 @@ public final class KafkaNode implements AutoCloseable {
     }
 
     private Map<String, Long> readMetadataSizes() throws IOException {
-        var log = metadataDirectory().metadataLog();
-        var sizes = new TreeMap<String, Long>();
-        for (var name : KafkaLogFiles.names(log)) {
-            sizes.put(name, Files.size(log.resolve(name)));
-        }
-        return sizes;
+        return KafkaLogFiles.sizes(metadataDirectory().metadataLog());
+    }
+
+    /// Returns the state that [SourceCheck] compares at the first start.
+    ImportFileCodec.Source state(long nowMs) {
+        return new ImportFileCodec.Source(
+                metadataDirectory().metadataLog().toString(), metadataSizes, nowMs);
     }
 
     /// Returns the directory that holds the metadata log.
@@ -150,6 +151,10 @@ public final class KafkaNode implements AutoCloseable {
                 directories.stream()
                         .filter(directory -> Files.isDirectory(directory.metadataLog()))
                         .toList();
+        if (found.isEmpty()
+                && directories.stream().allMatch(KafkaLogDirectory::hasZooKeeperFormat)) {
+            throw KafkaLogDirectory.zooKeeperMode(directories.getFirst().root());
+        }
         if (found.isEmpty()) {
             throw new ImportException(
                     "none of the directories holds Kafka's metadata log %s: add the directory of metadata.log.dir to --from"

@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
@@ -49,7 +50,8 @@ public final class PendingImport {
     /// Returns the import that the node's directories hold; empty if there is none. Writes nothing.
     ///
     /// @param directoryIds the IDs in the `meta.properties` of the directories that have one
-    /// @throws ImportException if the import is incomplete, or not all of its directories are given
+    /// @throws ImportException if the import is incomplete or outdated, or not all of its
+    ///   directories are given
     public static Optional<PendingImport> find(
             Collection<Path> directories, Path metadataDir, Map<Path, Uuid> directoryIds) {
         var file = fileIn(metadataDir);
@@ -76,6 +78,7 @@ public final class PendingImport {
                     "the import from Kafka in %s wrote %s directories, which are not the ones that are configured; nothing was changed: give the same directories as to moldau import"
                             .formatted(metadataDir, imported.size()));
         }
+        var _ = SourceCheck.run(header.source());
         return Optional.of(new PendingImport(file, directories, header));
     }
 
@@ -123,6 +126,16 @@ public final class PendingImport {
 
     public ImportOffer offer() {
         return header.offer();
+    }
+
+    /// Returns the nodes that bootstrap the cluster without waiting for the other configured
+    /// addresses; empty unless the import was told of lost nodes.
+    public Set<Integer> initialNodes() {
+        return header.initialNodes();
+    }
+
+    ImportFileCodec.Source source() {
+        return header.source();
     }
 
     /// Verifies the whole file and returns the chunks of the given parts.

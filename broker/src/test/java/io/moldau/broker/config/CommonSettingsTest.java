@@ -4,9 +4,13 @@ import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.ImportCommand.LoadImportChunk;
+import io.moldau.metadata.ImportCommand.OfferImport;
+import io.moldau.metadata.ImportOffer;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
 import io.moldau.metadata.MetadataCommand.ConfigChange;
+import io.moldau.metadata.MetadataCommand.ImportFromKafka;
 import io.moldau.metadata.MetadataCommand.RegisterNode;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.decision.MetadataMachine;
@@ -207,6 +211,35 @@ class CommonSettingsTest {
         // then
         assertThat(withAuthorizer).isEqualTo(Map.of(1, List.of(), 2, List.of(1, 3), 3, List.of()));
         assertThat(describedValue(nodes.get(2), "authorizer.class.name")).isEmpty();
+    }
+
+    @Test
+    void anImportedClusterTakesTheMinIsrOfABrokerAndNotOfTheController() {
+        // given
+        var offer = new ImportOffer(1, true, Map.of(), List.of(), Map.of(), Map.of());
+        apply(new ImportFromKafka(new OfferImport(offer)));
+        apply(new ImportFromKafka(new LoadImportChunk(ImportOffer.METADATA, List.of(), true)));
+        var controller =
+                new ConfigService(
+                        BrokerConfig.load(
+                                SettingSources.of(
+                                        Map.of(
+                                                "process.roles",
+                                                "controller",
+                                                "controller.listener.names",
+                                                "CONTROLLER",
+                                                "listeners",
+                                                "CONTROLLER://127.0.0.1:9093",
+                                                "min.insync.replicas",
+                                                "1"))));
+        controller.start(image);
+        apply(controller.bootstrapCommand());
+
+        // when
+        start(2, "min.insync.replicas=2");
+
+        // then
+        assertThat(PartitionRules.of("t", image).minIsr()).isEqualTo(2);
     }
 
     private List<String> valuesOnAllNodes(String setting) {

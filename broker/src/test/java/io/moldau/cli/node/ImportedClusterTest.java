@@ -48,8 +48,8 @@ class ImportedClusterTest {
         return new KafkaDirectoryFixture(directory.resolve("kafka" + nodeId), nodeId);
     }
 
-    private void importNode(KafkaDirectoryFixture kafka, int nodeId) {
-        var result = kafka.importTo(directory.resolve("node" + nodeId));
+    private void importNode(KafkaDirectoryFixture kafka, int nodeId, String... options) {
+        var result = kafka.importTo(directory.resolve("node" + nodeId), options);
         assertThat(result.status()).as(result.output()).isZero();
     }
 
@@ -155,8 +155,7 @@ class ImportedClusterTest {
         var second = kafka(2);
         var controller = kafka(3);
         for (var kafka : List.of(first, second, controller)) {
-            kafka.write(
-                    "__cluster_metadata-0/quorum-state", "{\"currentVoters\":[{\"voterId\":3}]}");
+            kafka.voters(3);
             kafka.topic("orders", 2, 1);
             kafka.topic("__consumer_offsets", 2, 1);
         }
@@ -225,5 +224,25 @@ class ImportedClusterTest {
         controller.join();
 
         assertThat(read(1, ORDERS, 1)).containsExactly("0=written after the first import");
+    }
+
+    @Test
+    void twoOfThreeControllersStartWithoutTheLostOneWhichJoinsLater() {
+        for (int id = 1; id <= 2; id++) {
+            var kafka = kafka(id);
+            kafka.voters(1, 2, 3);
+            kafka.topic("orders", 3, 1, 2);
+            kafka.produce("orders-0", "a");
+            kafka.shutDown();
+            importNode(kafka, id, "--without-node", "3");
+        }
+        List.of(1, 2, 3)
+                .forEach(id -> nodes.configure(id, "broker,controller", nodes.voters(1, 2, 3)));
+
+        nodes.start(1, 2);
+
+        assertThat(read(1, ORDERS, 1)).containsExactly("0=a");
+        nodes.start(3);
+        assertThat(read(3, ORDERS, 1)).containsExactly("0=a");
     }
 }

@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
@@ -91,6 +93,14 @@ final class KafkaDirectoryFixture {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    void voters(int... ids) {
+        write(
+                METADATA + "/quorum-state",
+                IntStream.of(ids)
+                        .mapToObj("{\"voterId\":%s}"::formatted)
+                        .collect(Collectors.joining(",", "{\"currentVoters\":[", "]}")));
     }
 
     static Uuid idOf(String topic) {

@@ -24,6 +24,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.metadata.AbortTransactionRecord;
 import org.apache.kafka.common.metadata.BeginTransactionRecord;
 import org.apache.kafka.common.metadata.PartitionChangeRecord;
+import org.apache.kafka.common.metadata.RegisterBrokerRecord;
 import org.apache.kafka.common.metadata.RemoveTopicRecord;
 import org.apache.kafka.common.metadata.ZkMigrationStateRecord;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class KafkaImportCommandTest {
@@ -421,5 +423,73 @@ class KafkaImportCommandTest {
     void startGivesTheImportCommandForKafkasDirectory() {
         assertThat(check(kafka.root().toString()).output())
                 .contains("moldau import --from " + kafka.root() + " --data DIR");
+    }
+
+    private void writeZooKeeperIdentity() {
+        kafka.write(
+                "meta.properties", "version=0\nbroker.id=1\ncluster.id=" + KraftNodes.CLUSTER_ID);
+    }
+
+    @Test
+    void importsABrokerThatWasMigratedFromZooKeeper() {
+        writeZooKeeperIdentity();
+        kafka.metadata(
+                new ZkMigrationStateRecord().setZkMigrationState((byte) 1),
+                new ZkMigrationStateRecord().setZkMigrationState((byte) 3));
+
+        assertThat(kafka.importTo(data).output()).contains("Node 1 of", "Hard-linked");
+
+        assertThat(check(data.toString()).status()).isZero();
+    }
+
+    @Test
+    void rejectsABrokerInZooKeeperModeThatKnowsItsClusterId() throws IOException {
+        writeZooKeeperIdentity();
+        Files.move(kafka.root().resolve(METADATA), directory.resolve("elsewhere"));
+
+        assertRejected(kafka.importTo(data), "ZooKeeper mode", "metadata.log.dir");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"min.insync.replicas,2", "unclean.leader.election.enable,false"})
+    void ignoringTheElectionSettingOfABrokerKeepsThatOfATopic(String name, String value) {
+        kafka.config(ConfigResource.Type.BROKER, "1", name, value);
+        kafka.config(ConfigResource.Type.TOPIC, "orders", name, value);
+        assertRejected(kafka.importTo(data), "--ignore-setting " + name);
+
+        var result = kafka.importTo(data, "--ignore-setting", name, "--format", "json");
+
+        assertThat(result.output()).contains(name + " of broker 1", "\"configs\":1");
+    }
+
+    @Test
+    void aNodeDoesNotStartIfKafkaHasRunSinceTheImport() {
+        kafka.importTo(data);
+
+        kafka.metadata(new RegisterBrokerRecord().setBrokerId(1).setBrokerEpoch(9));
+
+        var result = check(data.toString());
+        assertThat(result.output()).contains("Kafka has run on", "repeat moldau import");
+        assertThat(result.status()).isNotZero();
+        kafka.importTo(data);
+        assertThat(check(data.toString()).status()).isZero();
+    }
+
+    @Test
+    void aNodeStartsWithoutKafkasDirectory() throws IOException {
+        kafka.importTo(data);
+
+        Files.move(kafka.root(), directory.resolve("elsewhere"));
+
+        assertThat(check(data.toString()).status()).isZero();
+    }
+
+    @Test
+    void listsTheLossOfAMajorityOfTheControllers() {
+        kafka.voters(1, 2, 3);
+
+        assertThat(kafka.importTo(data, "--without-node", "3").output()).doesNotContain("majority");
+        assertThat(kafka.importTo(data, "--without-node", "2,3").output())
+                .contains("a majority of the controllers [1, 2, 3]");
     }
 }

@@ -10,19 +10,32 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 
 /// The content of the file that `moldau import` leaves for the first start of a node: a header, and
 /// the node's copy of each part in chunks that fit into the metadata log.
 public final class ImportFileCodec {
-    private static final int VERSION = 1;
+    private static final int VERSION = 2;
     private static final int CHUNK_BYTES = 512 * 1024;
 
     private ImportFileCodec() {}
 
     /// @param directoryIds the IDs of all directories that the import wrote
-    public record Header(List<Uuid> directoryIds, ImportOffer offer) {}
+    /// @param source [Source#UNKNOWN] in version 1
+    /// @param initialNodes if nodes are lost, Kafka's remaining controllers; otherwise empty
+    public record Header(
+            List<Uuid> directoryIds, ImportOffer offer, Source source, Set<Integer> initialNodes) {}
+
+    /// The state of the Kafka node when it was imported.
+    ///
+    /// @param metadataLog the absolute path of its metadata log
+    /// @param fileSizes the sizes of that log's files, by name
+    public record Source(String metadataLog, Map<String, Long> fileSizes, long readAtMs) {
+        public static final Source UNKNOWN = new Source("", Map.of(), 0);
+    }
 
     public static void writeHeader(Header header, OutputStream out) throws IOException {
         ImportFileHeader.newBuilder()
@@ -30,6 +43,12 @@ public final class ImportFileCodec {
                 .addAllDirectoryIds(
                         header.directoryIds().stream().map(ProtoValues::toProto).toList())
                 .setOffer(ImportCodec.encodeOffer(header.offer()))
+                .setSource(
+                        ImportFileHeader.Source.newBuilder()
+                                .setMetadataLog(header.source().metadataLog())
+                                .putAllFileSizes(header.source().fileSizes())
+                                .setReadAtMs(header.source().readAtMs()))
+                .addAllInitialNodes(header.initialNodes())
                 .build()
                 .writeDelimitedTo(out);
     }
@@ -53,12 +72,15 @@ public final class ImportFileCodec {
 
     public static Header readHeader(InputStream in) throws IOException {
         var header = ImportFileHeader.parseDelimitedFrom(in);
-        if (header == null || header.getVersion() != VERSION) {
+        if (header == null || header.getVersion() < 1 || header.getVersion() > VERSION) {
             throw new IOException("it was written by another version of Moldau");
         }
+        var source = header.getSource();
         return new Header(
                 header.getDirectoryIdsList().stream().map(ProtoValues::fromProto).toList(),
-                ImportCodec.decodeOffer(header.getOffer()));
+                ImportCodec.decodeOffer(header.getOffer()),
+                new Source(source.getMetadataLog(), source.getFileSizesMap(), source.getReadAtMs()),
+                Set.copyOf(header.getInitialNodesList()));
     }
 
     /// Reads to the end of the stream, after the header, and returns the chunks of the given parts.

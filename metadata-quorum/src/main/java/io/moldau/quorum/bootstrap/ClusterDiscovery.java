@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 
@@ -32,6 +33,9 @@ import org.apache.kafka.common.Uuid;
 /// A broker-only node waits for a cluster and joins it; the other nodes exclude it from the set.
 /// With a partial list ([BootstrapRules#partialList]) the set also includes the nodes that the
 /// listed nodes list, transitively, so overlapping lists agree on one set.
+///
+/// With [BootstrapRules#initialNodes], the set is fixed. Every other node is excluded from it
+/// whether or not it responds, so a node that was thought lost cannot bootstrap a second cluster.
 public final class ClusterDiscovery {
     /// The maximum number of initial voters. Further nodes are observers until they are needed as
     /// voters.
@@ -127,11 +131,9 @@ public final class ClusterDiscovery {
                 self.clusterId(),
                 ownAddress(),
                 new Waiting(
-                        unreachable.isEmpty() && !rules.brokerOnly() && !rules.rejoining()
-                                ? seen()
-                                : Set.of(),
+                        hasAllResponses() && !onlyJoins() && !rules.rejoining() ? seen() : Set.of(),
                         configured,
-                        rules.brokerOnly()));
+                        onlyJoins()));
     }
 
     /// Returns the listed address that leads to this node, or else the configured address, or else
@@ -152,15 +154,38 @@ public final class ClusterDiscovery {
     private Set<Uuid> seen() {
         var seen =
                 responses.values().stream()
-                        .filter(node -> !isBrokerOnly(node))
+                        .filter(node -> !onlyJoins(node))
                         .map(DiscoveryResponse::directoryId)
                         .collect(Collectors.toSet());
         seen.add(self.directoryId());
         return seen;
     }
 
-    private static boolean isBrokerOnly(DiscoveryResponse node) {
-        return node.state() instanceof Waiting(_, _, var brokerOnly) && brokerOnly;
+    private boolean onlyJoins(DiscoveryResponse node) {
+        return isExcluded(node.nodeId())
+                || (node.state() instanceof Waiting(_, _, var brokerOnly) && brokerOnly);
+    }
+
+    private boolean onlyJoins() {
+        return rules.brokerOnly() || isExcluded(self.nodeId());
+    }
+
+    private boolean isExcluded(OptionalInt nodeId) {
+        return !rules.initialNodes().isEmpty()
+                && nodeId.stream().noneMatch(rules.initialNodes()::contains);
+    }
+
+    private boolean hasAllResponses() {
+        return rules.initialNodes().isEmpty()
+                ? unreachable.isEmpty()
+                : missingInitialNodes().isEmpty();
+    }
+
+    private Set<Integer> missingInitialNodes() {
+        var missing = new TreeSet<>(rules.initialNodes());
+        self.nodeId().ifPresent(missing::remove);
+        responses.values().forEach(response -> response.nodeId().ifPresent(missing::remove));
+        return missing;
     }
 
     private DiscoveryResult result() {
@@ -169,7 +194,7 @@ public final class ClusterDiscovery {
                 .or(this::existingCluster)
                 .or(this::duplicateNodeId)
                 .orElseGet(() ->
-                        unreachable.isEmpty()
+                        hasAllResponses()
                                 ? checkAgreement()
                                 : new DiscoveryResult.Pending(describeUnreachable()));
     }
@@ -265,7 +290,8 @@ public final class ClusterDiscovery {
         return Optional.empty();
     }
 
-    /// Called when all addresses have responded. Checks that every node sees the same set of nodes.
+    /// Called when all required nodes have responded. Checks that every node sees the same set of
+    /// nodes.
     private DiscoveryResult checkAgreement() {
         if (rules.rejoining()) {
             return new DiscoveryResult.Pending(
@@ -278,8 +304,13 @@ public final class ClusterDiscovery {
                                     + " bootstrapped one yet: at least one of them needs the controller role")
                             .formatted(text(addresses)));
         }
+        if (onlyJoins()) {
+            return new DiscoveryResult.Pending(
+                    "the nodes %s bootstrap the cluster"
+                            .formatted(new TreeSet<>(rules.initialNodes())));
+        }
         var seen = seen();
-        if (seen.size() < rules.initialNodesMin()) {
+        if (rules.initialNodes().isEmpty() && seen.size() < rules.initialNodesMin()) {
             return new DiscoveryResult.Pending(
                     "%s lists %s voters, but its addresses lead to %s: give each voter its own address and the controller role"
                             .formatted(rules.setting(), rules.initialNodesMin(), seen.size()));
@@ -287,7 +318,7 @@ public final class ClusterDiscovery {
         for (var response : responses.entrySet()) {
             var node = response.getValue();
             if (node.directoryId().equals(self.directoryId())
-                    || isBrokerOnly(node)
+                    || onlyJoins(node)
                     || !(node.state() instanceof Waiting(var theirs, var theirAddresses, _))) {
                 continue;
             }
@@ -331,6 +362,13 @@ public final class ClusterDiscovery {
                 unreachable.entrySet().stream()
                         .map(address -> "%s (%s)".formatted(address.getKey(), address.getValue()))
                         .collect(Collectors.joining(", "));
+        if (!rules.initialNodes().isEmpty()) {
+            return "the nodes %s have not responded at any address in %s: %s"
+                    .formatted(
+                            missingInitialNodes(),
+                            rules.setting(),
+                            details.isEmpty() ? "add their addresses" : details);
+        }
         return "%s of the %s addresses in %s %s not responded: %s"
                 .formatted(
                         unreachable.size(),
@@ -392,7 +430,7 @@ public final class ClusterDiscovery {
         var order = new LinkedHashMap<Uuid, HostPort>();
         for (var address : addresses) {
             var response = responses.get(address);
-            if (!isBrokerOnly(response)) {
+            if (response != null && !onlyJoins(response)) {
                 order.putIfAbsent(response.directoryId(), response.address().orElse(address));
             }
         }

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -88,5 +91,43 @@ class BootstrapRulesTest {
         simulation.runRounds(2);
 
         assertThat(node.result()).isInstanceOf(DiscoveryResult.Reject.class);
+    }
+
+    /// Node 3 was named as lost, but runs at times, without an import. Node 4 is a broker of Kafka.
+    @Test
+    void onlyTheInitialNodesBootstrapWhetherOrNotALostNodeResponds() {
+        for (long seed = 0; seed < 200; seed++) {
+            var random = new Random(seed);
+            var simulation = new DiscoverySimulation(seed);
+            var rules =
+                    new BootstrapRules(
+                            "voters", false, random.nextBoolean(), 3, false, Set.of(1, 2));
+            var nodes = new ArrayList<DiscoverySimulation.Node>();
+            for (int id : List.of(3, 4, 2, 1)) {
+                assertThat(nodes).allMatch(node -> node.initialMembership().isEmpty());
+                nodes.add(
+                        simulation.start(
+                                "n" + id,
+                                "n1,n2,n3,n4",
+                                OptionalInt.of(id),
+                                Optional.empty(),
+                                id == 3 ? BootstrapRules.CLUSTER_JOIN : rules));
+                simulation.runRounds(random.nextInt(3));
+                if (random.nextBoolean()) {
+                    nodes.getFirst().stop();
+                } else {
+                    nodes.getFirst().restart();
+                }
+            }
+
+            simulation.runRounds(12);
+
+            assertThat(nodes.stream().flatMap(node -> node.initialMembership().stream()).distinct())
+                    .as("seed %s", seed)
+                    .flatMap(InitialMembership::voters)
+                    .map(ClusterPeer::nodeId)
+                    .containsExactlyInAnyOrder(1, 2);
+            assertThat(nodes.get(1).result()).isInstanceOf(DiscoveryResult.Join.class);
+        }
     }
 }

@@ -111,7 +111,7 @@ final class DiscoverySimulation {
         return start(names, join, OptionalInt.empty(), Optional.empty(), rules);
     }
 
-    private Node start(
+    Node start(
             String names,
             String join,
             OptionalInt nodeId,
