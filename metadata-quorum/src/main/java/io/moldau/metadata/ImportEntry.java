@@ -38,6 +38,26 @@ public sealed interface ImportEntry {
             List<TopicPartitions> topics)
             implements ImportEntry {}
 
+    /// What Kafka's transaction log says about a producer's last transactions in some partitions.
+    /// It occurs only in a node's import file: the node converts it to [Markers] before it loads
+    /// the part.
+    ///
+    /// @param topics empty for a commit whose partitions were removed from the log by compaction
+    record ProducerHistory(
+            String transactionalId,
+            long producerId,
+            LastWrites writes,
+            List<TopicPartitions> topics)
+            implements ImportEntry {}
+
+    /// @param commitEpoch the producer epoch of the last committed transaction, or [#NO_EPOCH]
+    /// @param commitOpenAtMs the time halfway between the start and the commit of that transaction
+    /// @param laterEpoch the epoch of the first transaction after that one, or [#NO_EPOCH]
+    record LastWrites(short commitEpoch, long commitOpenAtMs, short laterEpoch) {
+        public static final short NO_EPOCH = -1;
+        public static final LastWrites NONE = new LastWrites(NO_EPOCH, 0, NO_EPOCH);
+    }
+
     record ClassicGroup(GroupImage group) implements ImportEntry {}
 
     record ConsumerGroup(ConsumerGroupImage group) implements ImportEntry {}

@@ -68,6 +68,15 @@ public record ImportImage(
         return offer != null && !offer.isStale(latest());
     }
 
+    /// Returns the nodes that a version below feature level 8 has imported.
+    public List<Integer> nodesOfEarlierVersions() {
+        return offers.values().stream()
+                .filter(offer -> offer.replicas() == null)
+                .map(ImportOffer::nodeId)
+                .sorted()
+                .toList();
+    }
+
     /// Returns the offer with the latest metadata. The import must have started.
     public ImportOffer latest() {
         return latestOf(offers.values(), ImportOffer.METADATA);

@@ -5,25 +5,28 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
+import org.jspecify.annotations.Nullable;
 
 /// What one node found in its Kafka directories. The state of a Kafka cluster consists of *parts*:
 /// the metadata log, and each partition of `__transaction_state` and `__consumer_offsets`.
 ///
-/// The last three components describe the whole cluster according to this node's metadata log. Only
-/// those of the node with the latest metadata take effect.
+/// `requiredNodes`, `candidates` and `brokerEpochs` describe the whole cluster according to this
+/// node's metadata log. Only those of the node with the latest metadata take effect.
 ///
 /// @param clean whether Kafka shut down cleanly on this node
 /// @param logs the end of this node's copy of each part
 /// @param requiredNodes the nodes without which the import could lose committed state
 /// @param candidates for each part except the metadata, the nodes whose copies are in sync
 /// @param brokerEpochs the epoch of each broker's latest registration in Kafka
+/// @param replicas null if a version below feature level 8 imported the node
 public record ImportOffer(
         int nodeId,
         boolean clean,
         Map<String, Position> logs,
         List<Integer> requiredNodes,
         Map<String, List<Integer>> candidates,
-        Map<Integer, Long> brokerEpochs) {
+        Map<Integer, Long> brokerEpochs,
+        @Nullable ImportedLogs replicas) {
     /// The name of the part that holds Kafka's metadata log.
     public static final String METADATA = "metadata";
 

@@ -107,4 +107,14 @@ final class ProducerEntry {
     private static int decrement(int sequence, int by) {
         return sequence < by ? Integer.MAX_VALUE - (by - sequence) + 1 : sequence - by;
     }
+
+    ProducerView view() {
+        return new ProducerView(
+                producerId,
+                epoch,
+                lastSequence(),
+                lastTimestampMs,
+                coordinatorEpoch,
+                currentTxnFirstOffset);
+    }
 }

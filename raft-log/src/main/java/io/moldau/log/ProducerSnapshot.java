@@ -29,7 +29,7 @@ import java.util.zip.CRC32C;
 ///   next), each, newest first:
 ///   last sequence i32 | last offset i64 | offset delta i32 | timestamp i64
 /// ```
-final class ProducerSnapshot {
+public final class ProducerSnapshot {
     private static final short VERSION = 1;
     private static final int CRC_AT = 2;
     private static final int ENTRIES_AT = 6;
@@ -47,6 +47,17 @@ final class ProducerSnapshot {
     /// Returns the entries, or empty if the file is corrupt or has an unknown version.
     static Optional<List<ProducerEntry>> read(Disk disk, Path file) {
         return decode(AtomicFile.read(disk, file));
+    }
+
+    /// Returns the producers with an open transaction, or empty if the content is corrupt or has an
+    /// unknown version.
+    public static Optional<List<ProducerView>> openTransactions(ByteBuffer content) {
+        return decode(content)
+                .map(entries ->
+                        entries.stream()
+                                .filter(entry -> entry.currentTxnFirstOffset >= 0)
+                                .map(ProducerEntry::view)
+                                .toList());
     }
 
     static ByteBuffer encode(Collection<ProducerEntry> entries) {

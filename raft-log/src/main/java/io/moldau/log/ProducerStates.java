@@ -223,15 +223,6 @@ final class ProducerStates {
     }
 
     List<ProducerView> views() {
-        return entries.values().stream()
-                .map(entry ->
-                        new ProducerView(
-                                entry.producerId,
-                                entry.epoch,
-                                entry.lastSequence(),
-                                entry.lastTimestampMs,
-                                entry.coordinatorEpoch,
-                                entry.currentTxnFirstOffset))
-                .toList();
+        return entries.values().stream().map(ProducerEntry::view).toList();
     }
 }

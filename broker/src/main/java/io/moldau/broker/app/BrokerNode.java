@@ -225,7 +225,7 @@ public final class BrokerNode implements AutoCloseable {
                             .formatted(config.cluster().listen()));
         }
         try {
-            ImportLoader.load(pending, quorum, failure);
+            ImportLoader.load(pending, quorum, clock, failure);
         } catch (ImportException e) {
             throw new StartupException(ExitReason.DATA_DIRECTORY, e.getMessage(), e);
         }

@@ -28,8 +28,9 @@ import org.apache.kafka.coordinator.group.generated.StreamsGroupMetadataKey;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePMap;
 
-/// One partition of `__consumer_offsets`. Groups are imported without members, which join again.
-/// The offsets of a group that had members are retained as if it had become empty at the import.
+/// One partition of `__consumer_offsets`. Groups are imported without members, which join again. A
+/// group that had members is empty since `nowMs`, which [PartResolver] replaces with the time of
+/// the first start.
 final class ConsumerOffsetsLog extends CoordinatorLog {
     private static final short LEGACY_OFFSET_COMMIT = 0;
     private static final short OFFSET_COMMIT = 1;
@@ -186,8 +187,7 @@ final class ConsumerOffsetsLog extends CoordinatorLog {
                 wasEmpty ? group.currentStateTimestamp() : nowMs);
     }
 
-    private static ImportEntry emptyGroup(
-            String id, int generation, String protocolType, long sinceMs) {
+    static ImportEntry emptyGroup(String id, int generation, String protocolType, long sinceMs) {
         return new ImportEntry.ClassicGroup(
                 new GroupImage(id, generation, protocolType, null, null, sinceMs, List.of()));
     }

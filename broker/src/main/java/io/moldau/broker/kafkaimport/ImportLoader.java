@@ -1,5 +1,6 @@
 package io.moldau.broker.kafkaimport;
 
+import io.moldau.env.Clock;
 import io.moldau.env.RateLimitedLogger;
 import io.moldau.metadata.ImportCommand;
 import io.moldau.metadata.ImportCommand.LoadImportChunk;
@@ -9,13 +10,12 @@ import io.moldau.metadata.ImportOffer;
 import io.moldau.metadata.MetadataCommand.ImportFromKafka;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.codec.ImportFileCodec;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -49,9 +49,12 @@ public final class ImportLoader {
     /// @param failure completed on a fatal error of the node
     /// @throws ImportException if this node's import does not belong to the cluster
     public static void load(
-            PendingImport pending, MetadataStore store, CompletableFuture<String> failure) {
+            PendingImport pending,
+            MetadataStore store,
+            Clock clock,
+            CompletableFuture<String> failure) {
         try {
-            new ImportLoader(pending, store, failure).load();
+            new ImportLoader(pending, store, failure).load(clock);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ImportException(
@@ -59,7 +62,7 @@ public final class ImportLoader {
         }
     }
 
-    private void load() throws InterruptedException {
+    private void load(Clock clock) throws InterruptedException {
         if (submit(new OfferImport(offer)) instanceof Outcome.Rejected(_, var message)) {
             throw new ImportException(
                     "%s Stop all nodes, run moldau import on each of them with an empty or imported directory, and start them again."
@@ -72,16 +75,16 @@ public final class ImportLoader {
                 });
         checkNotLater(agreed.latest());
         checkSource();
-        Map<String, List<LoadImportChunk>> chunks =
-                pending.chunks(part -> agreed.sourceOf(part) == offer.nodeId()).stream()
-                        .collect(Collectors.groupingBy(LoadImportChunk::part));
+        checkVersions(agreed);
+        var entries = pending.entries(part -> agreed.sourceOf(part) == offer.nodeId());
+        var resolver = new PartResolver(agreed, pending.source().readAtMs(), clock.wallMs());
         while (await(progress -> !progress.isInProgress() || !ownParts(progress).isEmpty())
                 .isInProgress()) {
             for (var part : ownParts(progress())) {
-                loadPart(
-                        part,
-                        chunks.getOrDefault(
-                                part, List.of(new LoadImportChunk(part, List.of(), true))));
+                var resolved =
+                        resolver.resolve(
+                                part, entries.getOrDefault(part, List.of()), store.image());
+                loadPart(part, ImportFileCodec.split(part, resolved));
             }
         }
         pending.finish();
@@ -89,6 +92,16 @@ public final class ImportLoader {
                 .addKeyValue("metadataFromNode", agreed.latest().nodeId())
                 .addKeyValue("topics", store.image().topics().size())
                 .log("completed the import from Kafka");
+    }
+
+    private static void checkVersions(ImportImage agreed) {
+        var nodes = agreed.nodesOfEarlierVersions();
+        if (!nodes.isEmpty()) {
+            LOGGER.atWarn()
+                    .addKeyValue("nodes", nodes)
+                    .log(
+                            "an earlier version imported some nodes, so the ends of the replicas are not compared; a committed transaction whose marker Kafka skipped may be aborted");
+        }
     }
 
     /// Repeats the check of the start, because the wait for the other nodes may have been long.

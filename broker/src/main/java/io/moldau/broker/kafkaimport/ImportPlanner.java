@@ -1,15 +1,20 @@
 package io.moldau.broker.kafkaimport;
 
+import static io.moldau.broker.kafkaimport.KafkaMetadata.inSync;
 import static io.moldau.metadata.ImportOffer.isCoordinatorTopic;
 
 import io.moldau.metadata.ImportEntry;
 import io.moldau.metadata.ImportOffer;
+import io.moldau.metadata.ImportedLogs;
+import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.TopicImage;
+import io.moldau.metadata.codec.ImportFileCodec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +23,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
@@ -41,6 +45,7 @@ public final class ImportPlanner {
     private final Map<String, List<ImportEntry>> parts = new LinkedHashMap<>();
     private final Map<String, ImportOffer.Position> positions = new HashMap<>();
     private final List<ImportPlan.Replica> replicas = new ArrayList<>();
+    private final Map<PartitionId, ImportedLogs.Log> logs = new HashMap<>();
 
     private ImportPlanner(KafkaNode node, ImportPlan.Options options, long nowMs)
             throws IOException {
@@ -76,8 +81,26 @@ public final class ImportPlanner {
                         Map.copyOf(positions),
                         requiredNodes(candidates),
                         candidates,
-                        metadata.brokerEpochs());
+                        metadata.brokerEpochs(),
+                        new ImportedLogs(logs, leaderless()));
+        if (!ImportFileCodec.fits(offer)) {
+            findings.reject(
+                    "node " + node.nodeId(),
+                    "the list of its replicas and their open transactions is too large: start Kafka and let the transactions end, or copy the cluster with moldau link");
+        }
         return new ImportPlan(node, nowMs, initialNodes(), offer, parts, replicas, findings);
+    }
+
+    private Set<PartitionId> leaderless() {
+        var leaderless = new HashSet<PartitionId>();
+        for (var topic : topics.values()) {
+            for (int i = 0; i < topic.partitions().size(); i++) {
+                if (topic.partitions().get(i).leader() == PartitionImage.NO_LEADER) {
+                    leaderless.add(new PartitionId(topic.id(), i));
+                }
+            }
+        }
+        return leaderless;
     }
 
     private Set<Integer> initialNodes() {
@@ -212,7 +235,9 @@ public final class ImportPlanner {
             var part = ImportOffer.partOf(partition.partition());
             positions.put(part, coordinator.read(partition));
             parts.put(part, coordinator.entries(findings));
-            return;
+            if (!topic.equals(Topic.GROUP_METADATA_TOPIC_NAME)) {
+                return; // Its records are not transactional.
+            }
         }
         var topicId = partition.topicId();
         if (topicId.equals(Uuid.ZERO_UUID) && topics.containsKey(topic)) {
@@ -220,13 +245,25 @@ public final class ImportPlanner {
         }
         if (topicId.equals(Uuid.ZERO_UUID)) {
             findings.omit("directory " + partition.path(), "it belongs to no topic");
-        } else {
+            return;
+        }
+        boolean isCompacted = mayBeCompacted(partition);
+        var tail = KafkaLogTail.read(partition, isCompacted);
+        logs.put(new PartitionId(topicId, partition.partition().partition()), tail.describe());
+        var torn = tail.tornTail();
+        if (torn != null && !torn.isUnwritten()) {
+            findings.omit(
+                    "the end of partition " + partition.partition(),
+                    "%s has an invalid, unflushed batch at byte %s (%s), at which Kafka would also truncate it"
+                            .formatted(torn.file(), torn.position(), torn.reason()));
+        }
+        if (!isCoordinatorTopic(topic)) {
             replicas.add(
                     new ImportPlan.Replica(
                             partition,
                             topicId,
-                            partition.files(),
-                            partition.checkpoints(mayBeCompacted(partition))));
+                            partition.files(torn),
+                            partition.checkpoints(isCompacted)));
         }
     }
 
@@ -244,12 +281,6 @@ public final class ImportPlanner {
                         : overrides.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "");
         return policy.contains(TopicConfig.CLEANUP_POLICY_COMPACT)
                 || partition.directory().cleanedUpTo().containsKey(partition.partition());
-    }
-
-    /// Returns the replicas that Kafka could elect without an unclean election.
-    private static List<Integer> inSync(PartitionImage partition) {
-        var complete = Stream.concat(partition.isr().stream(), partition.elr().stream()).toList();
-        return complete.isEmpty() ? partition.lastKnownElr() : complete;
     }
 
     private List<Integer> present(List<Integer> nodes) {

@@ -9,11 +9,14 @@ import io.moldau.log.explain.UnitFormat;
 import io.moldau.metadata.codec.ImportFileCodec;
 import io.moldau.quorum.QuorumIdentity;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.FileStore;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -167,7 +170,7 @@ public final class ImportWriter {
             if (mayLink(file) && link(file.path(), target)) {
                 linkedBytes.addAndGet(file.sizeBytes());
             } else {
-                copy(file.path(), target);
+                copy(file.path(), file.sizeBytes(), target);
                 copiedBytes.addAndGet(file.sizeBytes());
             }
             progress.accept(linkedBytes.get() + copiedBytes.get());
@@ -188,11 +191,19 @@ public final class ImportWriter {
         }
     }
 
-    private static void copy(Path source, Path target) throws IOException {
-        Files.copy(source, target);
-        var permissions = Files.getPosixFilePermissions(target);
-        if (permissions.add(PosixFilePermission.OWNER_WRITE)) {
-            Files.setPosixFilePermissions(target, permissions);
+    private static void copy(Path source, long sizeBytes, Path target) throws IOException {
+        var permissions = Files.getPosixFilePermissions(source);
+        permissions.add(PosixFilePermission.OWNER_WRITE);
+        Files.createFile(target, PosixFilePermissions.asFileAttribute(permissions));
+        try (var in = FileChannel.open(source, StandardOpenOption.READ);
+                var out = FileChannel.open(target, StandardOpenOption.WRITE)) {
+            for (long position = 0; position < sizeBytes; ) {
+                long count = in.transferTo(position, sizeBytes - position, out);
+                if (count == 0 && in.size() < sizeBytes) {
+                    throw new IOException("%s was truncated during the import".formatted(source));
+                }
+                position += count;
+            }
         }
         // Retention uses this time for records without a timestamp.
         Files.setLastModifiedTime(target, Files.getLastModifiedTime(source));

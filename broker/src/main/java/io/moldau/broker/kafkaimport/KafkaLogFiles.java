@@ -11,6 +11,7 @@ import java.nio.channels.FileChannel.MapMode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -38,6 +39,15 @@ final class KafkaLogFiles {
             return new ImportException(
                     "%s is corrupt at byte %s (%s): start Kafka, so that it recovers the log, and stop it cleanly"
                             .formatted(file, position, reason));
+        }
+
+        /// Returns true if no batch was written here, as in the rest of a preallocated segment.
+        boolean isUnwritten() throws IOException {
+            try (var channel = FileChannel.open(file, StandardOpenOption.READ)) {
+                var header = ByteBuffer.allocate(BatchLayout.HEADER_BYTES);
+                read(channel, header, position);
+                return Arrays.equals(header.array(), new byte[header.capacity()]);
+            }
         }
 
         /// Returns true if an interrupted write explains the batch: only zeros follow it. The CRC
@@ -194,9 +204,9 @@ final class KafkaLogFiles {
         return magic >= 0 && magic < BatchLayout.MAGIC;
     }
 
-    /// Returns true if an index ends with zeros, because Kafka preallocated it and did not trim it.
-    static boolean isPreallocated(Path index) throws IOException {
-        try (var channel = FileChannel.open(index, StandardOpenOption.READ)) {
+    /// Returns true if a file ends with zeros, like one that Kafka preallocated and did not trim.
+    static boolean isPreallocated(Path file) throws IOException {
+        try (var channel = FileChannel.open(file, StandardOpenOption.READ)) {
             var tail = ByteBuffer.allocate(2 * Long.BYTES);
             return channel.size() >= tail.capacity()
                     && read(channel, tail, channel.size() - tail.capacity()) == tail.capacity()

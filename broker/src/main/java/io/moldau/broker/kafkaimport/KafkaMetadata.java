@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.metadata.ClearElrRecord;
@@ -170,6 +171,12 @@ final class KafkaMetadata {
                 orElse(partition.lastKnownElr(), null),
                 List.copyOf(partition.addingReplicas()),
                 List.copyOf(partition.removingReplicas()));
+    }
+
+    /// Returns the replicas that Kafka could elect without an unclean election.
+    static List<Integer> inSync(PartitionImage partition) {
+        var complete = Stream.concat(partition.isr().stream(), partition.elr().stream()).toList();
+        return complete.isEmpty() ? partition.lastKnownElr() : complete;
     }
 
     /// Returns the ID of the directory that a replica is assigned to; zero before Kafka 3.7.

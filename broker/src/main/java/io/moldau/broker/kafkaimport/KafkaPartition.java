@@ -10,10 +10,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 
 /// The directory of one replica in a Kafka log directory.
 ///
@@ -23,12 +26,12 @@ record KafkaPartition(
     private static final String EPOCHS = "leader-epoch-checkpoint";
     private static final Pattern TOPIC_ID = Pattern.compile("topic_id:\\s*([A-Za-z0-9_-]{22})\\s");
 
-    /// The version, the number of entries, and the first epoch with its start offset.
-    private static final Pattern FIRST_EPOCH =
-            Pattern.compile("0\\R[0-9]+\\R[0-9]+ ([0-9]{1,18})\\R");
+    /// A line of the checkpoint with an epoch and its start offset.
+    private static final Pattern EPOCH = Pattern.compile("(?m)^([0-9]{1,9}) ([0-9]{1,18})\\R");
 
     /// One file to import.
     ///
+    /// @param sizeBytes the length of the part to import
     /// @param isImmutable whether Kafka has closed and flushed it, so that it may be hard-linked
     record SourceFile(Path path, long sizeBytes, boolean isImmutable) {}
 
@@ -114,18 +117,34 @@ record KafkaPartition(
 
     /// Returns the start offset of the first leader epoch; `Long.MAX_VALUE` if there is none.
     private long firstEpochOffset() throws IOException {
-        if (!names.contains(EPOCHS)) {
-            return Long.MAX_VALUE;
+        var epochs = epochsByStartOffset();
+        return epochs.isEmpty() ? Long.MAX_VALUE : epochs.firstKey();
+    }
+
+    /// Returns the leader epoch of the record before `offset`; -1 if it is unknown.
+    int epochBefore(long offset) throws IOException {
+        var entry = epochsByStartOffset().lowerEntry(offset);
+        return entry == null ? -1 : entry.getValue();
+    }
+
+    private NavigableMap<Long, Integer> epochsByStartOffset() throws IOException {
+        var epochs = new TreeMap<Long, Integer>();
+        if (names.contains(EPOCHS)) {
+            var entry =
+                    EPOCH.matcher(
+                            Files.readString(path.resolve(EPOCHS), StandardCharsets.ISO_8859_1));
+            while (entry.find()) {
+                epochs.put(Long.parseLong(entry.group(2)), Integer.parseInt(entry.group(1)));
+            }
         }
-        var entry =
-                FIRST_EPOCH.matcher(
-                        Files.readString(path.resolve(EPOCHS), StandardCharsets.ISO_8859_1));
-        return entry.lookingAt() ? Long.parseLong(entry.group(1)) : Long.MAX_VALUE;
+        return epochs;
     }
 
     /// Returns the files to import. Files that Kafka was deleting or still cleaning are left out,
     /// and so are indexes that it had not completed, which Moldau rebuilds.
-    List<SourceFile> files() throws IOException {
+    ///
+    /// @param tornTail where the active segment ends; null to import all of it
+    List<SourceFile> files(KafkaLogFiles.@Nullable InvalidBatch tornTail) throws IOException {
         var present = new HashSet<>(names);
         var files = new ArrayList<SourceFile>();
         var baseOffsets = baseOffsets();
@@ -147,7 +166,9 @@ record KafkaPartition(
                 wanted.addAll(indexes);
             }
             for (var name : wanted) {
-                if (present.contains(name)) {
+                if (tornTail != null && tornTail.file().equals(path.resolve(name))) {
+                    files.add(new SourceFile(tornTail.file(), tornTail.position(), false));
+                } else if (present.contains(name)) {
                     files.add(file(name, isClosed && isFlushed));
                 }
             }

@@ -2,7 +2,6 @@ package io.moldau.broker.kafkaimport;
 
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.env.DurableFiles;
-import io.moldau.metadata.ImportCommand.LoadImportChunk;
 import io.moldau.metadata.ImportEntry;
 import io.moldau.metadata.ImportOffer;
 import io.moldau.metadata.codec.ImportFileCodec;
@@ -12,7 +11,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -138,11 +139,16 @@ public final class PendingImport {
         return header.source();
     }
 
-    /// Verifies the whole file and returns the chunks of the given parts.
-    List<LoadImportChunk> chunks(Predicate<String> parts) {
+    /// Verifies the whole file and returns the entries of the given parts.
+    Map<String, List<ImportEntry>> entries(Predicate<String> parts) {
         try (var in = open(file)) {
             ImportFileCodec.readHeader(in);
-            return ImportFileCodec.readChunks(in, parts);
+            var entries = new HashMap<String, List<ImportEntry>>();
+            for (var chunk : ImportFileCodec.readChunks(in, parts)) {
+                entries.computeIfAbsent(chunk.part(), _ -> new ArrayList<>())
+                        .addAll(chunk.entries());
+            }
+            return entries;
         } catch (IOException e) {
             throw unreadable(file, e);
         }

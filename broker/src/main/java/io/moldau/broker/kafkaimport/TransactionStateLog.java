@@ -36,6 +36,7 @@ final class TransactionStateLog extends CoordinatorLog {
     private static final int NO_TIMEOUT = Integer.MAX_VALUE;
 
     private final Map<String, TransactionLogValue> states = new TreeMap<>();
+    private final ProducerHistories histories = new ProducerHistories();
 
     @Override
     void replay(RecordBatch batch) {
@@ -47,7 +48,8 @@ final class TransactionStateLog extends CoordinatorLog {
             if (key != null && key.getShort() == TRANSACTION_KEY) {
                 var id = decodeKey(new TransactionLogKey(), key).transactionalId();
                 if (record.hasValue()) {
-                    states.put(id, decodeValue(new TransactionLogValue(), record.value()));
+                    var state = decodeValue(new TransactionLogValue(), record.value());
+                    addToHistory(id, state, states.put(id, state) == null);
                 } else {
                     states.remove(id);
                 }
@@ -55,9 +57,29 @@ final class TransactionStateLog extends CoordinatorLog {
         }
     }
 
+    /// @param isFirst whether the log has no earlier record of the transactional ID
+    private void addToHistory(String id, TransactionLogValue state, boolean isFirst) {
+        byte status = state.transactionStatus();
+        if (status == ONGOING) {
+            histories.addUncommitted(
+                    id,
+                    new ProducerEpoch(state.producerId(), state.producerEpoch()),
+                    topics(state));
+        } else if (status == PREPARE_ABORT) {
+            histories.addUncommitted(id, writerOf(state), topics(state));
+        } else if (status == PREPARE_COMMIT || (status == COMPLETE_COMMIT && isFirst)) {
+            long openAtMs =
+                    (state.transactionStartTimestampMs()
+                                    + state.transactionLastUpdateTimestampMs()
+                                    + 1)
+                            / 2;
+            histories.addCommit(id, writerOf(state), openAtMs, topics(state));
+        }
+    }
+
     @Override
     List<ImportEntry> entries(ImportFindings findings) {
-        var entries = new ArrayList<ImportEntry>();
+        var entries = new ArrayList<>(histories.entries());
         states.forEach((id, state) -> add(id, state, entries, findings));
         return entries;
     }

@@ -216,7 +216,7 @@ class CommonSettingsTest {
     @Test
     void anImportedClusterTakesTheMinIsrOfABrokerAndNotOfTheController() {
         // given
-        var offer = new ImportOffer(1, true, Map.of(), List.of(), Map.of(), Map.of());
+        var offer = new ImportOffer(1, true, Map.of(), List.of(), Map.of(), Map.of(), null);
         apply(new ImportFromKafka(new OfferImport(offer)));
         apply(new ImportFromKafka(new LoadImportChunk(ImportOffer.METADATA, List.of(), true)));
         var controller =

@@ -11,13 +11,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.metadata.PartitionChangeRecord;
 import org.apache.kafka.common.metadata.RegisterBrokerRecord;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.coordinator.transaction.generated.TransactionLogValue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -27,9 +32,12 @@ import org.junit.jupiter.api.io.TempDir;
 /// Starts nodes on imported directories.
 class ImportedClusterTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+    private static final int EMPTY = 0;
     private static final int ONGOING = 1;
     private static final int PREPARE_COMMIT = 2;
     private static final int PREPARE_ABORT = 3;
+    private static final int COMPLETE_COMMIT = 4;
+    private static final int COMPLETE_ABORT = 5;
 
     @TempDir Path directory;
     private KraftNodes nodes;
@@ -103,6 +111,7 @@ class ImportedClusterTest {
                 new TransactionLogValue.PartitionsSchema()
                         .setTopic("orders")
                         .setPartitionIds(List.of(0));
+        var offsets = orders.duplicate().setTopic("__consumer_offsets");
         kafka.transactionState(
                 name,
                 new TransactionLogValue()
@@ -111,7 +120,7 @@ class ImportedClusterTest {
                         .setClientTransactionVersion((short) version)
                         .setTransactionStatus((byte) status)
                         .setTransactionTimeoutMs(900_000)
-                        .setTransactionPartitions(List.of(orders)));
+                        .setTransactionPartitions(List.of(orders, offsets)));
     }
 
     @Test
@@ -244,5 +253,147 @@ class ImportedClusterTest {
         assertThat(read(1, ORDERS, 1)).containsExactly("0=a");
         nodes.start(3);
         assertThat(read(3, ORDERS, 1)).containsExactly("0=a");
+    }
+
+    /// Writes the records of one transactional ID, which is also the name of its group.
+    private record Writer(KafkaDirectoryFixture kafka, String name, long id, int version) {
+        Writer state(int status, int epoch, String... topics) {
+            var partitions =
+                    Stream.of(topics)
+                            .map(topic ->
+                                    new TransactionLogValue.PartitionsSchema()
+                                            .setTopic(topic)
+                                            .setPartitionIds(List.of(0)));
+            kafka.transactionState(
+                    name,
+                    new TransactionLogValue()
+                            .setProducerId(id)
+                            .setProducerEpoch((short) epoch)
+                            .setClientTransactionVersion((short) version)
+                            .setTransactionStatus((byte) status)
+                            .setTransactionTimeoutMs(900_000)
+                            .setTransactionPartitions(partitions.toList()));
+            return this;
+        }
+
+        /// Logs a whole transaction, but writes no marker.
+        Writer end(boolean isCommit, int epoch, String... topics) {
+            int next = version == 2 ? epoch + 1 : epoch;
+            return state(ONGOING, epoch, topics)
+                    .state(isCommit ? PREPARE_COMMIT : PREPARE_ABORT, next, topics)
+                    .state(isCommit ? COMPLETE_COMMIT : COMPLETE_ABORT, next);
+        }
+
+        Writer send(String topic) {
+            kafka.produceInTransaction(topic + "-0", id, 0, kafka.record(name));
+            return this;
+        }
+
+        Writer sendOffset() {
+            kafka.commitOffset(name, "orders", 1);
+            kafka.produceInTransaction(OFFSETS, id, 0, kafka.offsetCommit(name, "orders", 2));
+            return this;
+        }
+
+        Writer marker(String topic) {
+            kafka.marker(topic + "-0", id, 0, ControlRecordType.COMMIT, 0);
+            return this;
+        }
+    }
+
+    @Test
+    void recordsWhoseMarkerKafkaSkippedEndAsTheirOwnTransactionDid() throws Exception {
+        var kafka = kafka(1);
+        var groups = "__consumer_offsets";
+        List.of("orders", "online", groups, "__transaction_state")
+                .forEach(topic -> kafka.topic(topic, 1));
+        kafka.metadata(
+                new PartitionChangeRecord()
+                        .setTopicId(KafkaDirectoryFixture.idOf("orders"))
+                        .setPartitionId(0)
+                        .setLeader(-1));
+        kafka.flush();
+        new Writer(kafka, "restarted", 1, 2)
+                .send("orders")
+                .sendOffset()
+                .end(true, 0, "orders", groups)
+                .state(EMPTY, 2);
+        new Writer(kafka, "continued", 2, 2)
+                .send("orders")
+                .end(true, 0, "orders")
+                .end(false, 1, "online");
+        new Writer(kafka, "compacted", 3, 2)
+                .send("orders")
+                .state(COMPLETE_COMMIT, 1)
+                .state(EMPTY, 2);
+        new Writer(kafka, "aborted", 4, 0)
+                .send("orders")
+                .end(false, 0, "orders")
+                .end(true, 0, "online");
+        new Writer(kafka, "blocked", 5, 0)
+                .marker("orders")
+                .send("orders")
+                .end(true, 0, "orders")
+                .state(ONGOING, 0, "orders", "online", groups)
+                .send("online")
+                .sendOffset();
+        new Writer(kafka, "open", 6, 0)
+                .end(true, 0, "orders")
+                .marker("orders")
+                .state(ONGOING, 0, "orders")
+                .send("orders");
+        new Writer(kafka, "clock-skew", 7, 0)
+                .marker("online")
+                .end(true, 0, "online")
+                .state(ONGOING, 0, "online")
+                .send("online");
+        kafka.kill();
+        importNode(kafka, 1);
+
+        nodes.configure(1, "broker,controller", nodes.voters(1));
+        nodes.start(1);
+
+        assertThat(read(1, ORDERS, 14))
+                .containsExactly("0=restarted", "1=continued", "2=compacted", "5=blocked");
+        assertThat(read(1, new TopicPartition("online", 0), 5)).isEmpty();
+        assertThat(committed(1, "restarted")).isEqualTo(2);
+        assertThat(committed(1, "blocked")).isEqualTo(1);
+        try (var producer =
+                new KafkaProducer<>(
+                        Map.<String, Object>of(
+                                "bootstrap.servers",
+                                nodes.clientAddress(1),
+                                "transactional.id",
+                                "blocked"),
+                        new StringSerializer(),
+                        new StringSerializer())) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("online", "new")).get();
+            producer.commitTransaction();
+        }
+        assertThat(read(1, new TopicPartition("online", 0), 7)).containsExactly("5=new");
+    }
+
+    @Test
+    void afterACrashTheReplicaWithTheLatestLogLeads() {
+        var first = kafka(1);
+        var second = kafka(2);
+        for (var kafka : List.of(first, second)) {
+            kafka.topic("orders", 1, 2);
+            kafka.flush();
+            kafka.produce("orders-0", "a");
+            kafka.kill();
+        }
+        second.produce("orders-0", "lost by the leader");
+        importNode(first, 1);
+        importNode(second, 2);
+        nodes.configure(
+                1, "broker", nodes.voters(2), "cluster.listen=" + nodes.controllerAddress(1));
+        nodes.configure(2, "broker,controller", nodes.voters(2));
+
+        nodes.start(1, 2);
+
+        assertThat(read(1, ORDERS, 2)).containsExactly("0=a", "1=lost by the leader");
     }
 }

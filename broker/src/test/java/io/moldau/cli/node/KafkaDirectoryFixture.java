@@ -51,7 +51,7 @@ final class KafkaDirectoryFixture {
     private final Path root;
     private final Map<String, Long> endOffsets = new TreeMap<>();
     private final Map<String, Long> baseOffsets = new HashMap<>();
-    private final long nowMs = System.currentTimeMillis();
+    private long nowMs = System.currentTimeMillis();
     private final int nodeId;
 
     KafkaDirectoryFixture(Path root, int nodeId) {
@@ -187,7 +187,9 @@ final class KafkaDirectoryFixture {
 
     void transactionState(String transactionalId, TransactionLogValue state) {
         var key = new TransactionLogKey().setTransactionalId(transactionalId);
-        state.setTransactionLastUpdateTimestampMs(nowMs);
+        state.setTransactionStartTimestampMs(nowMs + 1)
+                .setTransactionLastUpdateTimestampMs(nowMs + 10);
+        nowMs += 10;
         var record =
                 new SimpleRecord(
                         nowMs,

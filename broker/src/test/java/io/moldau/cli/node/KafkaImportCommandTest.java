@@ -12,6 +12,7 @@ import io.moldau.broker.kafkaimport.ImportWriter;
 import io.moldau.broker.kafkaimport.KafkaNode;
 import io.moldau.cli.node.KafkaDirectoryFixture.Result;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -491,5 +492,35 @@ class KafkaImportCommandTest {
         assertThat(kafka.importTo(data, "--without-node", "3").output()).doesNotContain("majority");
         assertThat(kafka.importTo(data, "--without-node", "2,3").output())
                 .contains("a majority of the controllers [1, 2, 3]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void copiesOnlyTheRecordsOfAPreallocatedSegment(boolean isTorn) throws IOException {
+        Files.delete(kafka.root().resolve(".kafka_cleanshutdown"));
+        kafka.kill();
+        var records = Files.readAllBytes(kafka.root().resolve(ACTIVE));
+        kafka.appendBytes("orders-0", Arrays.copyOf(records, isTorn ? 30 : 0));
+        try (var file = new RandomAccessFile(kafka.root().resolve(ACTIVE).toFile(), "rw")) {
+            file.setLength(16 << 20);
+        }
+        assertThat(kafka.importTo(data, "--dry-run", "--format", "json").output())
+                .contains("\"copiedBytes\":%s,".formatted(records.length));
+
+        var result = kafka.importTo(data);
+
+        assertThat(data.resolve(ACTIVE)).hasBinaryContent(records);
+        assertThat(result.output().contains("the end of partition orders-0")).isEqualTo(isTorn);
+    }
+
+    @Test
+    void copiesAllOfASegmentWithACorruptFlushedBatch() throws IOException {
+        var bytes = Files.readAllBytes(kafka.root().resolve(ACTIVE));
+        bytes[65] ^= 1;
+        Files.write(kafka.root().resolve(ACTIVE), bytes);
+
+        kafka.importTo(data);
+
+        assertThat(data.resolve(ACTIVE)).hasBinaryContent(bytes);
     }
 }

@@ -36,16 +36,8 @@ final class ImportCodec {
                 switch (command) {
                     case OfferImport(var offer) ->
                             ImportStep.newBuilder().setOffer(encodeOffer(offer));
-                    case LoadImportChunk(var part, var entries, var isLast) ->
-                            ImportStep.newBuilder()
-                                    .setChunk(
-                                            Chunk.newBuilder()
-                                                    .setPart(part)
-                                                    .addAllEntries(
-                                                            entries.stream()
-                                                                    .map(ImportCodec::encodeEntry)
-                                                                    .toList())
-                                                    .setLast(isLast));
+                    case LoadImportChunk chunk ->
+                            ImportStep.newBuilder().setChunk(encodeChunk(chunk));
                 };
         return step.build().toByteString();
     }
@@ -113,6 +105,9 @@ final class ImportCodec {
         new TreeMap<>(offer.brokerEpochs())
                 .forEach((id, epoch) ->
                         proto.addBrokerEpochsBuilder().setNodeId(id).setEpoch(epoch));
+        if (offer.replicas() != null) {
+            proto.setReplicas(ImportedLogsCodec.encode(offer.replicas()));
+        }
         return proto.build();
     }
 
@@ -135,7 +130,16 @@ final class ImportCodec {
                 Map.copyOf(logs),
                 List.copyOf(proto.getRequiredNodesList()),
                 Map.copyOf(candidates),
-                Map.copyOf(brokerEpochs));
+                Map.copyOf(brokerEpochs),
+                proto.hasReplicas() ? ImportedLogsCodec.decode(proto.getReplicas()) : null);
+    }
+
+    static Chunk encodeChunk(LoadImportChunk chunk) {
+        return Chunk.newBuilder()
+                .setPart(chunk.part())
+                .addAllEntries(chunk.entries().stream().map(ImportCodec::encodeEntry).toList())
+                .setLast(chunk.isLast())
+                .build();
     }
 
     static LoadImportChunk decodeChunk(Chunk proto) {
@@ -161,6 +165,8 @@ final class ImportCodec {
             case ImportEntry.Transaction(var transaction) ->
                     proto.setTransaction(TransactionCodec.encode(transaction));
             case ImportEntry.Markers markers -> proto.setMarkers(encodeMarkers(markers));
+            case ImportEntry.ProducerHistory history ->
+                    proto.setProducerHistory(encodeHistory(history));
             case ImportEntry.ClassicGroup(var group) -> proto.setClassicGroup(toProto(group));
             case ImportEntry.ConsumerGroup(var group) ->
                     proto.setConsumerGroup(ConsumerGroupCodec.encode(group));
@@ -189,6 +195,7 @@ final class ImportCodec {
             case TRANSACTION ->
                     new ImportEntry.Transaction(TransactionCodec.decode(proto.getTransaction()));
             case MARKERS -> decodeMarkers(proto.getMarkers());
+            case PRODUCER_HISTORY -> decodeHistory(proto.getProducerHistory());
             case CLASSIC_GROUP -> new ImportEntry.ClassicGroup(fromProto(proto.getClassicGroup()));
             case CONSUMER_GROUP ->
                     new ImportEntry.ConsumerGroup(
@@ -217,11 +224,41 @@ final class ImportCodec {
                 decodeProducer(proto.getProducer()),
                 (short) proto.getMarkerEpoch(),
                 proto.getCommit(),
-                proto.getTopicsList().stream()
-                        .map(topic ->
-                                new TopicPartitions(
-                                        topic.getTopic(), List.copyOf(topic.getPartitionsList())))
-                        .toList());
+                decodeTopics(proto.getTopicsList()));
+    }
+
+    private static List<TopicPartitions> decodeTopics(
+            List<io.moldau.proto.metadata.TopicPartitions> topics) {
+        return topics.stream()
+                .map(topic ->
+                        new TopicPartitions(
+                                topic.getTopic(), List.copyOf(topic.getPartitionsList())))
+                .toList();
+    }
+
+    private static Entry.ProducerHistory encodeHistory(ImportEntry.ProducerHistory history) {
+        var proto =
+                Entry.ProducerHistory.newBuilder()
+                        .setTransactionalId(history.transactionalId())
+                        .setProducerId(history.producerId())
+                        .setCommitEpoch(history.writes().commitEpoch())
+                        .setCommitOpenAtMs(history.writes().commitOpenAtMs())
+                        .setLaterEpoch(history.writes().laterEpoch());
+        for (var topic : history.topics()) {
+            proto.addTopicsBuilder().setTopic(topic.topic()).addAllPartitions(topic.partitions());
+        }
+        return proto.build();
+    }
+
+    private static ImportEntry.ProducerHistory decodeHistory(Entry.ProducerHistory proto) {
+        return new ImportEntry.ProducerHistory(
+                proto.getTransactionalId(),
+                proto.getProducerId(),
+                new ImportEntry.LastWrites(
+                        (short) proto.getCommitEpoch(),
+                        proto.getCommitOpenAtMs(),
+                        (short) proto.getLaterEpoch()),
+                decodeTopics(proto.getTopicsList()));
     }
 
     /// All offsets of the entry must have the same topic ID.
@@ -262,14 +299,14 @@ final class ImportCodec {
         return new ImportEntry.Offsets(rows.getGroup(), rows.getTopic(), offsets, producer);
     }
 
-    private static Producer encodeProducer(ProducerEpoch producer) {
+    static Producer encodeProducer(ProducerEpoch producer) {
         return Producer.newBuilder()
                 .setId(producer.producerId())
                 .setEpoch(producer.epoch())
                 .build();
     }
 
-    private static ProducerEpoch decodeProducer(Producer proto) {
+    static ProducerEpoch decodeProducer(Producer proto) {
         return new ProducerEpoch(proto.getId(), (short) proto.getEpoch());
     }
 }

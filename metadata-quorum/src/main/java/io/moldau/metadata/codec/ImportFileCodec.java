@@ -21,6 +21,9 @@ public final class ImportFileCodec {
     private static final int VERSION = 2;
     private static final int CHUNK_BYTES = 512 * 1024;
 
+    /// An offer is one command, and the first one is subject to the initial limit of 2 MiB.
+    private static final int OFFER_BYTES_MAX = 1_900_000;
+
     private ImportFileCodec() {}
 
     /// @param directoryIds the IDs of all directories that the import wrote
@@ -55,19 +58,32 @@ public final class ImportFileCodec {
 
     public static void writePart(String part, List<ImportEntry> entries, OutputStream out)
             throws IOException {
-        var chunk = Chunk.newBuilder().setPart(part);
+        for (var chunk : split(part, entries)) {
+            ImportCodec.encodeChunk(chunk).writeDelimitedTo(out);
+        }
+    }
+
+    /// Divides a part into chunks that fit into the metadata log. Returns at least one.
+    public static List<LoadImportChunk> split(String part, List<ImportEntry> entries) {
+        var chunks = new ArrayList<LoadImportChunk>();
+        int first = 0;
         long bytes = 0;
-        for (var entry : entries) {
-            var encoded = ImportCodec.encodeEntry(entry);
-            if (bytes > 0 && bytes + encoded.getSerializedSize() > CHUNK_BYTES) {
-                chunk.build().writeDelimitedTo(out);
-                chunk.clearEntries();
+        for (int i = 0; i < entries.size(); i++) {
+            int size = ImportCodec.encodeEntry(entries.get(i)).getSerializedSize();
+            if (bytes > 0 && bytes + size > CHUNK_BYTES) {
+                chunks.add(new LoadImportChunk(part, entries.subList(first, i), false));
+                first = i;
                 bytes = 0;
             }
-            chunk.addEntries(encoded);
-            bytes += encoded.getSerializedSize();
+            bytes += size;
         }
-        chunk.setLast(true).build().writeDelimitedTo(out);
+        chunks.add(new LoadImportChunk(part, entries.subList(first, entries.size()), true));
+        return chunks;
+    }
+
+    /// Returns true if the offer fits into the metadata log.
+    public static boolean fits(ImportOffer offer) {
+        return ImportCodec.encodeOffer(offer).getSerializedSize() <= OFFER_BYTES_MAX;
     }
 
     public static Header readHeader(InputStream in) throws IOException {

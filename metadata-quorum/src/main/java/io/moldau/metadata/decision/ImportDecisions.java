@@ -91,6 +91,7 @@ final class ImportDecisions {
             case ImportEntry.Markers markers -> edit.put(decided(markers, edit));
             case ImportEntry.ClassicGroup(var group) -> edit.put(group);
             case ImportEntry.ConsumerGroup(var group) -> edit.put(group);
+            case ImportEntry.ProducerHistory _ -> {} // It is never submitted.
             case ImportEntry.Offsets _ -> {} // Offsets are not part of the image.
         }
     }

@@ -11,6 +11,8 @@ import io.moldau.metadata.ImportEntry;
 import io.moldau.metadata.ImportImage;
 import io.moldau.metadata.ImportOffer;
 import io.moldau.metadata.ImportOffer.Position;
+import io.moldau.metadata.ImportedLogs;
+import io.moldau.metadata.ImportedLogs.Unended;
 import io.moldau.metadata.MetadataCommand.ElectLeaders;
 import io.moldau.metadata.MetadataCommand.ElectionType;
 import io.moldau.metadata.MetadataCommand.FenceNode;
@@ -19,7 +21,9 @@ import io.moldau.metadata.MetadataCommand.RegisterNode;
 import io.moldau.metadata.MetadataCommand.UnfenceNode;
 import io.moldau.metadata.OffsetAndMetadata;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.ProducerEpoch;
 import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.codec.CommandCodec;
 import io.moldau.metadata.codec.SnapshotCodec;
@@ -28,6 +32,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Test;
@@ -38,6 +43,14 @@ class ImportDecisionsTest {
     private static final String GROUPS = "__consumer_offsets-0";
     private static final String TRANSACTIONS = "__transaction_state-0";
     private static final Uuid TOPIC_ID = new Uuid(4, 2);
+    private static final ImportedLogs LOGS =
+            new ImportedLogs(
+                    Map.of(
+                            new PartitionId(TOPIC_ID, 0),
+                            new ImportedLogs.Log(
+                                    new Position(5, 9),
+                                    List.of(new Unended(new ProducerEpoch(3, (short) 2), 17)))),
+                    Set.of(new PartitionId(TOPIC_ID, 1)));
 
     private final MetadataState state = new MetadataState();
 
@@ -65,7 +78,8 @@ class ImportDecisionsTest {
                                 Map.of(METADATA, new Position(1, metadataEnd), GROUPS, groups),
                                 List.of(1, 2),
                                 Map.of(GROUPS, List.of(1, 2), TRANSACTIONS, List.of(2)),
-                                brokerEpochs)));
+                                brokerEpochs,
+                                LOGS)));
     }
 
     private void offerBoth(boolean clean) {

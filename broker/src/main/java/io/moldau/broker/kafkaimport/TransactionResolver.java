@@ -1,0 +1,179 @@
+package io.moldau.broker.kafkaimport;
+
+import io.moldau.broker.kafkaimport.OfferedLogs.Open;
+import io.moldau.metadata.ImportEntry;
+import io.moldau.metadata.ImportEntry.LastWrites;
+import io.moldau.metadata.ImportEntry.Markers;
+import io.moldau.metadata.ImportEntry.ProducerHistory;
+import io.moldau.metadata.ImportedLogs.Unended;
+import io.moldau.metadata.ProducerEpoch;
+import io.moldau.metadata.TransactionImage;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Determines the outcome of the records that have no marker, from one partition of
+/// `__transaction_state`.
+///
+/// Kafka's coordinator skips the marker of a partition that has no leader, completes the
+/// transaction, and lets the producer continue. The last state of a transactional ID therefore does
+/// not tell which markers are missing.
+final class TransactionResolver {
+    private static final Logger LOGGER = LoggerFactory.getLogger(TransactionResolver.class);
+
+    private final Map<Long, List<ProducerHistory>> histories = new HashMap<>();
+    private final Map<String, TransactionImage> transactions = new LinkedHashMap<>();
+    private final Map<ProducerEpoch, Markers> markers = new LinkedHashMap<>();
+
+    private TransactionResolver(List<ImportEntry> entries) {
+        for (var entry : entries) {
+            if (entry instanceof ProducerHistory history) {
+                histories
+                        .computeIfAbsent(history.producerId(), _ -> new ArrayList<>())
+                        .add(history);
+            } else if (entry instanceof Markers pending) {
+                markers.put(pending.producer(), pending);
+            } else if (entry instanceof ImportEntry.Transaction(var transaction)) {
+                transactions.put(transaction.transactionalId(), transaction);
+            }
+        }
+    }
+
+    /// Returns the entries to load, with markers in place of the histories.
+    ///
+    /// @param open the open transactions of the whole cluster
+    static List<ImportEntry> resolve(
+            List<ImportEntry> entries, Map<ProducerEpoch, List<Open>> open) {
+        var resolver = new TransactionResolver(entries);
+        open.forEach(resolver::addMarkers);
+        var resolved = new ArrayList<ImportEntry>();
+        resolver.transactions
+                .values()
+                .forEach(transaction -> resolved.add(new ImportEntry.Transaction(transaction)));
+        resolved.addAll(resolver.markers.values());
+        return resolved;
+    }
+
+    private void addMarkers(ProducerEpoch producer, List<Open> partitions) {
+        var history = histories.get(producer.producerId());
+        if (history == null) {
+            return; // It belongs to another part, or else the leaders abort it.
+        }
+        var id = history.getFirst().transactionalId();
+        var pending = markers.get(producer);
+        var outcomes = new HashMap<TopicPartition, Boolean>();
+        if (pending != null) {
+            PartitionLists.flatten(pending.topics())
+                    .forEach(partition -> outcomes.put(partition, pending.isCommit()));
+        }
+        for (var open : partitions) {
+            outcomes.put(
+                    open.partition(),
+                    hasCommitted(open, history, outcomes.containsKey(open.partition())));
+        }
+        boolean isCommit = outcomes.containsValue(true);
+        if (outcomes.values().removeIf(outcome -> outcome != isCommit)) {
+            retire(id, producer.producerId());
+        }
+        markers.put(
+                producer,
+                new Markers(
+                        id,
+                        producer,
+                        pending == null ? producer.epoch() : pending.markerEpoch(),
+                        isCommit,
+                        PartitionLists.byTopic(outcomes.keySet())));
+    }
+
+    /// The metadata holds one outcome for each epoch. If an epoch needs both, it holds the commit,
+    /// and the leaders then abort the other records, which belong to no known transaction.
+    /// Exhausting the epochs makes the next producer use a new ID, so that its writes cannot apply
+    /// the commit to them.
+    private void retire(String transactionalId, long producerId) {
+        var current = transactions.get(transactionalId);
+        if (current != null && current.producer().producerId() == producerId) {
+            transactions.put(
+                    transactionalId,
+                    new TransactionImage(
+                            transactionalId,
+                            new ProducerEpoch(producerId, Short.MAX_VALUE),
+                            current.timeoutMs(),
+                            current.changedAtMs(),
+                            null,
+                            TransactionImage.NONE_EXPECTED,
+                            null));
+        }
+    }
+
+    /// @param isInLastTransaction whether the partition is part of a transaction that Kafka had not
+    ///   completed
+    private static boolean hasCommitted(
+            Open open, List<ProducerHistory> history, boolean isInLastTransaction) {
+        short epoch = open.records().producer().epoch();
+        var last =
+                history.stream()
+                        .filter(entry -> includes(entry, open.partition()))
+                        .map(ProducerHistory::writes)
+                        .findFirst()
+                        .orElse(LastWrites.NONE);
+        if (last.commitEpoch() == epoch) {
+            if (last.laterEpoch() != epoch) {
+                return true;
+            }
+            // Before KIP-890, consecutive transactions share an epoch. A partition with a leader
+            // has received the earlier marker.
+            if (isInLastTransaction && !open.wasLeaderless()) {
+                return false;
+            }
+            long markerMs = open.records().previousMarkerMs();
+            return markerMs == Unended.UNKNOWN
+                    ? inferred(
+                            false,
+                            open,
+                            history,
+                            "transactions share the epoch, and the previous marker was not found")
+                    : inferred(
+                            markerMs < last.commitOpenAtMs(),
+                            open,
+                            history,
+                            "transactions share the epoch, so the clocks of two Kafka nodes were compared");
+        }
+        if (last.laterEpoch() != LastWrites.NO_EPOCH && last.laterEpoch() <= epoch) {
+            return false;
+        }
+        boolean isCommit =
+                history.stream()
+                        .anyMatch(entry ->
+                                entry.topics().isEmpty() && entry.writes().commitEpoch() == epoch);
+        return inferred(
+                isCommit,
+                open,
+                history,
+                "Kafka's transaction log does not name the partition for this epoch");
+    }
+
+    private static boolean includes(ProducerHistory history, TopicPartition partition) {
+        return history.topics().stream()
+                .anyMatch(topic ->
+                        topic.topic().equals(partition.topic())
+                                && topic.partitions().contains(partition.partition()));
+    }
+
+    private static boolean inferred(
+            boolean isCommit, Open open, List<ProducerHistory> history, String reason) {
+        LOGGER.atWarn()
+                .addKeyValue("transactionalId", history.getFirst().transactionalId())
+                .addKeyValue("partition", open.partition())
+                .addKeyValue("producer", open.records().producer())
+                .addKeyValue("outcome", isCommit ? "commit" : "abort")
+                .addKeyValue("reason", reason)
+                .log(
+                        "outcome of an imported transaction is uncertain; check the producer's last records");
+        return isCommit;
+    }
+}
