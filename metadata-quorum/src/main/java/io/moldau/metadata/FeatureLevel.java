@@ -69,6 +69,9 @@ public enum FeatureLevel {
     /// that they copy.
     LINK_COMPARISONS(8),
 
+    /// [ImportEntry.ShareGroup]. Loading one finalizes this level.
+    IMPORTED_SHARE_GROUPS(8),
+
     /// Impairments of nodes and data directories, which move leadership to other replicas.
     IMPAIRMENTS(8);
 

@@ -1,6 +1,7 @@
 package io.moldau.metadata;
 
 import io.moldau.metadata.MetadataCommand.TopicPartitions;
+import io.moldau.metadata.share.ShareGroupImage;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.acl.AclBinding;
@@ -61,6 +62,9 @@ public sealed interface ImportEntry {
     record ClassicGroup(GroupImage group) implements ImportEntry {}
 
     record ConsumerGroup(ConsumerGroupImage group) implements ImportEntry {}
+
+    /// A share group without members. Its share partitions are added to those of earlier entries.
+    record ShareGroup(ShareGroupImage group) implements ImportEntry {}
 
     /// Offsets of one group and topic. Their topic ID is zero if Kafka did not store it.
     ///

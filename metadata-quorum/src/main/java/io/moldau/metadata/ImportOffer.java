@@ -8,7 +8,8 @@ import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 
 /// What one node found in its Kafka directories. The state of a Kafka cluster consists of *parts*:
-/// the metadata log, and each partition of `__transaction_state` and `__consumer_offsets`.
+/// the metadata log, and each partition of `__transaction_state`, `__consumer_offsets` and
+/// `__share_group_state`.
 ///
 /// `requiredNodes`, `candidates` and `brokerEpochs` describe the whole cluster according to this
 /// node's metadata log. Only those of the node with the latest metadata take effect.
@@ -53,7 +54,8 @@ public record ImportOffer(
     /// Returns true if the partitions of the topic are imported as parts instead of as logs.
     public static boolean isCoordinatorTopic(String topic) {
         return topic.equals(Topic.GROUP_METADATA_TOPIC_NAME)
-                || topic.equals(Topic.TRANSACTION_STATE_TOPIC_NAME);
+                || topic.equals(Topic.TRANSACTION_STATE_TOPIC_NAME)
+                || topic.equals(Topic.SHARE_GROUP_STATE_TOPIC_NAME);
     }
 
     /// Returns true if the import cannot complete with this node alone.

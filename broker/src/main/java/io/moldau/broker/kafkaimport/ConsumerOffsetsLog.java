@@ -5,14 +5,13 @@ import io.moldau.metadata.GroupImage;
 import io.moldau.metadata.ImportEntry;
 import io.moldau.metadata.OffsetAndMetadata;
 import io.moldau.metadata.ProducerEpoch;
+import io.moldau.metadata.share.ShareGroupImage;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.Record;
@@ -60,8 +59,6 @@ final class ConsumerOffsetsLog extends CoordinatorLog {
     /// For each type of group record, the groups by ID. When a group changes its type, the record
     /// of the new type may precede the tombstone of the old one.
     private final Map<Short, Map<String, ImportEntry>> groups = new TreeMap<>();
-
-    private final Set<String> shareGroups = new TreeSet<>();
 
     ConsumerOffsetsLog(long nowMs) {
         this.nowMs = nowMs;
@@ -113,11 +110,12 @@ final class ConsumerOffsetsLog extends CoordinatorLog {
             }
             case SHARE_GROUP -> {
                 var id = decodeKey(new ShareGroupMetadataKey(), key).groupId();
-                if (value == null) {
-                    shareGroups.remove(id);
-                } else {
-                    shareGroups.add(id);
-                }
+                putGroup(
+                        type,
+                        id,
+                        value == null
+                                ? null
+                                : new ImportEntry.ShareGroup(ShareGroupImage.empty(id)));
             }
             default -> {} // Members and assignments.
         }
@@ -200,11 +198,6 @@ final class ConsumerOffsetsLog extends CoordinatorLog {
 
     @Override
     List<ImportEntry> entries(ImportFindings findings) {
-        for (var id : shareGroups) {
-            findings.omit(
-                    "share group " + id,
-                    "its delivery state is not imported: set its start offsets with kafka-share-groups --reset-offsets");
-        }
         var entries = new ArrayList<ImportEntry>();
         groups.values().forEach(ofType -> entries.addAll(ofType.values()));
         addOffsets(committed, entries);

@@ -9,8 +9,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
-/// Replays one partition of `__consumer_offsets` or `__transaction_state`, as Kafka's coordinator
-/// does when it loads the partition.
+/// Replays one partition of an internal topic, as Kafka's coordinator does when it loads the
+/// partition.
 abstract class CoordinatorLog {
     private Position position = Position.EMPTY;
 

@@ -5,17 +5,20 @@ import io.moldau.env.RateLimitedLogger;
 import io.moldau.metadata.ImportCommand;
 import io.moldau.metadata.ImportCommand.LoadImportChunk;
 import io.moldau.metadata.ImportCommand.OfferImport;
+import io.moldau.metadata.ImportEntry;
 import io.moldau.metadata.ImportImage;
 import io.moldau.metadata.ImportOffer;
 import io.moldau.metadata.MetadataCommand.ImportFromKafka;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.codec.ImportFileCodec;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.apache.kafka.common.internals.Topic;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -75,8 +78,8 @@ public final class ImportLoader {
                 });
         checkNotLater(agreed.latest());
         checkSource();
-        checkVersions(agreed);
         var entries = pending.entries(part -> agreed.sourceOf(part) == offer.nodeId());
+        checkVersions(agreed, entries.values());
         var resolver = new PartResolver(agreed, pending.source().readAtMs(), clock.wallMs());
         while (await(progress -> !progress.isInProgress() || !ownParts(progress).isEmpty())
                 .isInProgress()) {
@@ -94,8 +97,19 @@ public final class ImportLoader {
                 .log("completed the import from Kafka");
     }
 
-    private static void checkVersions(ImportImage agreed) {
+    /// A node of an earlier version has not read the share state, and may be unable to apply it.
+    private void checkVersions(ImportImage agreed, Collection<List<ImportEntry>> parts) {
         var nodes = agreed.nodesOfEarlierVersions();
+        boolean hasShareGroups =
+                offer.candidates().keySet().stream().anyMatch(ImportLoader::isShareState)
+                        || parts.stream()
+                                .flatMap(List::stream)
+                                .anyMatch(ImportEntry.ShareGroup.class::isInstance);
+        if (!nodes.isEmpty() && hasShareGroups) {
+            throw new ImportException(
+                    "Kafka has share groups, but the nodes %s were imported by an earlier version of Moldau, which omits them: stop all nodes, and repeat the import on each with this version"
+                            .formatted(nodes));
+        }
         if (!nodes.isEmpty()) {
             LOGGER.atWarn()
                     .addKeyValue("nodes", nodes)
@@ -143,8 +157,20 @@ public final class ImportLoader {
         return store.image().kafkaImport();
     }
 
+    private static boolean isShareState(String part) {
+        return part.startsWith(Topic.SHARE_GROUP_STATE_TOPIC_NAME);
+    }
+
+    /// Returns the parts to load now. Share state follows the groups, whose types decide whether it
+    /// is current.
+    private static List<String> nextParts(ImportImage progress) {
+        var loadable = progress.loadableParts();
+        var others = loadable.stream().filter(part -> !isShareState(part)).toList();
+        return others.isEmpty() ? loadable : others;
+    }
+
     private List<String> ownParts(ImportImage progress) {
-        return progress.loadableParts().stream()
+        return nextParts(progress).stream()
                 .filter(part -> progress.sourceOf(part) == offer.nodeId())
                 .toList();
     }
@@ -190,7 +216,7 @@ public final class ImportLoader {
     private static void report(ImportImage progress) {
         var nodes =
                 progress.hasAllOffers()
-                        ? progress.loadableParts().stream()
+                        ? nextParts(progress).stream()
                                 .map(progress::sourceOf)
                                 .distinct()
                                 .sorted()

@@ -55,7 +55,6 @@ public final class ImportPlanner {
         this.log = KafkaMetadataLog.read(node.metadataDirectory().metadataLog(), findings);
         this.metadata = log.metadata();
         this.topics = metadata.topics();
-        topics.remove(Topic.SHARE_GROUP_STATE_TOPIC_NAME);
     }
 
     /// @throws ImportException if the directories cannot be interpreted. Other obstacles are in the
@@ -135,12 +134,14 @@ public final class ImportPlanner {
         }
         var entries = new ArrayList<ImportEntry>();
         entries.add(new ImportEntry.NextProducerId(metadata.nextProducerId()));
-        topics.values().forEach(topic -> entries.add(new ImportEntry.Topic(topic)));
+        var imported = new TreeMap<>(topics);
+        imported.remove(Topic.SHARE_GROUP_STATE_TOPIC_NAME); // Moldau has no such topic.
+        imported.values().forEach(topic -> entries.add(new ImportEntry.Topic(topic)));
         var configs = new HashMap<>(metadata.configs());
         configs.keySet()
                 .removeIf(resource ->
                         resource.type() == ConfigResource.Type.TOPIC
-                                && !topics.containsKey(resource.name()));
+                                && !imported.containsKey(resource.name()));
         entries.addAll(new ConfigImporter(options.ignoredSettings(), findings).entries(configs));
         entries.addAll(metadata.security().entries(findings));
         parts.put(ImportOffer.METADATA, entries);
@@ -219,9 +220,6 @@ public final class ImportPlanner {
 
     private void add(KafkaPartition partition) throws IOException {
         var topic = partition.partition().topic();
-        if (topic.equals(Topic.SHARE_GROUP_STATE_TOPIC_NAME)) {
-            return;
-        }
         int errors = findings.errors().size();
         partition.check(mayBeCompacted(partition), findings);
         if (findings.errors().size() > errors) {
@@ -229,9 +227,11 @@ public final class ImportPlanner {
         }
         if (isCoordinatorTopic(topic)) {
             var coordinator =
-                    topic.equals(Topic.GROUP_METADATA_TOPIC_NAME)
-                            ? new ConsumerOffsetsLog(nowMs)
-                            : new TransactionStateLog();
+                    switch (topic) {
+                        case Topic.GROUP_METADATA_TOPIC_NAME -> new ConsumerOffsetsLog(nowMs);
+                        case Topic.SHARE_GROUP_STATE_TOPIC_NAME -> new ShareStateLog();
+                        default -> new TransactionStateLog();
+                    };
             var part = ImportOffer.partOf(partition.partition());
             positions.put(part, coordinator.read(partition));
             parts.put(part, coordinator.entries(findings));
@@ -314,6 +314,9 @@ public final class ImportPlanner {
         boolean isCoordinator = isCoordinatorTopic(name.topic());
         if (isCoordinator && !present(partition.replicas()).isEmpty()) {
             return "its state is loaded from a replica that was not in sync";
+        }
+        if (name.topic().equals(Topic.SHARE_GROUP_STATE_TOPIC_NAME)) {
+            return "some share partitions lose their state: set their start offsets with kafka-share-groups --reset-offsets";
         }
         if (isCoordinator || partition.replicas().size() == 1) {
             return "it is offline until node %s is started again"

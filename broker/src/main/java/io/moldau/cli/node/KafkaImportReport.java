@@ -158,6 +158,8 @@ record KafkaImportReport(
                 .forEach(entry -> groups.add(entry.group().groupId()));
         plan.entries(ImportEntry.ConsumerGroup.class)
                 .forEach(entry -> groups.add(entry.group().groupId()));
+        var shareGroups = plan.entries(ImportEntry.ShareGroup.class);
+        shareGroups.forEach(entry -> groups.add(entry.group().groupId()));
         var markers = plan.entries(ImportEntry.Markers.class);
 
         var counts = new LinkedHashMap<String, Long>();
@@ -165,6 +167,9 @@ record KafkaImportReport(
         counts.put(
                 "committedOffsets",
                 offsets.stream().mapToLong(entry -> entry.offsets().size()).sum());
+        counts.put(
+                "sharePartitions",
+                shareGroups.stream().mapToLong(entry -> entry.group().partitionCount()).sum());
         counts.put("transactionalIds", count(ImportEntry.Transaction.class));
         counts.put(
                 "transactionsToCommit",

@@ -1,5 +1,6 @@
 package io.moldau.chaos.kafkaimport;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
@@ -8,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.Admin;
@@ -18,9 +20,11 @@ import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -50,6 +54,7 @@ final class ImportWorkload implements AutoCloseable {
     static final String TRANSACTIONAL_GROUP = "transactional-group";
     static final int KEYS = 10;
 
+    private static final String JOBS = "jobs";
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final long HOUR_MS = Duration.ofHours(1).toMillis();
 
@@ -265,6 +270,55 @@ final class ImportWorkload implements AutoCloseable {
             consumer.commitSync();
             return records.getFirst().offset();
         }
+    }
+
+    /// Leaves a share group that has released offset 1, finished the others below 4, and not
+    /// received 4 and 5. Without its state, it would start at the latest offset.
+    void fillShareGroup() throws ExecutionException, InterruptedException {
+        createTopic(JOBS);
+        for (int i = 0; i < 4; i++) {
+            send(JOBS, "job");
+        }
+        configure(ConfigResource.Type.GROUP, JOBS, "share.auto.offset.reset", "earliest");
+        consumeJobs(3, Map.of(1L, AcknowledgeType.RELEASE, 2L, AcknowledgeType.REJECT));
+        configure(ConfigResource.Type.GROUP, JOBS, "share.auto.offset.reset", "latest");
+        send(JOBS, "job");
+        send(JOBS, "job");
+    }
+
+    /// Consumes in the share group up to `lastOffset`, and returns the delivery counts by offset.
+    ///
+    /// @param exceptions the offsets that are not accepted
+    Map<Long, Short> consumeJobs(long lastOffset, Map<Long, AcknowledgeType> exceptions) {
+        Map<String, Object> settings =
+                Map.of(
+                        "bootstrap.servers",
+                        bootstrap,
+                        "group.id",
+                        JOBS,
+                        "share.acknowledgement.mode",
+                        "explicit");
+        var deliveries = new TreeMap<Long, Short>();
+        try (var consumer =
+                new KafkaShareConsumer<>(
+                        settings, new StringDeserializer(), new StringDeserializer())) {
+            consumer.subscribe(List.of(JOBS));
+            await().atMost(TIMEOUT)
+                    .pollInSameThread()
+                    .pollInterval(Duration.ofMillis(1))
+                    .until(() -> {
+                        for (var record : consumer.poll(Duration.ofMillis(200))) {
+                            deliveries.put(record.offset(), record.deliveryCount().orElseThrow());
+                            consumer.acknowledge(
+                                    record,
+                                    exceptions.getOrDefault(
+                                            record.offset(), AcknowledgeType.ACCEPT));
+                        }
+                        return deliveries.containsKey(lastOffset);
+                    });
+            assertThat(consumer.commitSync().values()).allMatch(Optional::isEmpty);
+        }
+        return deliveries;
     }
 
     /// Leaves open transactions open.

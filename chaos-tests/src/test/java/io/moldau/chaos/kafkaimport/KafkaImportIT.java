@@ -105,7 +105,14 @@ class KafkaImportIT {
         clients.fillPlainTopics();
         clients.fillTransactionalTopic();
         protocols.forEach(clients::consumeTen);
+        if (hasShareGroups()) {
+            clients.fillShareGroup();
+        }
         clients.writeRounds(4);
+    }
+
+    private boolean hasShareGroups() {
+        return protocols.contains("consumer");
     }
 
     private Map<String, Object> content() throws Exception {
@@ -218,6 +225,11 @@ class KafkaImportIT {
         boolean isCluster = kafka.nodes().size() > 1;
         for (var protocol : protocols) {
             assertThat(clients.consumeTen(protocol)).isEqualTo(isCluster ? 20 : 10);
+        }
+        if (hasShareGroups()) {
+            var deliveries = clients.consumeJobs(5, Map.of());
+            assertThat(deliveries).containsOnlyKeys(1L, 4L, 5L);
+            assertThat(deliveries.get(1L)).isGreaterThan((short) 1);
         }
         // A producer with an ID that Kafka had assigned would be taken for a retry.
         assertThat(clients.send(EVENTS, "new").offset()).isEqualTo(isCluster ? 701 : 700);

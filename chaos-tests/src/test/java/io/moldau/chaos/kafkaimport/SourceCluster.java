@@ -81,6 +81,9 @@ final class SourceCluster implements AutoCloseable {
         transaction.state.log.min.isr=%10$s
         offsets.topic.num.partitions=3
         transaction.state.log.num.partitions=3
+        share.coordinator.state.topic.num.partitions=3
+        share.coordinator.state.topic.replication.factor=%9$s
+        share.coordinator.state.topic.min.isr=%10$s
         sasl.enabled.mechanisms=SCRAM-SHA-256
         listener.name.sasl_plaintext.scram-sha-256.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required;
         authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
@@ -93,6 +96,7 @@ final class SourceCluster implements AutoCloseable {
         log.cleaner.backoff.ms=100
         log.cleaner.dedupe.buffer.size=2097152
         metadata.log.max.record.bytes.between.snapshots=2048
+        initial.broker.registration.timeout.ms=240000
         num.io.threads=2
         num.network.threads=1
         background.threads=2
@@ -177,6 +181,18 @@ final class SourceCluster implements AutoCloseable {
 
     void stop() throws InterruptedException {
         stop(List.copyOf(processes.keySet()));
+    }
+
+    void kill(int id) {
+        processes.remove(id).destroyForcibly().onExit().join();
+    }
+
+    /// Sets a node's setting for its next start.
+    void configure(Node node, String setting) throws IOException {
+        var lines = new ArrayList<>(Files.readAllLines(node.settings()));
+        lines.removeIf(line -> line.startsWith(setting.substring(0, setting.indexOf('=') + 1)));
+        lines.add(setting);
+        Files.write(node.settings(), lines);
     }
 
     void kill() {

@@ -170,6 +170,8 @@ final class ImportCodec {
             case ImportEntry.ClassicGroup(var group) -> proto.setClassicGroup(toProto(group));
             case ImportEntry.ConsumerGroup(var group) ->
                     proto.setConsumerGroup(ConsumerGroupCodec.encode(group));
+            case ImportEntry.ShareGroup(var group) ->
+                    proto.setShareGroup(ShareGroupCodec.encode(group));
             case ImportEntry.Offsets offsets -> proto.setOffsets(encodeOffsets(offsets));
         }
         return proto.build();
@@ -200,6 +202,8 @@ final class ImportCodec {
             case CONSUMER_GROUP ->
                     new ImportEntry.ConsumerGroup(
                             ConsumerGroupCodec.decode(proto.getConsumerGroup()));
+            case SHARE_GROUP ->
+                    new ImportEntry.ShareGroup(ShareGroupCodec.decode(proto.getShareGroup()));
             case OFFSETS -> decodeOffsets(proto.getOffsets());
             case KIND_NOT_SET -> throw unknown();
         };

@@ -17,6 +17,7 @@ import io.moldau.metadata.ImportOffer;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.TopicImage;
+import io.moldau.metadata.share.ShareGroupImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -63,12 +64,13 @@ final class ImportDecisions {
                     "The part %s of the import cannot be loaded now.".formatted(chunk.part()));
         }
         var edit = new ImageEdit(image);
-        chunk.entries().forEach(entry -> load(entry, progress, edit));
+        chunk.entries().forEach(entry -> load(entry, image, edit));
         return done(
                 edit.put(chunk.isLast() ? progress.withLoaded(chunk.part()) : progress).build());
     }
 
-    private static void load(ImportEntry entry, ImportImage progress, ImageEdit edit) {
+    private static void load(ImportEntry entry, ClusterImage image, ImageEdit edit) {
+        var progress = image.kafkaImport();
         switch (entry) {
             case ImportEntry.NextProducerId(var id) -> edit.reserveProducerId(id - 1);
             case ImportEntry.Topic(var topic) -> {
@@ -91,9 +93,35 @@ final class ImportDecisions {
             case ImportEntry.Markers markers -> edit.put(decided(markers, edit));
             case ImportEntry.ClassicGroup(var group) -> edit.put(group);
             case ImportEntry.ConsumerGroup(var group) -> edit.put(group);
+            case ImportEntry.ShareGroup(var group) -> addShareGroup(group, image, edit);
             case ImportEntry.ProducerHistory _ -> {} // It is never submitted.
             case ImportEntry.Offsets _ -> {} // Offsets are not part of the image.
         }
+    }
+
+    /// Skips state that Kafka had not removed yet: that of a deleted topic, and that of a group
+    /// whose ID now belongs to a group of another type.
+    private static void addShareGroup(
+            ShareGroupImage imported, ClusterImage image, ImageEdit edit) {
+        edit.featureLevel(
+                Math.max(image.featureLevel(), FeatureLevel.IMPORTED_SHARE_GROUPS.number()));
+        var groups = edit.shareGroups();
+        var existing = groups.group(imported.groupId());
+        if (existing == null && image.hasGroup(imported.groupId())) {
+            return;
+        }
+        var group = existing == null ? ShareGroupImage.empty(imported.groupId()) : existing;
+        long stateEpoch = groups.lastStateEpoch();
+        for (var topicId : imported.topics().keySet()) {
+            var topic = image.topic(topicId);
+            for (var partition : imported.partitions(topicId).entrySet()) {
+                if (topic != null && topic.hasPartition(partition.getKey())) {
+                    group = group.with(topicId, partition.getKey(), partition.getValue());
+                    stateEpoch = Math.max(stateEpoch, partition.getValue().stateEpoch());
+                }
+            }
+        }
+        edit.shareGroups(groups.with(group).withLastStateEpoch(stateEpoch));
     }
 
     /// Returns the partition as it would be after all nodes were fenced.

@@ -4,6 +4,7 @@ import static io.moldau.metadata.ImportOffer.METADATA;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.metadata.FeatureLevel;
+import io.moldau.metadata.GroupImage;
 import io.moldau.metadata.ImportCommand;
 import io.moldau.metadata.ImportCommand.LoadImportChunk;
 import io.moldau.metadata.ImportCommand.OfferImport;
@@ -27,6 +28,8 @@ import io.moldau.metadata.ProducerEpoch;
 import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.codec.CommandCodec;
 import io.moldau.metadata.codec.SnapshotCodec;
+import io.moldau.metadata.share.ShareGroupImage;
+import io.moldau.metadata.share.SharePartitionImage;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -351,5 +354,37 @@ class ImportDecisionsTest {
 
         assertThat(restored.image().kafkaImport()).isEqualTo(progress().withLoaded(METADATA));
         assertThat(restored.image().topic("orders")).isEqualTo(state.image().topic("orders"));
+    }
+
+    private static ImportEntry shareState(String group, Uuid topicId) {
+        return new ImportEntry.ShareGroup(
+                ShareGroupImage.empty(group)
+                        .with(topicId, 0, SharePartitionImage.startingAt(7, 1)));
+    }
+
+    @Test
+    void shareStateIsLoadedOnlyForCurrentTopicsAndGroupsAndFinalizesItsLevel() {
+        offerBoth(true);
+        load(METADATA, true, topic(1, List.of(1, 2)));
+        load(TRANSACTIONS, true);
+        load(
+                GROUPS,
+                false,
+                new ImportEntry.ClassicGroup(
+                        new GroupImage("reused", 1, "consumer", null, null, 0, List.of())));
+        assertThat(state.image().supports(FeatureLevel.IMPORTED_SHARE_GROUPS)).isFalse();
+
+        load(
+                GROUPS,
+                true,
+                shareState("workers", TOPIC_ID),
+                shareState("workers", new Uuid(9, 9)),
+                shareState("reused", TOPIC_ID));
+
+        var groups = state.image().shareGroups();
+        assertThat(groups.groups()).containsOnlyKeys("workers");
+        assertThat(groups.group("workers").topics()).containsOnlyKeys(TOPIC_ID);
+        assertThat(groups.lastStateEpoch()).isEqualTo(1);
+        assertThat(state.image().supports(FeatureLevel.IMPORTED_SHARE_GROUPS)).isTrue();
     }
 }
