@@ -31,7 +31,7 @@ public record QuorumConfig(
     /// When a leader is replaced. Values below [#MIN_MS] are raised to it.
     ///
     /// @param electionMs a voter that receives no heartbeat starts an election after a random time
-    ///   between half of this and this
+    ///   between this and twice this
     /// @param stallMs for how long a leader that sends heartbeats may commit or apply nothing
     public record Timeouts(long electionMs, long stallMs) {
         public static final long MIN_MS = 500;

@@ -91,8 +91,10 @@ final class RatisSettings {
     }
 
     private static void timing(RaftProperties properties, long electionMs, boolean alone) {
-        Rpc.setTimeoutMin(properties, TimeDuration.valueOf(electionMs / 2, TimeUnit.MILLISECONDS));
-        Rpc.setTimeoutMax(properties, TimeDuration.valueOf(electionMs, TimeUnit.MILLISECONDS));
+        // The maximum is also the time after which a leader without responses steps down.
+        long maxMs = 2 * electionMs;
+        Rpc.setTimeoutMin(properties, TimeDuration.valueOf(electionMs, TimeUnit.MILLISECONDS));
+        Rpc.setTimeoutMax(properties, TimeDuration.valueOf(maxMs, TimeUnit.MILLISECONDS));
         Rpc.setFirstElectionTimeoutMin(
                 properties, TimeDuration.valueOf(alone ? 1 : 150, TimeUnit.MILLISECONDS));
         Rpc.setFirstElectionTimeoutMax(
@@ -103,7 +105,7 @@ final class RatisSettings {
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
                 properties,
                 TimeDuration.valueOf(
-                        alone ? Math.max(10_000, electionMs) : electionMs, TimeUnit.MILLISECONDS));
+                        alone ? Math.max(10_000, maxMs) : maxMs, TimeUnit.MILLISECONDS));
     }
 
     private static void threads(RaftProperties properties) {

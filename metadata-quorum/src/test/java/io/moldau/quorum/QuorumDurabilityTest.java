@@ -50,7 +50,7 @@ class QuorumDurabilityTest {
 
     /// A node whose syncs are held back may lead, so that the properties do not depend on that
     /// rule.
-    private static final QuorumConfig.Timeouts TIMEOUTS = new QuorumConfig.Timeouts(1_000, 600_000);
+    private static final QuorumConfig.Timeouts TIMEOUTS = new QuorumConfig.Timeouts(500, 600_000);
 
     /// How long a wrong acknowledgement is given to appear.
     private static final Duration OBSERVATION = Duration.ofMillis(200);

@@ -106,7 +106,7 @@ public final class ClusterSettings {
                     ofInt(
                                     "controller.quorum.election.timeout.ms",
                                     1000,
-                                    "A voter that receives no heartbeat from the controller starts an election after a random time between half of this and this. A value below 500 counts as 500.")
+                                    "A voter that receives no heartbeat from the controller starts an election after a random time between this and twice this. A value below 500 counts as 500.")
                             .withValidator(Range.atLeast(0)),
                     ofInt(
                                     "quorum.stall.timeout.ms",
