@@ -193,6 +193,19 @@ class LinkComparisonTest {
     }
 
     @Test
+    void aClientsOffsetIsNotResetEvenIfItEqualledTheCopy() throws Exception {
+        awaitCopiedOffset();
+        target.commit("billing", "orders", new OffsetAndMetadata(2));
+        source.commit("later", "orders", new OffsetAndMetadata(1));
+        eventually().until(() -> target.committed("later", "orders") != null);
+        source.commit("billing", "orders", new OffsetAndMetadata(0));
+
+        target.run(PROMOTE + " --accept offsets");
+
+        assertThat(target.committed("billing", "orders").offset()).isEqualTo(2);
+    }
+
+    @Test
     void missingUserAndShareGroupSettingStopThePromotion() throws Exception {
         source.admin()
                 .alterUserScramCredentials(

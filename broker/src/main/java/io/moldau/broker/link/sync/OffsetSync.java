@@ -78,9 +78,8 @@ final class OffsetSync {
                                     committed,
                                     here ->
                                             !hasMembers
-                                                    && (here.commitTimestampMs() < renewBeforeMs
-                                                            || (link.storesComparisons()
-                                                                    && !here.isCopied())));
+                                                    && !local.isFromClient(group, here)
+                                                    && here.commitTimestampMs() < renewBeforeMs);
                     if (!changes.isEmpty() && hasMembers) {
                         withMembers.add(group);
                     } else if (!changes.isEmpty()) {
