@@ -137,6 +137,25 @@ class LinkSecurityTest {
     }
 
     @Test
+    void aClusterPermissionThatWasRevokedAfterAPartialPromotionStopsTheNext() throws Exception {
+        // given
+        var read = allow("ops", AclOperation.READ, ResourceType.TOPIC, "orders");
+        var alter = allow("ops", AclOperation.ALTER, ResourceType.CLUSTER, "kafka-cluster");
+        source.admin().createAcls(List.of(read, alter)).all().get();
+        source.createTopic("payments", Map.of());
+        target.run(createAsLink());
+        target.run("link status old --wait");
+        target.run("link promote old --topics orders --idle 0");
+        source.admin().deleteAcls(List.of(alter.toFilter())).all().get();
+
+        // when
+        var output = target.failure("link promote old --idle 0");
+
+        // then
+        assertThat(output).contains("only this cluster has ALLOW ALTER for User:ops");
+    }
+
+    @Test
     void fenceStaysInTheSourceUntilTheLinkIsReversed() throws Exception {
         // given
         target.run(createAsLink());

@@ -6,6 +6,7 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
@@ -44,6 +45,12 @@ public final class TopicAcls {
             return first != null && first.startsWith(pattern.name());
         }
         return isForOneTopic(acl) ? topics.contains(pattern.name()) : !topics.isEmpty();
+    }
+
+    /// Returns true for a permission on the cluster that can affect any topic.
+    public static boolean isAdministrative(AclBinding acl) {
+        return acl.pattern().resourceType() == ResourceType.CLUSTER
+                && acl.entry().operation() != AclOperation.IDEMPOTENT_WRITE;
     }
 
     public static boolean isForOneTopic(AclBinding acl) {

@@ -64,6 +64,7 @@ record AccessComparison(Scope scope) {
         return all.stream()
                 .filter(acl ->
                         selected.contains(acl)
+                                || TopicAcls.isAdministrative(acl)
                                 || (!others.contains(acl)
                                         && (!TopicAcls.isForOneTopic(acl)
                                                 || isFutureTopic(acl.pattern().name()))))
