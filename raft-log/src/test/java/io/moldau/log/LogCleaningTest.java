@@ -6,8 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.moldau.env.sim.SimDisk;
 import io.moldau.log.batch.BatchLayout;
 import io.moldau.log.batch.TestBatches;
+import io.moldau.log.clean.IoThrottler;
+import io.moldau.log.clean.LogCleaner;
+import io.moldau.log.layout.ExpiredOffsetFile;
 import io.moldau.log.segment.CorruptLogException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -199,6 +203,48 @@ class LogCleaningTest {
         assertThat(plan.segments()).isOne();
         assertThat(plan.overdue()).isTrue();
         lagging.close();
+    }
+
+    /// Both compactions use the same name for their cleaned segment.
+    @Test
+    void compactionOnAFullDiskKeepsTheSegmentOfAnUnfinishedSwap() {
+        // given
+        fixture.directory().setBackgroundExecutor(_ -> {});
+        put("a", "a", "b");
+        putInNewSegment("c");
+        fixture.log.flush();
+        var cleaning = fixture.log.cleaning();
+        var job = cleaning.begin(0, fixture.log.logEndOffset(), Long.MAX_VALUE);
+        var first =
+                new LogCleaner(
+                        job,
+                        CompactionTestUtils.AMPLE_MEMORY,
+                        42,
+                        IoThrottler.UNLIMITED,
+                        (group, cleaned) -> {
+                            disk.setFreeBytes(0);
+                            fixture.log
+                                    .deferredOps()
+                                    .add(() ->
+                                            ExpiredOffsetFile.write(
+                                                    disk, fixture.partitionDirectory(), 0));
+                            return cleaning.replace(job, group, cleaned);
+                        });
+        assertThatThrownBy(first::clean).isInstanceOf(UncheckedIOException.class);
+        var remaining = texts();
+        var retry = cleaning.begin(0, fixture.log.logEndOffset(), Long.MAX_VALUE);
+
+        // when
+        assertThatThrownBy(
+                        CompactionTestUtils.cleaner(
+                                        fixture.log, retry, CompactionTestUtils.AMPLE_MEMORY)
+                                ::clean)
+                .isInstanceOf(UncheckedIOException.class);
+
+        // then
+        disk.resetFreeBytes();
+        fixture.reopenCleanly();
+        assertThat(texts()).hasSize(3).isEqualTo(remaining);
     }
 
     @Test

@@ -72,6 +72,8 @@ public final class LogCleaner {
     /// @throws CorruptLogException if a segment is corrupt
     /// @throws java.io.UncheckedIOException on a disk error
     public Result clean() {
+        // After a failed job, a segment of the log can still have the name that this one writes.
+        job.awaitSwaps().run();
         job.checkpointRecoveryPoint().run();
         long end = new MapBuilder().build();
         var filter =
