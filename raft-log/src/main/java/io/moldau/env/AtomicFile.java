@@ -6,9 +6,10 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
-/// Reads and atomically replaces small files.
+/// Reads small files, and replaces files atomically.
 public final class AtomicFile {
     private static final int SIZE_MAX = 1 << 30;
+    private static final int COPY_BUFFER_BYTES = 256 << 10;
 
     private AtomicFile() {}
 
@@ -35,6 +36,33 @@ public final class AtomicFile {
         if (durable) {
             disk.syncDirectory(file.getParent());
         }
+    }
+
+    /// Durably replaces `target` with the first `bytesMax` bytes of `source`, which may be the same
+    /// file and of any size.
+    public static void copy(Disk disk, Path source, Path target, long bytesMax) {
+        var temporary = target.resolveSibling(target.getFileName() + ".tmp");
+        disk.delete(temporary);
+        try (var in = disk.open(source);
+                var out = disk.create(temporary)) {
+            long bytes = Math.min(bytesMax, in.size());
+            var buffer = ByteBuffer.allocate((int) Math.min(bytes, COPY_BUFFER_BYTES));
+            for (long position = 0; position < bytes; ) {
+                buffer.clear().limit((int) Math.min(buffer.capacity(), bytes - position));
+                if (in.read(buffer, position) < 0) {
+                    throw new IOException("the file ends at byte " + position);
+                }
+                for (buffer.flip(); buffer.hasRemaining(); ) {
+                    position += out.write(buffer, position);
+                }
+            }
+            out.force(true);
+        } catch (IOException e) {
+            disk.delete(temporary);
+            throw new UncheckedIOException("cannot copy " + source, e);
+        }
+        disk.rename(temporary, target);
+        disk.syncDirectory(target.getParent());
     }
 
     /// Fsyncs the content of the file, but not its directory entry.

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,7 @@ final class LogLoader {
     private final TopicPartition partition;
     private final boolean compacted;
     private final boolean mayHaveGaps;
+    private final Consumer<List<Path>> setAside;
     private final List<Segment> existingSegments = new ArrayList<>();
     private final List<Long> snapshots = new ArrayList<>();
     private LogSegments segments;
@@ -39,6 +41,7 @@ final class LogLoader {
     private LogCorruption corruption;
     private LogCorruption unreadable;
     private boolean syncFailed;
+    private boolean hasRecoveryPoint;
     private boolean acceptsGapsBetweenSegments;
     // The first segment whose transaction index must be rebuilt.
     private int firstTxnIndexToRebuild;
@@ -49,12 +52,15 @@ final class LogLoader {
 
     /// @param compacted whether the log was ever compacted, regardless of its current cleanup
     ///   policy
+    /// @param setAside copies files of the log to a stray directory
     LogLoader(
             LogContext context,
             LogConfig config,
             Path directory,
             TopicPartition partition,
-            boolean compacted) {
+            boolean compacted,
+            Consumer<List<Path>> setAside) {
+        this.setAside = setAside;
         this.compacted = compacted;
         this.mayHaveGaps = compacted || config.compacts();
         this.context = context;
@@ -77,8 +83,9 @@ final class LogLoader {
         epochs = new EpochCache(context.disk(), directory, deferredOps, clean);
         producers = new ProducerStore(context.disk(), directory, snapshots, deferredOps);
         long flushed = recoveryPoint.orElse(0);
+        hasRecoveryPoint = recoveryPoint.isPresent();
         // A new log has no recovery point either, and a crash can lose any of its segments.
-        acceptsGapsBetweenSegments = recoveryPoint.isEmpty() && (clean ? mayHaveGaps : compacted);
+        acceptsGapsBetweenSegments = !hasRecoveryPoint && (clean ? mayHaveGaps : compacted);
         long start = checkpointedStart.orElse(0);
         long end = start;
         if (!segments.isEmpty()) {
@@ -213,12 +220,32 @@ final class LogLoader {
             if (result.nextOffset() < flushed) {
                 corruption = corruptionOf(segment, result);
             }
+            if (result.truncatedBytes() == 0 && mayHaveGaps && !hasRecoveryPoint) {
+                setAsideFrom(i + 1);
+            }
             segments.dropFrom(i + 1);
             // Otherwise the next crash could restore the truncated data after new appends.
             segment.file().force();
             context.disk().syncDirectory(directory);
         }
         return result.nextOffset();
+    }
+
+    /// Without checkpoints, a new log that has lost a segment cannot be told from a compacted log
+    /// that was moved here by hand, whose later segments may be the only copy.
+    private void setAsideFrom(int first) {
+        var files = new ArrayList<Path>();
+        for (int i = first; i < segments.count(); i++) {
+            var segment = segments.get(i);
+            files.add(segment.file().path());
+            if (segment.files().mayHaveAborted()) {
+                files.add(
+                        directory.resolve(
+                                SegmentNames.of(
+                                        segment.baseOffset(), SegmentNames.TRANSACTION_INDEX)));
+            }
+        }
+        setAside.accept(files);
     }
 
     /// Returns true if the end of this segment was lost although a later segment survived.

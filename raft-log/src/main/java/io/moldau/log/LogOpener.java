@@ -18,7 +18,14 @@ record LogOpener(
         boolean restored = trash.restore(partition, topicId);
         var partitionDirectory = partitionDirectories.getOrCreate(partition, topicId);
         long cleaned = checkpoints.cleanedUpTo(partition).orElse(0);
-        var loader = new LogLoader(context, config, partitionDirectory, partition, cleaned > 0);
+        var loader =
+                new LogLoader(
+                        context,
+                        config,
+                        partitionDirectory,
+                        partition,
+                        cleaned > 0,
+                        files -> partitionDirectories.setAsideAfterGap(partition, topicId, files));
         var loaded =
                 loader.open(
                         topicId,

@@ -1,5 +1,6 @@
 package io.moldau.log;
 
+import io.moldau.env.AtomicFile;
 import io.moldau.env.Disk;
 import io.moldau.log.layout.PartitionDirectoryName;
 import io.moldau.log.layout.PartitionMetadata;
@@ -140,6 +141,23 @@ final class PartitionDirectories {
                 .log("partition directory set aside, not deleted; see moldau strays list");
     }
 
+    /// Copies the files of the segments that follow a gap to a new stray directory.
+    void setAsideAfterGap(TopicPartition partition, Uuid topicId, List<Path> files) {
+        var stray = newPath(partition, PartitionDirectoryName.STRAY);
+        disk.createDirectories(stray);
+        PartitionMetadata.write(disk, stray, topicId, true);
+        disk.syncDirectory(root);
+        strays.add(stray);
+        for (var file : files) {
+            AtomicFile.copy(disk, file, stray.resolve(file.getFileName()), Long.MAX_VALUE);
+        }
+        LOGGER.atError()
+                .addKeyValue("partition", partition)
+                .addKeyValue("directory", stray)
+                .addKeyValue("reason", "they follow a gap, and the log has no checkpoint")
+                .log("segments set aside, not deleted; see moldau strays list");
+    }
+
     /// Counts a stray directory from before this start.
     void onStrayFound(Path stray) {
         strays.add(stray);
@@ -257,11 +275,14 @@ final class PartitionDirectories {
     /// @param suffix a [PartitionDirectoryName] suffix, which marks the directory as deleted or
     ///   stray
     Path rename(TopicPartition partition, String suffix) {
-        var renamed =
-                root.resolve(
-                        PartitionDirectoryName.withSuffix(partition, Uuid.randomUuid(), suffix));
+        var renamed = newPath(partition, suffix);
         rename(partition, renamed);
         return renamed;
+    }
+
+    private Path newPath(TopicPartition partition, String suffix) {
+        return root.resolve(
+                PartitionDirectoryName.withSuffix(partition, Uuid.randomUuid(), suffix));
     }
 
     /// Removes the partition's offsets from the next checkpoint.

@@ -3,6 +3,7 @@ package io.moldau.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.env.AtomicFile;
 import io.moldau.env.sim.SimDisk;
 import io.moldau.log.batch.BatchLayout;
 import io.moldau.log.batch.TestBatches;
@@ -168,17 +169,22 @@ class LogCleaningTest {
     }
 
     @Test
-    void recoveryBeforeTheFirstCheckpointDoesNotTakeALostSegmentForCompaction() {
+    void recoveryBeforeTheFirstCheckpointSetsTheSegmentsAfterAGapAside() {
         put("a");
         putInNewSegment("b");
         putInNewSegment("c");
-        disk.delete(
-                ROOT.resolve(fixture.log.partition().toString())
-                        .resolve("00000000000000000001.log"));
+        var directory = ROOT.resolve(fixture.log.partition().toString());
+        var last = "00000000000000000002.log";
+        var content = AtomicFile.read(disk, directory.resolve(last));
+        disk.delete(directory.resolve("00000000000000000001.log"));
 
         fixture.reopenAfterKill();
 
         assertThat(fixture.log.logEndOffset()).isOne();
+        assertThat(disk.list(ROOT))
+                .filteredOn(name -> name.endsWith("-stray"))
+                .map(name -> AtomicFile.read(disk, ROOT.resolve(name).resolve(last)))
+                .containsExactly(content);
     }
 
     @Test
