@@ -171,7 +171,8 @@ final class ReplicaLogFlusher {
         long durableEnd = log.completeFlush(ticket);
         logProvider.onFlushed(name);
         ackableEndOffset = Math.min(Math.max(ackableEndOffset, durableEnd), log.logEndOffset());
-        if (ackableEndOffset < log.logEndOffset() || overdue) {
+        // A flush is also due if a segment was rolled during this one.
+        if (ackableEndOffset < log.logEndOffset() || overdue || log.flushDue()) {
             overdue = false;
             start();
         }

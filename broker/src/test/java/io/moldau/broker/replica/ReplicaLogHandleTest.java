@@ -172,6 +172,23 @@ class ReplicaLogHandleTest implements ReplicaLogHandle.Listener {
     }
 
     @Test
+    void aSegmentThatIsRolledDuringAFlushIsFlushedWithoutAnotherAppend() {
+        config = LogConfig.defaults().with("segment.bytes", "1048576");
+
+        onShard(() -> {
+            for (int i = 0; i < 4; i++) {
+                logHandle
+                        .log()
+                        .append(batch("a".repeat(600_000)), AppendMode.CLIENT, EPOCH, nowMs());
+                logHandle.onAppended(0);
+            }
+            return null;
+        });
+
+        await().atMost(Duration.ofSeconds(20)).until(() -> durableEnd() == 4);
+    }
+
+    @Test
     void theLastAppendIsFlushedWithinFlushMs() {
         config = LogConfig.defaults().with("flush.ms", "50");
         append("a");
