@@ -41,6 +41,12 @@ public record QuorumConfig(
             electionMs = Math.max(electionMs, MIN_MS);
             stallMs = Math.max(stallMs, MIN_MS);
         }
+
+        /// Returns the longest wait before an election. A leader without responses steps down after
+        /// the same time.
+        long electionMsMax() {
+            return 2 * electionMs;
+        }
     }
 
     /// The quorum that a node creates or joins at its first start.

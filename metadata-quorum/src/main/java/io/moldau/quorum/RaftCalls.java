@@ -62,7 +62,7 @@ final class RaftCalls implements RaftLink.Calls {
         this.channels = channels;
         this.addresses = addresses;
         this.link = link;
-        this.electionTimeoutMs = 2 * link.timeouts().electionMs();
+        this.electionTimeoutMs = link.timeouts().electionMsMax();
         var headers = new Metadata();
         if (ownAddress != null) {
             headers.put(RaftService.SENDER, ownAddress.toString());

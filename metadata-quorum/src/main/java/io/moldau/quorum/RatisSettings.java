@@ -36,7 +36,7 @@ final class RatisSettings {
         var properties = new RaftProperties();
         RaftServerConfigKeys.setStorageDir(properties, List.of(config.dir().toFile()));
         storage(properties);
-        timing(properties, config.timeouts().electionMs(), alone);
+        timing(properties, config.timeouts(), alone);
         threads(properties);
         properties.set(RaftConfigKeys.Rpc.TYPE_KEY, RaftTransport.class.getName());
         return properties;
@@ -90,10 +90,11 @@ final class RatisSettings {
                 properties, TimeDuration.valueOf(10, TimeUnit.SECONDS));
     }
 
-    private static void timing(RaftProperties properties, long electionMs, boolean alone) {
-        // The maximum is also the time after which a leader without responses steps down.
-        long maxMs = 2 * electionMs;
-        Rpc.setTimeoutMin(properties, TimeDuration.valueOf(electionMs, TimeUnit.MILLISECONDS));
+    private static void timing(
+            RaftProperties properties, QuorumConfig.Timeouts timeouts, boolean alone) {
+        long maxMs = timeouts.electionMsMax();
+        Rpc.setTimeoutMin(
+                properties, TimeDuration.valueOf(timeouts.electionMs(), TimeUnit.MILLISECONDS));
         Rpc.setTimeoutMax(properties, TimeDuration.valueOf(maxMs, TimeUnit.MILLISECONDS));
         Rpc.setFirstElectionTimeoutMin(
                 properties, TimeDuration.valueOf(alone ? 1 : 150, TimeUnit.MILLISECONDS));
