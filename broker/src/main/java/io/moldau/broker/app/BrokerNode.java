@@ -5,6 +5,7 @@ import io.moldau.broker.api.MetadataAccess;
 import io.moldau.broker.api.StaleMetadataGate;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ConfigService;
+import io.moldau.broker.config.definition.TransactionSettings;
 import io.moldau.broker.kafkaimport.ImportException;
 import io.moldau.broker.kafkaimport.ImportLoader;
 import io.moldau.broker.kafkaimport.PendingImport;
@@ -225,7 +226,12 @@ public final class BrokerNode implements AutoCloseable {
                             .formatted(config.cluster().listen()));
         }
         try {
-            ImportLoader.load(pending, quorum, clock, failure);
+            ImportLoader.load(
+                    pending,
+                    quorum,
+                    clock,
+                    config.getList(TransactionSettings.IMPORT_OUTCOMES),
+                    failure);
         } catch (ImportException e) {
             throw new StartupException(ExitReason.DATA_DIRECTORY, e.getMessage(), e);
         }

@@ -13,6 +13,7 @@ import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.codec.ImportFileCodec;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -49,15 +50,18 @@ public final class ImportLoader {
     /// Returns when the cluster's metadata includes the whole import. Waits for the other nodes
     /// without a timeout.
     ///
+    /// @param outcomes the value of `import.transaction.outcomes`
     /// @param failure completed on a fatal error of the node
-    /// @throws ImportException if this node's import does not belong to the cluster
+    /// @throws ImportException if this node's import does not belong to the cluster, or needs a
+    ///   decision of the operator
     public static void load(
             PendingImport pending,
             MetadataStore store,
             Clock clock,
+            List<String> outcomes,
             CompletableFuture<String> failure) {
         try {
-            new ImportLoader(pending, store, failure).load(clock);
+            new ImportLoader(pending, store, failure).load(clock, new UncertainOutcomes(outcomes));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ImportException(
@@ -65,7 +69,7 @@ public final class ImportLoader {
         }
     }
 
-    private void load(Clock clock) throws InterruptedException {
+    private void load(Clock clock, UncertainOutcomes uncertain) throws InterruptedException {
         if (submit(new OfferImport(offer)) instanceof Outcome.Rejected(_, var message)) {
             throw new ImportException(
                     "%s Stop all nodes, run moldau import on each of them with an empty or imported directory, and start them again."
@@ -80,14 +84,20 @@ public final class ImportLoader {
         checkSource();
         var entries = pending.entries(part -> agreed.sourceOf(part) == offer.nodeId());
         checkVersions(agreed, entries.values());
-        var resolver = new PartResolver(agreed, pending.source().readAtMs(), clock.wallMs());
+        var resolver =
+                new PartResolver(agreed, pending.source().readAtMs(), clock.wallMs(), uncertain);
         while (await(progress -> !progress.isInProgress() || !ownParts(progress).isEmpty())
                 .isInProgress()) {
+            var resolved = new LinkedHashMap<String, List<ImportEntry>>();
             for (var part : ownParts(progress())) {
-                var resolved =
+                resolved.put(
+                        part,
                         resolver.resolve(
-                                part, entries.getOrDefault(part, List.of()), store.image());
-                loadPart(part, ImportFileCodec.split(part, resolved));
+                                part, entries.getOrDefault(part, List.of()), store.image()));
+            }
+            uncertain.checkDecided();
+            for (var part : resolved.entrySet()) {
+                loadPart(part.getKey(), ImportFileCodec.split(part.getKey(), part.getValue()));
             }
         }
         pending.finish();

@@ -17,12 +17,14 @@ import org.jspecify.annotations.Nullable;
 final class PartResolver {
     private final long importedAtMs;
     private final long nowMs;
+    private final UncertainOutcomes uncertain;
 
     /// Null if an earlier version, which does not describe its replicas, imported one of the nodes.
     private final @Nullable OfferedLogs logs;
 
     /// @param agreed the progress with the final offers
-    PartResolver(ImportImage agreed, long importedAtMs, long nowMs) {
+    PartResolver(ImportImage agreed, long importedAtMs, long nowMs, UncertainOutcomes uncertain) {
+        this.uncertain = uncertain;
         this.importedAtMs = importedAtMs;
         this.nowMs = nowMs;
         this.logs = agreed.nodesOfEarlierVersions().isEmpty() ? new OfferedLogs(agreed) : null;
@@ -32,7 +34,7 @@ final class PartResolver {
     List<ImportEntry> resolve(String part, List<ImportEntry> entries, ClusterImage image) {
         if (part.startsWith(Topic.TRANSACTION_STATE_TOPIC_NAME)) {
             return TransactionResolver.resolve(
-                    entries, logs == null ? Map.of() : logs.openTransactions(image));
+                    entries, logs == null ? Map.of() : logs.openTransactions(image), uncertain);
         }
         return entries.stream()
                 .filter(entry -> !belongsToAnotherTransaction(entry, part, image))

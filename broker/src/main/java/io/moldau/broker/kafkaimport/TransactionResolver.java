@@ -14,8 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Determines the outcome of the records that have no marker, from one partition of
 /// `__transaction_state`.
@@ -24,13 +22,13 @@ import org.slf4j.LoggerFactory;
 /// transaction, and lets the producer continue. The last state of a transactional ID therefore does
 /// not tell which markers are missing.
 final class TransactionResolver {
-    private static final Logger LOGGER = LoggerFactory.getLogger(TransactionResolver.class);
-
     private final Map<Long, List<ProducerHistory>> histories = new HashMap<>();
     private final Map<String, TransactionImage> transactions = new LinkedHashMap<>();
     private final Map<ProducerEpoch, Markers> markers = new LinkedHashMap<>();
+    private final UncertainOutcomes uncertain;
 
-    private TransactionResolver(List<ImportEntry> entries) {
+    private TransactionResolver(List<ImportEntry> entries, UncertainOutcomes uncertain) {
+        this.uncertain = uncertain;
         for (var entry : entries) {
             if (entry instanceof ProducerHistory history) {
                 histories
@@ -48,8 +46,10 @@ final class TransactionResolver {
     ///
     /// @param open the open transactions of the whole cluster
     static List<ImportEntry> resolve(
-            List<ImportEntry> entries, Map<ProducerEpoch, List<Open>> open) {
-        var resolver = new TransactionResolver(entries);
+            List<ImportEntry> entries,
+            Map<ProducerEpoch, List<Open>> open,
+            UncertainOutcomes uncertain) {
+        var resolver = new TransactionResolver(entries, uncertain);
         open.forEach(resolver::addMarkers);
         var resolved = new ArrayList<ImportEntry>();
         resolver.transactions
@@ -112,8 +112,9 @@ final class TransactionResolver {
 
     /// @param isInLastTransaction whether the partition is part of a transaction that Kafka had not
     ///   completed
-    private static boolean hasCommitted(
+    private boolean hasCommitted(
             Open open, List<ProducerHistory> history, boolean isInLastTransaction) {
+        var id = history.getFirst().transactionalId();
         short epoch = open.records().producer().epoch();
         var last =
                 history.stream()
@@ -130,18 +131,7 @@ final class TransactionResolver {
             if (isInLastTransaction && !open.wasLeaderless()) {
                 return false;
             }
-            long markerMs = open.records().previousMarkerMs();
-            return markerMs == Unended.UNKNOWN
-                    ? inferred(
-                            false,
-                            open,
-                            history,
-                            "transactions share the epoch, and the previous marker was not found")
-                    : inferred(
-                            markerMs < last.commitOpenAtMs(),
-                            open,
-                            history,
-                            "transactions share the epoch, so the clocks of two Kafka nodes were compared");
+            return precedesCommit(id, open, last);
         }
         if (last.laterEpoch() != LastWrites.NO_EPOCH && last.laterEpoch() <= epoch) {
             return false;
@@ -150,11 +140,33 @@ final class TransactionResolver {
                 history.stream()
                         .anyMatch(entry ->
                                 entry.topics().isEmpty() && entry.writes().commitEpoch() == epoch);
-        return inferred(
-                isCommit,
+        return uncertain.decide(
+                id,
                 open,
-                history,
+                isCommit,
                 "Kafka's transaction log does not name the partition for this epoch");
+    }
+
+    /// Returns true if the records belong to the last commit, and not to a later transaction of the
+    /// same epoch. They do unless the partition's previous marker is the marker of that commit.
+    private boolean precedesCommit(String id, Open open, LastWrites last) {
+        long markerMs = open.records().previousMarkerMs();
+        if (markerMs == Unended.NO_MARKER) {
+            return true;
+        }
+        if (markerMs == Unended.UNKNOWN) {
+            return uncertain.decide(
+                    id,
+                    open,
+                    false,
+                    "transactions share the epoch, and the previous marker was not found");
+        }
+        return uncertain.decide(
+                id,
+                open,
+                markerMs < last.commitOpenAtMs(),
+                "transactions share the epoch; the likely outcome is right if the clocks of Kafka's nodes differed by less than %s ms"
+                        .formatted(Math.abs(last.commitOpenAtMs() - markerMs)));
     }
 
     private static boolean includes(ProducerHistory history, TopicPartition partition) {
@@ -162,18 +174,5 @@ final class TransactionResolver {
                 .anyMatch(topic ->
                         topic.topic().equals(partition.topic())
                                 && topic.partitions().contains(partition.partition()));
-    }
-
-    private static boolean inferred(
-            boolean isCommit, Open open, List<ProducerHistory> history, String reason) {
-        LOGGER.atWarn()
-                .addKeyValue("transactionalId", history.getFirst().transactionalId())
-                .addKeyValue("partition", open.partition())
-                .addKeyValue("producer", open.records().producer())
-                .addKeyValue("outcome", isCommit ? "commit" : "abort")
-                .addKeyValue("reason", reason)
-                .log(
-                        "outcome of an imported transaction is uncertain; check the producer's last records");
-        return isCommit;
     }
 }

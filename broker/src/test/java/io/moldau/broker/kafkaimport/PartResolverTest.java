@@ -28,7 +28,8 @@ class PartResolverTest {
 
     private static List<ImportEntry> resolve(
             ImportImage offers, String part, ImportEntry... entries) {
-        return new PartResolver(offers, IMPORTED_AT_MS, STARTED_AT_MS)
+        return new PartResolver(
+                        offers, IMPORTED_AT_MS, STARTED_AT_MS, new UncertainOutcomes(List.of()))
                 .resolve(part, List.of(entries), ClusterImage.empty());
     }
 

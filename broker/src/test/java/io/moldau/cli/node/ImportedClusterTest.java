@@ -347,13 +347,26 @@ class ImportedClusterTest {
                 .end(true, 0, "online")
                 .state(ONGOING, 0, "online")
                 .send("online");
+        new Writer(kafka, "clock-skew-without-leader", 8, 0)
+                .marker("orders")
+                .end(true, 0, "orders")
+                .state(ONGOING, 0, "orders")
+                .send("orders");
         kafka.kill();
         importNode(kafka, 1);
-
         nodes.configure(1, "broker,controller", nodes.voters(1));
+        assertThatThrownBy(() -> nodes.start(1))
+                .hasMessageContaining(
+                        "are orders-0:3:commit,orders-0:5:commit,orders-0:6:abort,orders-0:8:commit;");
+        nodes.configure(
+                1,
+                "broker,controller",
+                nodes.voters(1),
+                "import.transaction.outcomes=likely,orders-0:8:abort");
+
         nodes.start(1);
 
-        assertThat(read(1, ORDERS, 14))
+        assertThat(read(1, ORDERS, 17))
                 .containsExactly("0=restarted", "1=continued", "2=compacted", "5=blocked");
         assertThat(read(1, new TopicPartition("online", 0), 5)).isEmpty();
         assertThat(committed(1, "restarted")).isEqualTo(2);

@@ -25,18 +25,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Imports three Kafka nodes that were stopped or killed one after another under transactional
 /// load.
 ///
-/// The seed determines the order, the signals and the intervals. An odd seed uses Kafka 3.9, whose
-/// transactions share a producer epoch.
+/// The seed determines the order, the signals and the moments. An odd seed uses Kafka 3.9, whose
+/// transactions share a producer epoch. Its nodes have one clock, so the likely outcomes must be
+/// right.
 @Tag(Tier.FULL)
 class ImportUnderLoadIT {
     private static final int ROUNDS = Integer.getInteger("moldau.import.rounds", 2);
     private static final long SEED = Long.getLong("moldau.import.seed", 4);
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
-
-    /// Longer than Kafka takes to fence a node that was killed.
-    private static final int FIRST_INTERVAL_MS_MAX = 30_000;
-
-    private static final int SECOND_INTERVAL_MS_MAX = 3_000;
 
     private final List<BrokerProcess> moldau = new ArrayList<>();
 
@@ -63,7 +59,7 @@ class ImportUnderLoadIT {
                         isCurrent)) {
             var load = stopUnderLoad(kafka, random);
 
-            kafka.nodes().forEach(this::importNode);
+            kafka.nodes().forEach(node -> importNode(node, isCurrent ? "" : "likely"));
             moldau.forEach(BrokerProcess::launch);
             moldau.forEach(BrokerProcess::awaitServing);
             load.restartProducers();
@@ -91,20 +87,31 @@ class ImportUnderLoadIT {
         kafka.start();
         try (var load = new TransactionalLoad(kafka.bootstrap())) {
             try (var admin = Admin.create(Map.of("bootstrap.servers", kafka.bootstrap()))) {
-                await().atMost(TIMEOUT)
-                        .until(() -> admin.describeCluster().nodes().get().size() == order.size());
+                awaitBrokers(admin, order.size());
                 load.start(admin, random);
+                awaitCommits(load, random.nextInt(30, 100));
+                stop(kafka, order.get(0), random);
+                // Kafka skips the markers of the node's partitions only after it has fenced it.
+                if (random.nextInt(4) > 0) {
+                    awaitBrokers(admin, order.size() - 1);
+                    awaitCommits(load, random.nextInt(30));
+                }
             }
-            long commits = load.commits() + random.nextInt(30, 100);
-            await().atMost(TIMEOUT).until(() -> load.commits() >= commits);
-            stop(kafka, order.get(0), random);
-            // The intervals are the input of the test, not a wait for a condition.
-            Thread.sleep(random.nextInt(FIRST_INTERVAL_MS_MAX));
             stop(kafka, order.get(1), random);
-            Thread.sleep(random.nextInt(SECOND_INTERVAL_MS_MAX));
             stop(kafka, order.get(2), random);
             return load;
         }
+    }
+
+    private static void awaitBrokers(Admin admin, int count) {
+        await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> admin.describeCluster().nodes().get().size() == count);
+    }
+
+    private static void awaitCommits(TransactionalLoad load, int more) {
+        long commits = load.commits() + more;
+        await().atMost(TIMEOUT).until(() -> load.commits() >= commits);
     }
 
     private static void stop(SourceCluster kafka, Node node, Random random)
@@ -116,7 +123,7 @@ class ImportUnderLoadIT {
         }
     }
 
-    private void importNode(Node node) {
+    private void importNode(Node node, String outcomes) {
         var data = node.home().resolve("moldau").toString();
         var result =
                 CliInvocation.run("import", "--from", node.logDir().toString(), "--data", data);
@@ -127,6 +134,8 @@ class ImportUnderLoadIT {
         moldau.add(
                 BrokerProcess.of(
                         launch.withArguments("--config", node.settings().toString(), "--data", data)
-                                .withOverrides("admin.listen=none")));
+                                .withOverrides(
+                                        "admin.listen=none",
+                                        "import.transaction.outcomes=" + outcomes)));
     }
 }

@@ -1,6 +1,7 @@
 package io.moldau.broker.config.definition;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -40,6 +41,15 @@ public final class SettingValidators {
                     (name, value) -> checkThrottled(name, (List<?>) value),
                     () -> "* or partition:node,partition:node,...");
 
+    private static final String OUTCOME_FORMAT =
+            "likely, topic-partition:producerId:commit or topic-partition:producerId:abort";
+    private static final Pattern OUTCOME =
+            Pattern.compile("likely|([\\w.-]+-\\d+:\\d+):(?:commit|abort)");
+
+    static final Validator IMPORT_OUTCOMES =
+            LambdaValidator.with(
+                    (name, value) -> checkOutcomes(name, (List<?>) value), () -> OUTCOME_FORMAT);
+
     static final Validator NO_REMOTE_STORAGE =
             LambdaValidator.with(
                     (name, value) -> {
@@ -76,6 +86,19 @@ public final class SettingValidators {
         if (selector != null && !selector.isEmpty() && !selector.equals(RACK_AWARE_SELECTOR)) {
             throw new ConfigException(
                     name, selector, "The only supported selector is " + RACK_AWARE_SELECTOR);
+        }
+    }
+
+    private static void checkOutcomes(String name, List<?> entries) {
+        var decided = new HashSet<String>();
+        for (Object entry : entries) {
+            var matcher = OUTCOME.matcher((String) entry);
+            if (!matcher.matches()) {
+                throw new ConfigException(name, entry, "Each entry must be " + OUTCOME_FORMAT);
+            }
+            if (!decided.add(matcher.group(1))) {
+                throw new ConfigException(name, entry, "An earlier entry decides the same records");
+            }
         }
     }
 

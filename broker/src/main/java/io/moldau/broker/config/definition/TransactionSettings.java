@@ -9,6 +9,8 @@ import org.apache.kafka.common.config.ConfigDef.Range;
 
 /// Defines the settings for transactions.
 public final class TransactionSettings {
+    public static final String IMPORT_OUTCOMES = "import.transaction.outcomes";
+
     public static final List<Setting> ALL =
             List.of(
                     ofInt(
@@ -50,7 +52,15 @@ public final class TransactionSettings {
                                     "transaction.state.log.segment.bytes",
                                     104857600,
                                     "The segment.bytes of __transaction_state.")
-                            .withValidator(Range.atLeast(1)));
+                            .withValidator(Range.atLeast(1)),
+                    ofType(
+                                    IMPORT_OUTCOMES,
+                                    ConfigDef.Type.LIST,
+                                    "",
+                                    "Decides the imported records whose outcome Kafka's logs do"
+                                            + " not prove. Set it only if the first start after moldau"
+                                            + " import asks for it.")
+                            .withValidator(SettingValidators.IMPORT_OUTCOMES));
 
     private TransactionSettings() {}
 }
