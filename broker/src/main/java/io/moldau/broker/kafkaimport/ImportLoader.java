@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -100,11 +101,39 @@ public final class ImportLoader {
                 loadPart(part.getKey(), ImportFileCodec.split(part.getKey(), part.getValue()));
             }
         }
+        warnOfExpiredTransactions();
         pending.finish();
         LOGGER.atInfo()
                 .addKeyValue("metadataFromNode", agreed.latest().nodeId())
                 .addKeyValue("topics", store.image().topics().size())
                 .log("completed the import from Kafka");
+    }
+
+    /// Kafka would leave such a transaction open for ever. The partition's leader aborts it.
+    private void warnOfExpiredTransactions() {
+        if (offer.replicas() == null) {
+            return;
+        }
+        var image = store.image();
+        offer.replicas()
+                .replicas()
+                .forEach((partition, log) -> {
+                    var topic = image.topic(partition.topicId());
+                    for (var records : log.transactions()) {
+                        if (topic != null
+                                && image.transactions()
+                                                .byProducerId(records.producer().producerId())
+                                        == null) {
+                            LOGGER.atWarn()
+                                    .addKeyValue(
+                                            "partition",
+                                            new TopicPartition(topic.name(), partition.partition()))
+                                    .addKeyValue("producer", records.producer())
+                                    .log(
+                                            "imported records have no marker, and their transactional id has expired; they are aborted");
+                        }
+                    }
+                });
     }
 
     /// A node of an earlier version has not read the share state, and may be unable to apply it.

@@ -23,6 +23,7 @@ import org.apache.kafka.common.TopicPartition;
 /// not tell which markers are missing.
 final class TransactionResolver {
     private final Map<Long, List<ProducerHistory>> histories = new HashMap<>();
+    private final Map<Long, String> transactionalIds = new HashMap<>();
     private final Map<String, TransactionImage> transactions = new LinkedHashMap<>();
     private final Map<ProducerEpoch, Markers> markers = new LinkedHashMap<>();
     private final UncertainOutcomes uncertain;
@@ -34,10 +35,13 @@ final class TransactionResolver {
                 histories
                         .computeIfAbsent(history.producerId(), _ -> new ArrayList<>())
                         .add(history);
+                transactionalIds.put(history.producerId(), history.transactionalId());
             } else if (entry instanceof Markers pending) {
                 markers.put(pending.producer(), pending);
             } else if (entry instanceof ImportEntry.Transaction(var transaction)) {
                 transactions.put(transaction.transactionalId(), transaction);
+                transactionalIds.put(
+                        transaction.producer().producerId(), transaction.transactionalId());
             }
         }
     }
@@ -60,11 +64,11 @@ final class TransactionResolver {
     }
 
     private void addMarkers(ProducerEpoch producer, List<Open> partitions) {
-        var history = histories.get(producer.producerId());
-        if (history == null) {
+        var id = transactionalIds.get(producer.producerId());
+        if (id == null) {
             return; // It belongs to another part, or else the leaders abort it.
         }
-        var id = history.getFirst().transactionalId();
+        var history = histories.getOrDefault(producer.producerId(), List.of());
         var pending = markers.get(producer);
         var outcomes = new HashMap<TopicPartition, Boolean>();
         if (pending != null) {
@@ -74,7 +78,7 @@ final class TransactionResolver {
         for (var open : partitions) {
             outcomes.put(
                     open.partition(),
-                    hasCommitted(open, history, outcomes.containsKey(open.partition())));
+                    hasCommitted(id, open, history, outcomes.containsKey(open.partition())));
         }
         boolean isCommit = outcomes.containsValue(true);
         if (outcomes.values().removeIf(outcome -> outcome != isCommit)) {
@@ -113,8 +117,7 @@ final class TransactionResolver {
     /// @param isInLastTransaction whether the partition is part of a transaction that Kafka had not
     ///   completed
     private boolean hasCommitted(
-            Open open, List<ProducerHistory> history, boolean isInLastTransaction) {
-        var id = history.getFirst().transactionalId();
+            String id, Open open, List<ProducerHistory> history, boolean isInLastTransaction) {
         short epoch = open.records().producer().epoch();
         var last =
                 history.stream()
@@ -122,29 +125,30 @@ final class TransactionResolver {
                         .map(ProducerHistory::writes)
                         .findFirst()
                         .orElse(LastWrites.NONE);
-        if (last.commitEpoch() == epoch) {
-            if (last.laterEpoch() != epoch) {
-                return true;
-            }
-            // Before KIP-890, consecutive transactions share an epoch. A partition with a leader
-            // has received the earlier marker.
-            if (isInLastTransaction && !open.wasLeaderless()) {
-                return false;
-            }
-            return precedesCommit(id, open, last);
-        }
-        if (last.laterEpoch() != LastWrites.NO_EPOCH && last.laterEpoch() <= epoch) {
+        // Kafka would end all of the producer's records here with its last transaction.
+        if (last.laterEpoch() == epoch && isInLastTransaction && !open.wasLeaderless()) {
             return false;
         }
-        boolean isCommit =
+        // Before KIP-890, consecutive transactions share an epoch.
+        if (last.commitEpoch() == epoch) {
+            return last.laterEpoch() != epoch || precedesCommit(id, open, last);
+        }
+        var compactedCommit =
                 history.stream()
-                        .anyMatch(entry ->
-                                entry.topics().isEmpty() && entry.writes().commitEpoch() == epoch);
+                        .filter(entry ->
+                                entry.topics().isEmpty() && entry.writes().commitEpoch() == epoch)
+                        .findAny();
+        boolean isNamed = last.laterEpoch() != LastWrites.NO_EPOCH && last.laterEpoch() <= epoch;
+        if (isNamed && compactedCommit.isEmpty()) {
+            return false;
+        }
         return uncertain.decide(
                 id,
                 open,
-                isCommit,
-                "Kafka's transaction log does not name the partition for this epoch");
+                compactedCommit.isPresent()
+                        && open.records().previousMarkerMs()
+                                < compactedCommit.get().writes().commitOpenAtMs(),
+                "Kafka's transaction log no longer has the partitions of the producer's transactions");
     }
 
     /// Returns true if the records belong to the last commit, and not to a later transaction of the

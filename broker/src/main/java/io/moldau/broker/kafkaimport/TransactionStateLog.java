@@ -99,6 +99,9 @@ final class TransactionStateLog extends CoordinatorLog {
                             "transaction " + id,
                             "it is part of a two-phase commit, whose outcome Kafka does not know: complete it in Kafka");
                 }
+                findings.omit(
+                        "transaction " + id,
+                        "it is open in this node's copy of the transaction log, and is aborted unless another node has its commit; if its application commits on recovery, as Flink does, let it finish in Kafka");
                 var fenced = stored.epoch() == Short.MAX_VALUE ? stored : stored.next();
                 entries.add(transaction(id, state, fenced, lastOperation(stored, false)));
                 entries.add(

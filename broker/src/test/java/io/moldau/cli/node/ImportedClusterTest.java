@@ -347,6 +347,11 @@ class ImportedClusterTest {
                 .end(true, 0, "online")
                 .state(ONGOING, 0, "online")
                 .send("online");
+        new Writer(kafka, "compacted-restarted", 9, 2).send("orders").state(EMPTY, 2);
+        new Writer(kafka, "compacted-blocked", 10, 0)
+                .send("orders")
+                .state(COMPLETE_COMMIT, 0)
+                .state(ONGOING, 0, "orders");
         new Writer(kafka, "clock-skew-without-leader", 8, 0)
                 .marker("orders")
                 .end(true, 0, "orders")
@@ -357,17 +362,23 @@ class ImportedClusterTest {
         nodes.configure(1, "broker,controller", nodes.voters(1));
         assertThatThrownBy(() -> nodes.start(1))
                 .hasMessageContaining(
-                        "are orders-0:3:commit,orders-0:5:commit,orders-0:6:abort,orders-0:8:commit;");
+                        "are orders-0:10:commit,orders-0:3:commit,orders-0:5:commit,orders-0:6:abort,orders-0:8:commit,orders-0:9:abort;");
         nodes.configure(
                 1,
                 "broker,controller",
                 nodes.voters(1),
-                "import.transaction.outcomes=likely,orders-0:8:abort");
+                "import.transaction.outcomes=likely,orders-0:8:abort,orders-0:9:commit");
 
         nodes.start(1);
 
-        assertThat(read(1, ORDERS, 17))
-                .containsExactly("0=restarted", "1=continued", "2=compacted", "5=blocked");
+        assertThat(read(1, ORDERS, 21))
+                .containsExactly(
+                        "0=restarted",
+                        "1=continued",
+                        "2=compacted",
+                        "5=blocked",
+                        "8=compacted-restarted",
+                        "9=compacted-blocked");
         assertThat(read(1, new TopicPartition("online", 0), 5)).isEmpty();
         assertThat(committed(1, "restarted")).isEqualTo(2);
         assertThat(committed(1, "blocked")).isEqualTo(1);
