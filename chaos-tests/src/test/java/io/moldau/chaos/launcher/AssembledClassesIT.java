@@ -76,6 +76,7 @@ class AssembledClassesIT {
     void simulationResultMatchesTheUnmodifiedClasses() throws Exception {
         // given
         var line = new ArrayList<>(AcceptanceSupport.java("512m"));
+        line.add("-XX:+BytecodeVerificationRemote");
         line.addAll(List.of("-cp", System.getProperty("java.class.path"), "io.moldau.cli.Main"));
         line.addAll(SIMULATION);
         var compiled = new ProcessBuilder(line).redirectErrorStream(true).start();

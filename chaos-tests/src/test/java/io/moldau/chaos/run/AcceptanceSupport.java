@@ -195,6 +195,12 @@ public final class AcceptanceSupport {
     public static List<String> java(String heap) {
         var java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         return List.of(
-                java, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xshare:auto", "-Xmx" + heap);
+                java,
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-Xshare:auto",
+                "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:-BytecodeVerificationRemote",
+                "-Xmx" + heap);
     }
 }
