@@ -122,6 +122,20 @@ public final class ImportPlanner {
                     "--without-node names node %s, whose directories these are: name only nodes that are lost"
                             .formatted(node.nodeId()));
         }
+        var known = new TreeSet<>(log.voters());
+        known.addAll(metadata.brokerEpochs().keySet());
+        topics.values()
+                .forEach(topic ->
+                        topic.partitions()
+                                .forEach(partition -> known.addAll(partition.replicas())));
+        for (int id : options.absentNodes()) {
+            if (!known.contains(id)) { // Not rejected, because this node's metadata may be stale.
+                findings.omit(
+                        "node " + id,
+                        "--without-node names it, but this node knows only the nodes %s: check the id"
+                                .formatted(known));
+            }
+        }
     }
 
     private void addMetadata() {

@@ -31,11 +31,13 @@ import org.apache.kafka.common.Uuid;
 ///                       client, so a repeated import may replace its content.
 /// quorum/kafka-import   written last, so the import is complete if and only if it exists. It holds
 ///                       the metadata, transactions and groups, compressed with gzip for its CRC.
+/// quorum/kafka-source   the header of that file, which remains after the first start
 /// ```
 public final class PendingImport {
     static final String MARKER = "import-pending";
 
     private static final String FILE = "kafka-import";
+    private static final String SOURCE_FILE = "kafka-source";
     private static final int BUFFER_BYTES = 64 * 1024;
 
     private final Path file;
@@ -83,6 +85,26 @@ public final class PendingImport {
         return Optional.of(new PendingImport(file, directories, header));
     }
 
+    /// Returns a warning if Kafka has run since a completed import, as it has after a rehearsal.
+    /// That is no error, because the node may have accepted writes of its own.
+    public static Optional<String> outdatedWarning(Path metadataDir) {
+        var file = fileIn(metadataDir).resolveSibling(SOURCE_FILE);
+        ImportFileCodec.Source source;
+        try (var in = open(file)) {
+            source = ImportFileCodec.readHeader(in).source();
+        } catch (IOException _) {
+            return Optional.empty(); // The node was not imported, or the file was deleted.
+        }
+        try {
+            var _ = SourceCheck.run(source);
+            return Optional.empty();
+        } catch (ImportException _) {
+            return Optional.of(
+                    "Kafka has run on %s since this node was imported, and its later changes are missing here: import it again into a new directory, or delete %s to end this warning"
+                            .formatted(Path.of(source.metadataLog()).getParent(), file));
+        }
+    }
+
     static boolean isMarked(Path directory) {
         return Files.exists(directory.resolve(MARKER));
     }
@@ -95,7 +117,12 @@ public final class PendingImport {
     static void write(
             Path metadataDir, ImportFileCodec.Header header, Map<String, List<ImportEntry>> parts)
             throws IOException {
-        var file = fileIn(metadataDir);
+        writeFile(fileIn(metadataDir), header, parts);
+    }
+
+    private static void writeFile(
+            Path file, ImportFileCodec.Header header, Map<String, List<ImportEntry>> parts)
+            throws IOException {
         var temporary = file.resolveSibling(FILE + ".tmp");
         try (var out =
                 new BufferedOutputStream(
@@ -162,6 +189,7 @@ public final class PendingImport {
                     DurableFiles.sync(directory);
                 }
             }
+            writeFile(file.resolveSibling(SOURCE_FILE), header, Map.of());
             Files.delete(file);
             DurableFiles.sync(file.toAbsolutePath().getParent());
         } catch (IOException e) {

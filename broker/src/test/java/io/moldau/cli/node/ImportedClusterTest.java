@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.broker.kafkaimport.PendingImport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -397,6 +398,23 @@ class ImportedClusterTest {
             producer.commitTransaction();
         }
         assertThat(read(1, new TopicPartition("online", 0), 7)).containsExactly("5=new");
+    }
+
+    @Test
+    void theDirectoryOfARehearsalIsOutdatedOnceKafkaHasRunAgain() {
+        var kafka = kafka(1);
+        kafka.shutDown();
+        importNode(kafka, 1);
+        nodes.configure(1, "broker,controller", nodes.voters(1));
+        nodes.start(1);
+        nodes.stop(1);
+        var data = directory.resolve("node1");
+        assertThat(PendingImport.outdatedWarning(data)).isEmpty();
+
+        kafka.metadata(new RegisterBrokerRecord().setBrokerId(1).setBrokerEpoch(9));
+
+        nodes.start(1);
+        assertThat(PendingImport.outdatedWarning(data).orElseThrow()).contains("Kafka has run on");
     }
 
     @Test

@@ -477,6 +477,12 @@ class KafkaImportCommandTest {
     }
 
     @Test
+    void anUnknownLostNodeIsReported() {
+        assertThat(kafka.importTo(data, "--without-node", "7").output())
+                .contains("node 7", "check the id");
+    }
+
+    @Test
     void aNodeStartsWithoutKafkasDirectory() throws IOException {
         kafka.importTo(data);
 
