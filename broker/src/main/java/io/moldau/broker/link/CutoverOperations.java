@@ -81,7 +81,7 @@ final class CutoverOperations {
                 Cutover.newBuilder()
                         .addAllTopics(names)
                         .setFenceSource(request.getFenceSource())
-                        .addAllAccepted(known(request.getAcceptedList()))
+                        .addAllAccepted(known(request.getAcceptedList())).addAllAcceptedNames(request.getAcceptedNamesList())
                         .setIdleMs(request.getIdleMs()),
                 request.getTimeoutMs());
     }
@@ -132,7 +132,7 @@ final class CutoverOperations {
                     topics,
                     Cutover.newBuilder()
                             .setToSource(true)
-                            .addAllAccepted(known(request.getAcceptedList()))
+                            .addAllAccepted(known(request.getAcceptedList())).addAllAcceptedNames(request.getAcceptedNamesList())
                             .addAllTopics(
                                     request.getTopics().isEmpty() ? List.of() : namesOf(topics)),
                     request.getTimeoutMs());
@@ -151,7 +151,10 @@ final class CutoverOperations {
             response.addNotices(
                     "The ACLs that deny writes in the source are removed, because they deny the link's too.");
         }
-        var limited = namesOf(topics).stream().filter(this::rejectsOldRecords).toList();
+        if (!link.storesComparisons()) {
+ response.addNotices("At this feature level, a partition stops at records that were deleted before they were written back: %s.".formatted(LinkContext.FINALIZE));
+}
+var limited = namesOf(topics).stream().filter(this::rejectsOldRecords).toList();
         if (!limited.isEmpty()) {
             response.addNotices(
                     "These topics limit the age of records, so the source may reject those that are written back late; raise %s there: %s."
@@ -179,7 +182,10 @@ final class CutoverOperations {
                     "These topics have failed: %s. See 'moldau link status %s', or exclude them with --topics."
                             .formatted(summary(namesOf(failed)), link.name()));
         }
-        cutover.setDeadlineMs(link.clock().wallMs() + Math.clamp(timeoutMs, 0, TIMEOUT_MS_MAX));
+        if (cutover.getAcceptedNamesCount() > 0 && !link.storesComparisons()) {
+ throw new LinkException("--accept requires a higher feature level: %s.".formatted(LinkContext.FINALIZE));
+}
+cutover.setDeadlineMs(link.clock().wallMs() + Math.clamp(timeoutMs, 0, TIMEOUT_MS_MAX));
         link.apply(LinkChange.newBuilder().setBeginCutover(cutover));
         return responseFor(topics).setCutoverId(LinkOperations.require(link).getCutoverId());
     }

@@ -1,5 +1,6 @@
 package io.moldau.cli.link;
 
+import io.moldau.broker.link.compare.Acceptance;
 import io.moldau.broker.link.compare.Comparisons;
 import io.moldau.cli.common.CliException;
 import io.moldau.proto.link.Subject;
@@ -12,22 +13,24 @@ final class AcceptOption {
     @Option(
             names = "--accept",
             split = ",",
-            paramLabel = "SUBJECT",
+            paramLabel = "FINDING",
             description =
-                    "succeed even if these differ or cannot be checked: topics, end-offsets, records, transactions, offsets, settings, acls, quotas, users")
+                    "succeed despite these findings, named as SUBJECT:KIND:ITEM in the report; SUBJECT:KIND accepts all of a kind, and SUBJECT all that differs or cannot be checked in: topics, end-offsets, records, transactions, offsets, settings, acls, quotas, users")
     private List<String> names = new ArrayList<>();
 
-    List<Subject> subjects() {
+    Acceptance parse() {
         var known = Comparisons.SUBJECTS.stream().map(Comparisons::nameOf).toList();
         for (var name : names) {
-            if (!known.contains(name)) {
+            var subject = name.split(":", 2)[0];
+if (!known.contains(subject)) {
                 throw CliException.usage(
                         "--accept has no subject '%s'; use %s."
-                                .formatted(name, String.join(", ", known)));
+                                .formatted(subject, String.join(", ", known)));
             }
         }
-        return Comparisons.SUBJECTS.stream()
-                .filter(subject -> names.contains(Comparisons.nameOf(subject)))
-                .toList();
+        return new Acceptance(Comparisons.SUBJECTS.stream()
+                .filter(subject -> names.contains(Comparisons.nameOf(subject))).toList(), names.stream().filter(name -> !known.contains(name)).toList());
     }
+
+boolean isPresent() { return !names.isEmpty(); }
 }

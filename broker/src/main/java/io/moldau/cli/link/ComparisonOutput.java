@@ -1,5 +1,6 @@
 package io.moldau.cli.link;
 
+import io.moldau.broker.link.compare.Acceptance;
 import io.moldau.broker.link.compare.Comparisons;
 import io.moldau.broker.link.compare.Verdict;
 import io.moldau.cli.common.CliSession;
@@ -51,7 +52,7 @@ final class ComparisonOutput {
                         "differenceCount",
                         "differences",
                         "unchecked",
-                        "notes");
+                        "notes", "names");
         for (var check : comparison.getChecksList()) {
             table.row(
                     Comparisons.nameOf(check.getSubject()),
@@ -61,7 +62,7 @@ final class ComparisonOutput {
                     check.getDifferenceCount(),
                     check.getDifferencesList(),
                     check.getUncheckedList(),
-                    check.getNotesList());
+                    check.getNotesList(), Acceptance.namesOf(check));
         }
         return table.asObjects();
     }

@@ -37,8 +37,7 @@ abstract class CutoverCommand extends NamedLinkCommand {
 
     @Mixin private AcceptOption accept;
 
-    final List<Subject> accepted() {
-        return accept.subjects();
+    final AcceptOption accept() { return accept;
     }
 
     final String topics() {
@@ -141,7 +140,8 @@ abstract class CutoverCommand extends NamedLinkCommand {
                 throw CliException.usage("--idle must be at least 0 and less than --timeout.");
             }
             var before = promoted(cluster);
-            var begun =
+            var accepted = accept().parse();
+var begun =
                     cluster.send(
                             request()
                                     .setPromote(
@@ -149,7 +149,7 @@ abstract class CutoverCommand extends NamedLinkCommand {
                                                     .setTopics(topics())
                                                     .setFenceSource(fenceSource)
                                                     .setForce(force)
-                                                    .addAllAccepted(accepted())
+                                                    .addAllAccepted(accepted.subjects()).addAllAcceptedNames(accepted.names())
                                                     .setIdleMs((long) (idleSeconds * 1000))
                                                     .setTimeoutMs(timeoutMs())));
             var result = force ? forcedResult(begun) : await(cluster, begun);
@@ -194,17 +194,18 @@ abstract class CutoverCommand extends NamedLinkCommand {
 
         @Override
         void run(LinkClient cluster) throws Exception {
-            if (!finish && !accepted().isEmpty()) {
+            if (!finish && accept().isPresent()) {
                 throw CliException.usage("--accept needs --finish, which compares the clusters.");
             }
-            var begun =
+            var accepted = accept().parse();
+var begun =
                     cluster.send(
                             request()
                                     .setReverse(
                                             ReverseRequest.newBuilder()
                                                     .setTopics(topics())
                                                     .setFinish(finish)
-                                                    .addAllAccepted(accepted())
+                                                    .addAllAccepted(accepted.subjects()).addAllAcceptedNames(accepted.names())
                                                     .setTimeoutMs(timeoutMs())));
             var topics = begun.getSelectedMap().keySet();
             var size = count(topics.size(), "topic");

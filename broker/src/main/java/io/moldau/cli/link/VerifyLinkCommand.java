@@ -1,5 +1,6 @@
 package io.moldau.cli.link;
 
+import io.moldau.broker.link.compare.Acceptance;
 import static io.moldau.cli.link.NamedLinkCommand.count;
 
 import com.google.re2j.Pattern;
@@ -86,7 +87,7 @@ final class VerifyLinkCommand extends AdminCommand {
     @Override
     protected void run(Admin admin) throws Exception {
         checkOptions();
-        var accepted = accept.subjects();
+        var accepted = accept.parse();
         target.setLink(name);
         if (from != null) {
             target.setSource(SourceOptions.connection(from, sourceConfig));
@@ -185,7 +186,7 @@ final class VerifyLinkCommand extends AdminCommand {
                     result =
                             "differs at offset %s: %s"
                                     .formatted(range.getToOffset(), range.getDifference());
-                    findings.differs(partition + " " + result);
+                    findings.differs("different", partition.topic(), partition + " " + result);
                     differentPartitions++;
                 }
                 table.row(
@@ -200,7 +201,7 @@ final class VerifyLinkCommand extends AdminCommand {
                 done++;
             }
         } catch (CliException e) {
-            findings.unchecked(
+            findings.unchecked("checksums", 
                     "stopped after %s of %s: %s"
                             .formatted(
                                     done, count(partitions.size(), "partition"), e.getMessage()));
@@ -232,7 +233,11 @@ final class VerifyLinkCommand extends AdminCommand {
 
     private void conclude(Comparison comparison, int partitions) {
         var failures = Comparisons.failures(comparison);
-        var different = namesWith(Verdict.DIFFERENT, failures);
+        if (!failures.isEmpty()) {
+ var names = failures.stream().flatMap(check -> Acceptance.namesOf(check).stream()).toList();
+ printStatus("Names for --accept: " + String.join(",", names));
+}
+var different = namesWith(Verdict.DIFFERENT, failures);
         var unchecked = namesWith(Verdict.UNCHECKED, failures);
         var gaps =
                 unchecked.isEmpty() ? "" : " These could not be checked: %s.".formatted(unchecked);

@@ -15,6 +15,7 @@ import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
@@ -181,14 +182,15 @@ class LinkComparisonTest {
         awaitCopiedOffset();
         target.commit("billing", "orders", new OffsetAndMetadata(3));
 
-        var output = target.failure(PROMOTE + " --accept acls");
+        var output = target.failure(PROMOTE + " --accept acls,offsets:ahead:other");
 
         assertThat(output)
                 .contains(
                         "billing has offset 3 here and offset 2 in the source",
-                        "--accept offsets",
+                        "--accept offsets:ahead:billing ",
                         "No topic has changed");
-        assertThat(target.run(PROMOTE + " --accept offsets")).contains("different (accepted)");
+        assertThat(target.run(PROMOTE + " --accept offsets:ahead:billing"))
+                .contains("different (accepted)");
         assertThat(target.committed("billing", "orders").offset()).isEqualTo(3);
     }
 
@@ -225,7 +227,7 @@ class LinkComparisonTest {
                 .contains(
                         "ann has no SCRAM-SHA-256 credential here",
                         "share.isolation.level is not set here",
-                        "--accept settings,users");
+                        "--accept settings:share.isolation.level:workers,users:missing:ann");
     }
 
     @Test
@@ -267,7 +269,7 @@ class LinkComparisonTest {
                         "new was created in this cluster",
                         "billing has offset 0 here",
                         "retention.ms is -1 here",
-                        "--accept topics,offsets,settings");
+                        "--accept topics:missing:new,offsets:ahead:billing,settings:retention.ms:orders");
         target.produce("orders", "still writable");
     }
 
@@ -291,5 +293,69 @@ class LinkComparisonTest {
         var output = target.failure(FINISH);
 
         assertThat(output).contains("may keep deleted keys", "--accept records");
+    }
+
+    private static KafkaProducer<String, String> beginFirstOffset(LinkNode node) {
+        var producer = node.producer(Map.of("transactional.id", "first"));
+        try (var consumer = node.consumer(Map.of("group.id", "first"))) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.sendOffsetsToTransaction(
+                    Map.of(ORDERS, new OffsetAndMetadata(3)), consumer.groupMetadata());
+        }
+        return producer;
+    }
+
+    @Test
+    void promotionWaitsForAFirstOffsetInAnOpenTransaction() throws Exception {
+        try (var producer = beginFirstOffset(source)) {
+            eventually()
+                    .until(() ->
+                            target.failure(PROMOTE + " --timeout 2")
+                                    .contains("open transaction in the source: first"));
+            producer.commitTransaction();
+        }
+
+        target.run(PROMOTE);
+
+        assertThat(target.committed("first", "orders").offset()).isEqualTo(3);
+    }
+
+    @Test
+    void returnWaitsForAnOffsetInAnOpenTransaction() throws Exception {
+        target.run(PROMOTE);
+        target.run("link reverse old");
+        try (var producer = beginFirstOffset(target)) {
+            eventually()
+                    .until(() ->
+                            target.failure(FINISH + " --timeout 2")
+                                    .contains("offsets of groups to end (first)"));
+            producer.commitTransaction();
+        }
+
+        target.run(FINISH);
+
+        assertThat(source.committed("first", "orders").offset()).isEqualTo(3);
+    }
+
+    @Test
+    void transactionThatAForcedPromotionLeftOpenStopsTheReturn() throws Exception {
+        try (var producer =
+                source.producer(
+                        Map.of("transactional.id", "open", "transaction.timeout.ms", "600000"))) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            LinkNode.send(producer, "orders", "d");
+            eventually()
+                    .until(() ->
+                            target.attempt("link verify old --wait 0").status()
+                                    == ExitStatus.UNCHECKED);
+            target.run("link promote old --force");
+            target.run("link reverse old");
+
+            assertThat(target.failure(FINISH))
+                    .contains("open transaction in the source from offset 3");
+            producer.abortTransaction();
+        }
     }
 }

@@ -13,6 +13,7 @@ import io.moldau.proto.link.FailTopic;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkChange;
 import io.moldau.proto.link.LinkedTopic;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +21,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,6 +37,10 @@ public record LinkContext(
         Function<MetadataCommand, CompletableFuture<Outcome>> submitter,
         Supplier<BrokerConfig> settings,
         Clock clock) {
+    /// The remedy if [#storesComparisons()] is false.
+    public static final String FINALIZE =
+            "upgrade every node, then run 'moldau cluster upgrade finalize'";
+
     private static final Logger LOGGER = LoggerFactory.getLogger(LinkContext.class);
     private static final int NAMES_SHOWN_MAX = 5;
 
@@ -49,6 +55,18 @@ public record LinkContext(
 
     public List<LinkedTopic> topics() {
         return image().links().topicsOf(name);
+    }
+
+    /// Returns the partitions that the topics have in this cluster.
+    public List<TopicPartition> partitionsOf(Collection<LinkedTopic> topics) {
+        var partitions = new ArrayList<TopicPartition>();
+        for (var linked : topics) {
+            var topic = image().topic(linked.getName());
+            for (int i = 0; topic != null && i < topic.partitions().size(); i++) {
+                partitions.add(new TopicPartition(topic.name(), i));
+            }
+        }
+        return partitions;
     }
 
     /// Returns the configuration of a topic in this cluster.

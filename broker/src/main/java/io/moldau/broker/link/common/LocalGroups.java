@@ -34,6 +34,17 @@ public final class LocalGroups {
                 .toList();
     }
 
+    /// Returns the groups for which an open transaction has offsets in the topics.
+    public List<String> withPendingOffsets() {
+        var image = link.image();
+        return image.transactions().groupsWithPendingOffsets().stream()
+                .filter(id ->
+                        image.transactions().unstablePartitions(id).stream()
+                                .anyMatch(partition ->
+                                        topics.contains(image.topicName(partition.topicId()))))
+                .toList();
+    }
+
     /// Returns the share groups with start offsets in the topics.
     public List<String> shareGroups() {
         return link.image().shareGroups().groups().keySet().stream()

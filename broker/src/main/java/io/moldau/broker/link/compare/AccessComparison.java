@@ -29,14 +29,15 @@ record AccessComparison(Scope scope) {
                         .isPresent();
         if (there == null) {
             if (isEnforced) {
-                findings.differs("only this cluster has an authorizer");
+                findings.differs("authorizer", "here", "only this cluster has an authorizer");
             }
             return;
         }
-        if (!isEnforced && there.isEmpty()) {
-            findings.note("only the source has an authorizer, which has no ACLs");
-        } else if (!isEnforced) {
-            findings.differs("this cluster does not enforce ACLs; set " + Authorizers.SETTING);
+        if (!isEnforced) {
+            findings.differs(
+                    "authorizer",
+                    "source",
+                    "this cluster does not enforce ACLs; set " + Authorizers.SETTING);
         }
         var here = scope.link().image().acls();
         var all = new HashSet<>(there);
@@ -45,6 +46,8 @@ record AccessComparison(Scope scope) {
             findings.compared();
             if (here.contains(acl) != there.contains(acl)) {
                 findings.differs(
+                        here.contains(acl) ? "only-here" : "only-source",
+                        acl.entry().principal().replaceFirst("^User:", ""),
                         "only %s has %s"
                                 .formatted(
                                         here.contains(acl) ? "this cluster" : "the source",
@@ -84,12 +87,16 @@ record AccessComparison(Scope scope) {
             findings.compared();
             if (!here.containsKey(entity) || !there.containsKey(entity)) {
                 findings.differs(
+                        here.containsKey(entity) ? "only-here" : "only-source",
+                        describe(entity),
                         "only %s has a quota for %s"
                                 .formatted(
                                         here.containsKey(entity) ? "this cluster" : "the source",
                                         describe(entity)));
             } else if (!there.get(entity).equals(here.get(entity))) {
                 findings.differs(
+                        "values",
+                        describe(entity),
                         "the quotas for %s have different values".formatted(describe(entity)));
             }
         }
@@ -127,6 +134,8 @@ record AccessComparison(Scope scope) {
             for (var mechanism : new TreeSet<>(mechanisms)) {
                 if (!destination.getOrDefault(name, Set.of()).contains(mechanism)) {
                     findings.differs(
+                            "missing",
+                            name,
                             "%s has no %s credential %s"
                                     .formatted(
                                             name,

@@ -49,7 +49,7 @@ public final class ClusterComparison {
         var report = new ClusterComparison(scope).run(() -> groups, List.of(), new Baseline());
         new Findings(report, Subject.RECORDS)
                 .skip("only 'moldau link verify' compares the checksums");
-        return Comparisons.accept(report, cutover.getAcceptedList());
+        return Comparisons.accept(report, Acceptance.of(cutover));
     }
 
     /// Repeats the comparison for up to `waitMs` while a running link may remove its findings.
@@ -118,7 +118,7 @@ public final class ClusterComparison {
         try {
             step.run(findings);
         } catch (LinkException e) {
-            findings.unchecked(e.getMessage());
+            findings.unchecked("all", e.getMessage());
         }
     }
 }

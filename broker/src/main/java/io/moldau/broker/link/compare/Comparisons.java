@@ -5,11 +5,9 @@ import io.moldau.proto.link.Comparison;
 import io.moldau.proto.link.Subject;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /// Creates and interprets the reports of comparisons.
 public final class Comparisons {
@@ -29,7 +27,7 @@ public final class Comparisons {
     /// Returns the report of a comparison that could not run.
     public static Comparison.Builder unchecked(int topics, long wallMs, String reason) {
         var comparison = begin(topics, wallMs);
-        SUBJECTS.forEach(subject -> new Findings(comparison, subject).unchecked(reason));
+        SUBJECTS.forEach(subject -> new Findings(comparison, subject).unchecked("all", reason));
         return comparison;
     }
 
@@ -41,18 +39,21 @@ public final class Comparisons {
         if (!hasFailed.test(Subject.RECORDS)
                 && (hasFailed.test(Subject.END_OFFSETS) || hasFailed.test(Subject.TRANSACTIONS))) {
             new Findings(comparison, Subject.RECORDS)
-                    .unchecked("only the stable offsets that both clusters have were compared");
+                    .unchecked(
+                            "remainder",
+                            "only the stable offsets that both clusters have were compared");
         }
         if (hasFailed.test(Subject.RECORDS) && !hasFailed.test(Subject.TRANSACTIONS)) {
             new Findings(comparison, Subject.TRANSACTIONS)
-                    .unchecked("the outcomes are known only as far as the records are equal");
+                    .unchecked(
+                            "remainder",
+                            "the outcomes are known only as far as the records are equal");
         }
     }
 
-    public static Comparison accept(Comparison.Builder comparison, Collection<Subject> accepted) {
+    public static Comparison accept(Comparison.Builder comparison, Acceptance accepted) {
         for (var check : comparison.getChecksBuilderList()) {
-            check.setAccepted(
-                    accepted.contains(check.getSubject()) && Verdict.of(check).isFailure());
+            check.setAccepted(accepted.remaining(check).isEmpty() && Verdict.of(check).isFailure());
         }
         return comparison.build();
     }
@@ -72,23 +73,36 @@ public final class Comparisons {
     }
 
     /// Returns the reason for a rollback, with the first finding of each obstacle.
-    public static String describeObstacles(Comparison comparison) {
-        var obstacles = obstacles(comparison);
-        var reasons =
-                obstacles.stream()
-                        .map(check ->
-                                Verdict.of(check) == Verdict.DIFFERENT
-                                        ? "the %s differ (%s)"
-                                                .formatted(
-                                                        nameOf(check.getSubject()),
-                                                        check.getDifferences(0))
-                                        : "the %s could not be checked (%s)"
-                                                .formatted(
-                                                        nameOf(check.getSubject()),
-                                                        check.getUnchecked(0)))
-                        .collect(Collectors.joining("; "));
-        return "%s. Resolve that, or add --accept %s"
-                .formatted(reasons, String.join(",", namesOf(obstacles)));
+    public static String describeObstacles(Comparison comparison, Acceptance accepted) {
+        var reasons = new ArrayList<String>();
+        var names = new ArrayList<String>();
+        for (var check : obstacles(comparison)) {
+            var subject = nameOf(check.getSubject());
+            var remaining = accepted.remaining(check);
+            boolean differs =
+                    Verdict.of(check) == Verdict.DIFFERENT
+                            && !remaining.stream()
+                                    .map(Acceptance::kindOf)
+                                    .allMatch((subject + ":" + Findings.UNCHECKED)::equals);
+            // If some findings are accepted, the first one may be among them.
+            var example =
+                    remaining.size() < check.getNamesCount()
+                            ? "see the report"
+                            : findingsOf(check).getFirst();
+            reasons.add(
+                    "the %s %s (%s)"
+                            .formatted(
+                                    subject, differs ? "differ" : "could not be checked", example));
+            remaining.stream()
+                    .map(name ->
+                            remaining.contains(Acceptance.kindOf(name))
+                                    ? Acceptance.kindOf(name)
+                                    : name)
+                    .distinct()
+                    .forEach(names::add);
+        }
+        return "%s. Resolve that, or add --accept %s to proceed"
+                .formatted(String.join("; ", reasons), String.join(",", names));
     }
 
     /// Returns the name in reports and in `--accept`.

@@ -6,6 +6,8 @@ import io.moldau.proto.link.Subject;
 
 /// Adds findings to the check of one subject. It bounds their size, because a report is metadata.
 public final class Findings {
+    static final String UNCHECKED = "unchecked";
+
     private static final int LISTED_MAX = 20;
     private static final int LENGTH_MAX = 500;
 
@@ -19,16 +21,35 @@ public final class Findings {
         check.setCompared(check.getCompared() + 1);
     }
 
-    public void differs(String difference) {
+    /// The kind and the item form the finding's [name][Acceptance].
+    public void differs(String kind, String item, String difference) {
+        addName(kind, item);
         check.setDifferenceCount(check.getDifferenceCount() + 1);
         if (check.getDifferencesCount() < LISTED_MAX) {
             check.addDifferences(shortened(difference));
         }
     }
 
-    public void unchecked(String reason) {
+    /// @param item the topic that was not checked, or a word for the cause
+    public void unchecked(String item, String reason) {
+        addName(UNCHECKED, item);
         if (check.getUncheckedCount() < LISTED_MAX) {
             check.addUnchecked(shortened(reason));
+        }
+    }
+
+    /// A finding whose name does not fit can be accepted only with its whole kind.
+    private void addName(String kind, String item) {
+        if (check.getNamesCount() == 0) {
+            check.addAllNames(Acceptance.namesOf(check));
+        }
+        var name = Acceptance.nameOf(check.getSubject(), kind, item);
+        var listed =
+                check.getNamesCount() < LISTED_MAX && name.length() <= LENGTH_MAX
+                        ? name
+                        : Acceptance.kindOf(name);
+        if (!check.getNamesList().contains(name) && !check.getNamesList().contains(listed)) {
+            check.addNames(listed);
         }
     }
 

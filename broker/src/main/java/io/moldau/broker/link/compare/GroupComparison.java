@@ -53,7 +53,7 @@ final class GroupComparison {
     }
 
     void comparePositions(Findings findings) {
-        remote.gaps().forEach(findings::unchecked);
+        remote.gaps().forEach(gap -> findings.unchecked(gap.cause(), gap.reason()));
         remote.committed()
                 .forEach((group, remoteOffsets) -> {
                     var localOffsets = local.committed(group);
@@ -128,6 +128,8 @@ final class GroupComparison {
             moved.add(position.group());
         } else {
             findings.differs(
+                    copy > origin ? "ahead" : "behind",
+                    position.group(),
                     "%s has %s here and %s in the source for %s%s"
                             .formatted(
                                     position.group(),
@@ -165,9 +167,8 @@ final class GroupComparison {
     /// receives.
     void compareShareSettings(Findings findings) throws LinkException {
         var resources =
-                remote.shareStarts().entrySet().stream()
-                        .filter(group -> !group.getValue().isEmpty())
-                        .map(group -> new ConfigResource(ConfigResource.Type.GROUP, group.getKey()))
+                remote.shareGroups().stream()
+                        .map(group -> new ConfigResource(ConfigResource.Type.GROUP, group))
                         .toList();
         var source = scope.source();
         var configs = source.admin().describeConfigs(resources).values();
@@ -185,6 +186,8 @@ final class GroupComparison {
                                 || overrides.containsKey(entry.name()))
                         && !TopicConfigs.isSame(here, there)) {
                     findings.differs(
+                            entry.name(),
+                            resource.name(),
                             "group %s: %s is %s here and %s in the source"
                                     .formatted(resource.name(), entry.name(), here, there));
                 }

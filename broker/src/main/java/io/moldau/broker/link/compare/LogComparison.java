@@ -9,7 +9,6 @@ import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.LinkedTopic.State;
 import io.moldau.proto.link.Progress;
 import io.moldau.proto.link.Subject;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,14 +39,8 @@ final class LogComparison {
 
     /// Returns what it has read from the source.
     SourceLogs run() {
-        var partitions = new ArrayList<TopicPartition>();
-        for (var topic : scope.topics().values()) {
-            reportDefects(topic);
-            var local = scope.link().image().topic(topic.getName());
-            for (int i = 0; local != null && i < local.partitions().size(); i++) {
-                partitions.add(new TopicPartition(topic.getName(), i));
-            }
-        }
+        scope.topics().values().forEach(this::reportDefects);
+        var partitions = scope.link().partitionsOf(scope.topics().values());
         var logs = SourceLogs.read(scope.source().config(), partitions);
         for (var partition : partitions) {
             var there = logs.bounds().get(partition);
@@ -55,8 +48,8 @@ final class LogComparison {
                 var reason =
                         "%s: in the source, %s"
                                 .formatted(partition, logs.failures().get(partition));
-                ends.unchecked(reason);
-                transactions.unchecked(reason);
+                ends.unchecked(partition.topic(), reason);
+                transactions.unchecked(partition.topic(), reason);
             } else {
                 compareEnds(partition, there);
                 checkTransactions(partition, there);
@@ -67,10 +60,12 @@ final class LogComparison {
 
     private void reportDefects(LinkedTopic topic) {
         if (topic.getUnwrittenEndsCount() > 0) {
-            records.differs(topic.getName() + ": " + topic.getLoss());
+            records.differs("deleted", topic.getName(), topic.getName() + ": " + topic.getLoss());
         }
         if (topic.getProgressList().stream().anyMatch(Progress::getMissedTombstones)) {
             records.differs(
+                    "tombstones",
+                    topic.getName(),
                     topic.getName()
                             + " fell behind by more than delete.retention.ms, and its copy may keep deleted keys");
         }
@@ -81,7 +76,9 @@ final class LogComparison {
         var progress = Links.progressOf(topic, partition.partition());
         var log = localLogs.get(partition);
         if (log == null && (!progress.getKnown() || topic.getState() == State.PROMOTED)) {
-            ends.unchecked(partition + ": its leader here has not reported its end offset");
+            ends.unchecked(
+                    partition.topic(),
+                    partition + ": its leader here has not reported its end offset");
             return;
         }
         long reported = Links.isCopy(topic) ? progress.getCopiedOffset() : progress.getEndOffset();
@@ -101,6 +98,8 @@ final class LogComparison {
                         .formatted(partition, here, there.end());
         if (!isComplete) {
             ends.differs(
+                    "different",
+                    partition.topic(),
                     there.highWatermark() < there.end()
                             ? "%s, which serves nothing from offset %s until enough of its replicas are in sync"
                                     .formatted(text, there.highWatermark())
@@ -112,14 +111,16 @@ final class LogComparison {
                 && log != null
                 && Math.min(log.getStartOffset(), there.end()) > there.start()) {
             records.differs(
+                    "deleted",
+                    partition.topic(),
                     "%s starts at offset %s here and at %s in the source"
                             .formatted(partition, log.getStartOffset(), there.start()));
         }
     }
 
     private void checkTransactions(TopicPartition partition, Bounds there) {
-        // The link writes back no transactions, so any open one began after the return.
-        if (Links.movesToSource(scope.topics().get(partition.topic()))
+        // A return leaves no transaction open, so any open one began after it.
+        if (scope.topics().get(partition.topic()).getState() == State.RETURNED
                 || baseline.isReached(
                         Subject.TRANSACTIONS,
                         "",
@@ -129,6 +130,7 @@ final class LogComparison {
             transactions.compared();
         } else {
             transactions.unchecked(
+                    partition.topic(),
                     "%s has an open transaction in the source from offset %s"
                             .formatted(partition, there.stable()));
         }

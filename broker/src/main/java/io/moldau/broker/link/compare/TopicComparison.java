@@ -14,18 +14,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /// Compares which topics and partitions the clusters have, and their effective settings.
 final class TopicComparison {
-    /// The source denies a description of this name unless the client may describe every topic.
-    private static final String PROBE = "moldau-link-access-probe";
+    static final String MISSING = "missing";
 
     private final Scope scope;
     private final SourceCluster source;
@@ -52,6 +50,8 @@ final class TopicComparison {
                     .filter(this::isLeftOut)
                     .forEach(name ->
                             findings.differs(
+                                    MISSING,
+                                    name,
                                     name
                                             + " was created in this cluster, and is not written back"));
             return;
@@ -59,22 +59,15 @@ final class TopicComparison {
         for (var name : source.selectedTopics()) {
             if (isLeftOut(name)) {
                 findings.differs(
+                        MISSING,
+                        name,
                         name
                                 + (image.topic(name) == null
                                         ? " is only in the source"
                                         : " is not a copy of the source's topic"));
             }
         }
-        if (scope.selects().test(PROBE)
-                && SourceCluster.attempt(
-                                        source.admin()
-                                                .describeTopics(List.of(PROBE))
-                                                .allTopicNames())
-                                .failure()
-                        instanceof TopicAuthorizationException) {
-            findings.unchecked(
-                    "the source lists only the topics that the link may describe; allow Describe on all topics, or name them with --topics");
-        }
+        new HiddenTopics(scope, this::isLeftOut).report(findings);
     }
 
     private boolean isLeftOut(String name) {
@@ -92,25 +85,32 @@ final class TopicComparison {
         var there = SourceCluster.attempt(descriptions.get(name));
         if (there.failure() != null
                 && !(there.failure() instanceof UnknownTopicOrPartitionException)) {
-            findings.unchecked(source.failure("describe " + name, there.failure()).getMessage());
+            findings.unchecked(
+                    name, source.failure("describe " + name, there.failure()).getMessage());
             return;
         }
         findings.compared();
         if (there.value() == null || here == null) {
             findings.differs(
+                    "deleted",
+                    name,
                     "%s does not exist in %s"
                             .formatted(name, here == null ? "this cluster" : "the source"));
         } else if (!SourceConfig.isSameTopic(topic.getSourceTopicId(), there.value().topicId())) {
-            findings.differs(name + " was deleted and created again in the source");
+            findings.differs(
+                    "recreated", name, name + " was deleted and created again in the source");
         } else if (here.partitions().size() != there.value().partitions().size()) {
             findings.differs(
+                    "partitions",
+                    name,
                     "%s has %s partitions here and %s in the source"
                             .formatted(
                                     name,
                                     here.partitions().size(),
                                     there.value().partitions().size()));
         } else if (!topic.getFailure().isEmpty()) {
-            findings.differs("%s has failed: %s".formatted(name, topic.getFailure()));
+            findings.differs(
+                    "failed", name, "%s has failed: %s".formatted(name, topic.getFailure()));
         }
     }
 
@@ -118,9 +118,11 @@ final class TopicComparison {
         var topicsByNote = new TreeMap<String, List<String>>();
         for (var topic : scope.topics().values()) {
             var name = topic.getName();
-            Consumer<String> note =
-                    text -> topicsByNote.computeIfAbsent(text, _ -> new ArrayList<>()).add(name);
-            Consumer<String> differs = text -> findings.differs(name + ": " + text);
+            BiConsumer<String, String> note =
+                    (_, text) ->
+                            topicsByNote.computeIfAbsent(text, _ -> new ArrayList<>()).add(name);
+            BiConsumer<String, String> differs =
+                    (setting, text) -> findings.differs(setting, name, name + ": " + text);
             try {
                 var config =
                         source.get(
@@ -136,14 +138,17 @@ final class TopicComparison {
                 }
                 findings.compared();
             } catch (LinkException e) {
-                findings.unchecked(e.getMessage());
+                findings.unchecked(name, e.getMessage());
             }
         }
         topicsByNote.forEach((note, names) -> findings.note(summary(names) + ": " + note));
     }
 
     private void compareValues(
-            LinkedTopic topic, Config config, Consumer<String> differs, Consumer<String> note) {
+            LinkedTopic topic,
+            Config config,
+            BiConsumer<String, String> differs,
+            BiConsumer<String, String> note) {
         var overrides = image.configs(TopicConfigs.resourceOf(topic.getName()));
         var local = scope.link().settings().get();
         TopicConfigs.valuesOf(config)
@@ -171,6 +176,7 @@ final class TopicComparison {
                                             : TopicConfigs.acceptsMore(name, here, there));
                     (isHarmless ? note : differs)
                             .accept(
+                                    name,
                                     "%s is %s here and %s in the source"
                                             .formatted(name, here, there));
                 });
@@ -180,8 +186,8 @@ final class TopicComparison {
     private void compareReplicas(
             TopicDescription description,
             Config config,
-            Consumer<String> differs,
-            Consumer<String> note) {
+            BiConsumer<String, String> differs,
+            BiConsumer<String, String> note) {
         var local = image.topic(description.name());
         if (local == null) {
             return;
@@ -204,6 +210,7 @@ final class TopicComparison {
         if (here < there) {
             (here < minIsr ? differs : note)
                     .accept(
+                            "replication.factor",
                             "the replication factor is %s here and %s in the source, whose min.insync.replicas is %s"
                                     .formatted(here, there, minIsr));
         }

@@ -1,5 +1,6 @@
 package io.moldau.broker.link.copy;
 
+import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.client.ClusterClient;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.copy.ReversePlan.Step;
@@ -243,8 +244,11 @@ final class ReverseSession extends BrokerSession<ReverseSession.Reverse> {
         if (topic.endsWith("-repartition") && context.link.topicConfig(topic).retentionMs() < 0) {
             return true;
         }
-        var report =
-                ReportUnwritten.newBuilder()
+        if (!context.link.storesComparisons()) {
+ release(each, "records were deleted before they were written back, and this feature level cannot record the loss; to continue, " + LinkContext.FINALIZE);
+ return false;
+}
+var report = ReportUnwritten.newBuilder()
                         .setTopicId(each.task.topic.getTopicId())
                         .setPartition(each.name().partition())
                         .setFromOffset(each.next)

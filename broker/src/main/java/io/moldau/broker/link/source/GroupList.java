@@ -28,46 +28,49 @@ import org.apache.kafka.common.internals.Topic;
 /// describe, and those whose partition of `__consumer_offsets` has no leader.
 ///
 /// @param gaps the reasons why groups may be missing; empty if the list is complete
-public record GroupList(Collection<GroupListing> groups, List<String> gaps) {
+/// @param coordinators the partition count of `__consumer_offsets`; 0 if there are gaps
+public record GroupList(Collection<GroupListing> groups, List<GroupGap> gaps, int coordinators) {
     private static final String OFFSETS_TOPIC = Topic.GROUP_METADATA_TOPIC_NAME;
     private static final int NO_LEADER = -1;
 
     public static GroupList read(SourceCluster source) throws LinkException {
-        var gaps = new LinkedHashSet<String>();
+        var gaps = new LinkedHashSet<GroupGap>();
         var cluster =
                 source.admin()
                         .describeCluster(
                                 new DescribeClusterOptions().includeAuthorizedOperations(true));
-        var before = coordinators(source, gaps);
+        var before = coordinators(source, OFFSETS_TOPIC, gaps);
         var groups = source.get(source.admin().listGroups().all(), "list the source's groups");
-        if (!coordinators(source, gaps).equals(before)) {
+        if (!coordinators(source, OFFSETS_TOPIC, gaps).equals(before)) {
             gaps.add(
-                    "the source's group coordinators changed while they listed the groups; try again");
+                    new GroupGap(
+                            "coordinator",
+                            "the source's group coordinators changed while they listed the groups; try again"));
         }
         var allowed = source.get(cluster.authorizedOperations(), "reach the source");
         if (allowed != null && !allowed.contains(AclOperation.DESCRIBE)) {
             gaps.add(
-                    "the source lists only the groups that the link may describe; allow Describe on its cluster");
+                    new GroupGap(
+                            "cluster-permission",
+                            "the source lists only the groups that the link may describe; allow Describe on its cluster"));
         }
-        return new GroupList(groups, List.copyOf(gaps));
+        return new GroupList(groups, List.copyOf(gaps), gaps.isEmpty() ? before.size() : 0);
     }
 
-    /// Returns the leaders of `__consumer_offsets` by partition.
-    private static Map<Integer, Integer> coordinators(SourceCluster source, Set<String> gaps)
-            throws LinkException {
-        var described =
-                source.admin()
-                        .describeTopics(List.of(OFFSETS_TOPIC))
-                        .topicNameValues()
-                        .get(OFFSETS_TOPIC);
+    /// Returns the leaders of a coordinator's topic by partition.
+    static Map<Integer, Integer> coordinators(
+            SourceCluster source, String topic, Set<GroupGap> gaps) throws LinkException {
+        var described = source.admin().describeTopics(List.of(topic)).topicNameValues().get(topic);
         var failure = SourceCluster.attempt(described).failure();
         var leaders = new HashMap<Integer, Integer>();
         if (failure instanceof TopicAuthorizationException) {
             gaps.add(
-                    "it is unknown whether every group of the source has a coordinator; allow Describe on its topic "
-                            + OFFSETS_TOPIC);
+                    new GroupGap(
+                            "topic-permission",
+                            "it is unknown whether every group of the source has a coordinator; allow Describe on its topic "
+                                    + topic));
         } else if (!(failure instanceof UnknownTopicOrPartitionException)) {
-            for (var each : source.get(described, "describe " + OFFSETS_TOPIC).partitions()) {
+            for (var each : source.get(described, "describe " + topic).partitions()) {
                 leaders.put(
                         each.partition(),
                         each.leader() == null || each.leader().isEmpty()
@@ -79,8 +82,10 @@ public record GroupList(Collection<GroupListing> groups, List<String> gaps) {
                 leaders.keySet().stream().filter(index -> leaders.get(index) == NO_LEADER).toList();
         if (!offline.isEmpty()) {
             gaps.add(
-                    "the source omits the groups in partitions of %s that have no leader (%s); start their brokers"
-                            .formatted(OFFSETS_TOPIC, summary(offline)));
+                    new GroupGap(
+                            "coordinator",
+                            "the source omits the groups in partitions of %s that have no leader (%s); start their brokers"
+                                    .formatted(topic, summary(offline))));
         }
         return leaders;
     }

@@ -25,6 +25,7 @@ import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.internals.Topic;
 
 /// One reading of the positions of the source's groups in some topics.
 ///
@@ -34,8 +35,9 @@ public final class SourceGroups {
     private final Set<String> topics;
     private final Map<String, Map<TopicPartition, OffsetAndMetadata>> committed = new TreeMap<>();
     private final Map<String, Map<TopicPartition, Long>> shareStarts = new TreeMap<>();
+    private final Set<String> shareGroups = new TreeSet<>();
     private final Set<String> active = new TreeSet<>();
-    private final Set<String> gaps = new LinkedHashSet<>();
+    private final Set<GroupGap> gaps = new LinkedHashSet<>();
 
     private SourceGroups(SourceCluster source, List<LinkedTopic> topics) {
         this.source = source;
@@ -61,6 +63,11 @@ public final class SourceGroups {
             shareGroups.addAll(listed.shareGroups());
             groups.active.addAll(listed.activeGroups());
             groups.gaps.addAll(listed.gaps());
+            if (requireStable) {
+                requireNone(
+                        new PendingOffsets(source, link.partitionsOf(topics))
+                                .among(consumerGroups, listed.coordinators()));
+            }
         }
         var listedShareGroups = Set.copyOf(shareGroups);
         // A request for a group without a coordinator would delay all others until its timeout.
@@ -74,7 +81,14 @@ public final class SourceGroups {
                         ? groups.stableOffsets(consumerGroups)
                         : groups.offsets(consumerGroups, false));
         groups.active.removeIf(id -> groups.committed.getOrDefault(id, Map.of()).isEmpty());
+        var before = groups.shareCoordinators(listedShareGroups);
         groups.readShareStarts(shareGroups, listedShareGroups);
+        if (!groups.shareCoordinators(listedShareGroups).equals(before)) {
+            groups.gaps.add(
+                    new GroupGap(
+                            "coordinator",
+                            "the source's share coordinators changed while they were read; try again"));
+        }
         return groups;
     }
 
@@ -86,13 +100,18 @@ public final class SourceGroups {
         return shareStarts;
     }
 
+    /// Returns the share groups of the topics, including those that have no start offset yet.
+    public Set<String> shareGroups() {
+        return shareGroups;
+    }
+
     /// Returns the groups with offsets that have members in the source.
     public Set<String> active() {
         return active;
     }
 
     /// Returns the reasons why positions may be missing.
-    public Set<String> gaps() {
+    public Set<GroupGap> gaps() {
         return gaps;
     }
 
@@ -105,12 +124,16 @@ public final class SourceGroups {
         var pending = new TreeSet<>(all.keySet());
         pending.removeIf(group ->
                 stable.getOrDefault(group, Map.of()).keySet().containsAll(all.get(group).keySet()));
+        requireNone(pending);
+        return stable;
+    }
+
+    private static void requireNone(Set<String> pending) throws LinkException {
         if (!pending.isEmpty()) {
             throw new LinkException(
                     "these groups have offsets in an open transaction in the source: "
                             + summary(pending));
         }
-        return stable;
     }
 
     private Map<String, Map<TopicPartition, OffsetAndMetadata>> offsets(
@@ -147,10 +170,19 @@ public final class SourceGroups {
         }
         if (!denied.isEmpty()) {
             gaps.add(
-                    "the link may not describe the groups %s; allow it in the source"
-                            .formatted(summary(denied)));
+                    new GroupGap(
+                            "group-permission",
+                            "the link may not describe the groups %s; allow it in the source"
+                                    .formatted(summary(denied))));
         }
         return offsets;
+    }
+
+    /// Kafka reports a start offset that it cannot read as absent, without an error.
+    private Map<Integer, Integer> shareCoordinators(Set<String> listed) throws LinkException {
+        return listed.isEmpty()
+                ? Map.of()
+                : GroupList.coordinators(source, Topic.SHARE_GROUP_STATE_TOPIC_NAME, gaps);
     }
 
     /// A permanent failure must not stop the link.
@@ -170,6 +202,9 @@ public final class SourceGroups {
                     var starts = new HashMap<TopicPartition, Long>();
                     attempt.value()
                             .forEach((partition, info) -> {
+                                if (topics.contains(partition.topic())) {
+                                    shareGroups.add(id);
+                                }
                                 if (info != null
                                         && info.startOffset() >= 0
                                         && topics.contains(partition.topic())) {
@@ -192,7 +227,9 @@ public final class SourceGroups {
         }
         unreadByReason.forEach((reason, ids) ->
                 gaps.add(
-                        "cannot read the start offsets of the share groups %s: %s"
-                                .formatted(summary(ids), reason)));
+                        new GroupGap(
+                                "share-groups",
+                                "cannot read the start offsets of the share groups %s: %s"
+                                        .formatted(summary(ids), reason))));
     }
 }

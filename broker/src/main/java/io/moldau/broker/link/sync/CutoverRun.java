@@ -5,6 +5,8 @@ import static io.moldau.broker.link.common.LinkContext.summary;
 import io.moldau.broker.link.common.CopyDefects;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
+import io.moldau.broker.link.common.LocalGroups;
+import io.moldau.broker.link.compare.Acceptance;
 import io.moldau.broker.link.compare.ClusterComparison;
 import io.moldau.broker.link.compare.Comparisons;
 import io.moldau.broker.link.source.SourceCluster;
@@ -17,7 +19,6 @@ import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkChange;
 import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.Progress;
-import io.moldau.proto.link.Subject;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -44,6 +45,9 @@ final class CutoverRun {
 
     private static final long COMPARISON_INTERVAL_MS = 250;
 
+    private static final String TRANSACTIONS_TO_END = "the open transactions in the source to end";
+    private static final String HANGING_ADVICE =
+            ". If one outlasts its timeout, find it with 'kafka-transactions find-hanging'; before you abort it, check whether it committed in other partitions";
     private static final String WRITES_TO_STOP = "the writes to the source to stop";
 
     private final LinkContext link;
@@ -97,15 +101,19 @@ final class CutoverRun {
                             .filter(text -> !text.isEmpty())
                             .findFirst()
                             .map(text -> ": " + text)
-                            .orElse("");
+                            .orElse(waitingFor.equals(TRANSACTIONS_TO_END) ? HANGING_ADVICE : "");
             rollBack(
                     source,
                     current,
                     blocked != null
-                            ? Comparisons.describeObstacles(blocked)
+                            ? Comparisons.describeObstacles(
+                                    blocked, Acceptance.of(current.getCutover()))
                             : "it timed out waiting for " + waitingFor + topics + problem);
         } else if (blocked != null && comparedAtMs - blockedSinceMs >= DIFFERENCE_MS_MIN) {
-            rollBack(source, current, Comparisons.describeObstacles(blocked));
+            rollBack(
+                    source,
+                    current,
+                    Comparisons.describeObstacles(blocked, Acceptance.of(current.getCutover())));
         } else if ((blocked == null || link.nowMs() - comparedAtMs >= COMPARISON_INTERVAL_MS)
                 && (current.getCutover().getToSource() || tryFence(source, current))) {
             try {
@@ -156,7 +164,7 @@ final class CutoverRun {
         }
         var stable = source.endOffsets(ends.keySet(), IsolationLevel.READ_COMMITTED);
         if (!holdsForAll(
-                        "the open transactions in the source to end",
+                        TRANSACTIONS_TO_END,
                         ends.keySet(),
                         each -> ends.get(each).equals(stable.get(each)))
                 || !holdsForAll(
@@ -173,8 +181,8 @@ final class CutoverRun {
         if (current.getCutover().getTopicsCount() > 0) {
             skipped.keySet().retainAll(current.getCutover().getTopicsList());
         }
-        if (!skipped.isEmpty()
-                && !current.getCutover().getAcceptedList().contains(Subject.TOPICS)) {
+        skipped.keySet().removeIf(Acceptance.of(current.getCutover())::coversMissingTopic);
+        if (!skipped.isEmpty()) {
             waitFor("topics that the link cannot copy; see 'moldau link status'", skipped.keySet());
             return;
         }
@@ -233,6 +241,11 @@ final class CutoverRun {
                 partitions,
                 each -> isAt(each, progressOf(each).getEndOffset()))) {
             var topics = topicsOf(current);
+            var pending = new LocalGroups(link, topics).withPendingOffsets();
+            if (!pending.isEmpty()) {
+                waitFor("the open transactions with offsets of groups to end", pending);
+                return;
+            }
             var notices = new OffsetSync(link, source, topics, true).copyToSource();
             var comparison =
                     ClusterComparison.forCutover(
@@ -248,14 +261,7 @@ final class CutoverRun {
     }
 
     private List<TopicPartition> partitionsOf(Link current) {
-        var partitions = new ArrayList<TopicPartition>();
-        for (var linked : topicsOf(current)) {
-            var topic = link.image().topic(linked.getName());
-            for (int i = 0; topic != null && i < topic.partitions().size(); i++) {
-                partitions.add(new TopicPartition(topic.name(), i));
-            }
-        }
-        return partitions;
+        return link.partitionsOf(topicsOf(current));
     }
 
     private Progress progressOf(TopicPartition partition) {

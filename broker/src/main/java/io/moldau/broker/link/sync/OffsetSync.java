@@ -6,6 +6,7 @@ import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.common.LocalGroups;
+import io.moldau.broker.link.source.GroupGap;
 import io.moldau.broker.link.source.SourceCluster;
 import io.moldau.broker.link.source.SourceGroups;
 import io.moldau.metadata.Links;
@@ -216,12 +217,42 @@ final class OffsetSync {
             throw new LinkException(
                     "these groups have members in the source: " + summary(withMembers));
         }
+        if (isFinal) {
+            renewInSource(groups);
+        }
         noteGaps(groups);
         note(
                 "Offsets are not written back for groups that have members in the source: ",
                 withMembers);
         notices.addAll(new ShareOffsetSync(link, source, local).copyToSource(groups));
         return notices;
+    }
+
+    /// Commits the unchanged offsets of the returning groups again. That restarts their retention
+    /// period, except in a classic group, for which Kafka counts from when its last member left.
+    private void renewInSource(SourceGroups groups) {
+        var returning = groups.committed().keySet().stream().filter(local::isUsed).toList();
+        var writes = new ArrayList<KafkaFuture<Void>>();
+        for (var group : returning) {
+            var unchanged = new HashMap<TopicPartition, OffsetAndMetadata>();
+            local.committed(group)
+                    .forEach((partition, here) -> {
+                        var there = groups.committed().get(group).get(partition);
+                        if (there != null
+                                && there.offset() == here.offset()
+                                && there.metadata().equals(here.metadata())) {
+                            unchanged.put(partition, there);
+                        }
+                    });
+            if (!unchanged.isEmpty()) {
+                writes.add(source.admin().alterConsumerGroupOffsets(group, unchanged).all());
+            }
+        }
+        // A group with members in the source rejects the commit, and needs none.
+        writes.forEach(SourceCluster::attempt);
+        note(
+                "The source may delete a group's offsets once it has had no members there for offsets.retention.minutes, so start these at once: ",
+                returning);
     }
 
     /// The offsets have no leader epoch, because this cluster's are higher than the source's. A
@@ -270,8 +301,8 @@ final class OffsetSync {
         }
     }
 
-    static String gapNotice(String gap) {
-        return "Committed offsets may be missing: %s.".formatted(gap);
+    static String gapNotice(GroupGap gap) {
+        return "Committed offsets may be missing: %s.".formatted(gap.reason());
     }
 
     private void note(String prefix, Collection<String> groups) {
