@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 
-/// An Apache Kafka cluster that is small enough to run during a build. Each node is a combined
+/// An Apache Kafka cluster that is small enough to run during a build. By default, a node is a combined
 /// broker and controller process with a small heap and few threads. Node ids start at 1.
 public final class KafkaNodes implements AutoCloseable {
     /// The directory into which `clients/pom.xml` downloads Kafka's jars.
@@ -34,11 +34,11 @@ public final class KafkaNodes implements AutoCloseable {
     private final List<ProcessBuilder> commands = new ArrayList<>();
     private final List<Process> processes = new ArrayList<>();
 
-    private KafkaNodes(String jars, Path home, int count) {
+    private KafkaNodes(String jars, Path home, int count, int controllers) {
         this.jars = jars;
         this.home = home;
         this.ports = freePorts(count);
-        this.controllerPorts = freePorts(count);
+        this.controllerPorts = freePorts(controllers);
     }
 
     private static List<Integer> freePorts(int count) {
@@ -61,7 +61,12 @@ public final class KafkaNodes implements AutoCloseable {
     /// @param jars the name of a directory with the jars of Kafka 3.9 or later
     public static KafkaNodes launch(
             String jars, Path home, int count, List<String> settings, List<Integer> saslPorts) {
-        var nodes = new KafkaNodes(jars, home, count);
+        return launch(jars, home, count, count, settings, saslPorts);
+}
+
+/// @param controllers the number of combined nodes; those after them are only brokers
+public static KafkaNodes launch(String jars, Path home, int count, int controllers, List<String> settings, List<Integer> saslPorts) {
+var nodes = new KafkaNodes(jars, home, count, controllers);
         var voters =
                 nodes.controllerPorts.stream()
                         .map(port ->
@@ -81,16 +86,17 @@ public final class KafkaNodes implements AutoCloseable {
     private void launch(int index, String voters, List<String> settings, String moreListeners) {
         var directory = home.resolve("node-" + (index + 1));
         var data = directory.resolve("data");
-        var lines = new ArrayList<>(settings);
+        boolean isController = index < controllerPorts.size();
+var lines = new ArrayList<>(settings);
         lines.addFirst("log.dirs=" + data); // The settings may name more, as in "data,second".
         lines.addAll(
                 List.of(
                         "node.id=" + (index + 1),
-                        "process.roles=broker,controller",
-                        "listeners=PLAINTEXT://127.0.0.1:%s,CONTROLLER://127.0.0.1:%s%s"
+                        isController ? "process.roles=broker,controller" : "process.roles=broker",
+                        "listeners=PLAINTEXT://127.0.0.1:%s%s%s"
                                 .formatted(
                                         ports.get(index),
-                                        controllerPorts.get(index),
+                                        isController ? ",CONTROLLER://127.0.0.1:" + controllerPorts.get(index) : "",
                                         moreListeners),
                         "controller.listener.names=CONTROLLER",
                         "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT",
@@ -118,8 +124,7 @@ public final class KafkaNodes implements AutoCloseable {
                             KafkaLauncher.class.getName(),
                             properties.toString(),
                             data.toString(),
-                            "--initial-controllers",
-                            voters));
+                            isController ? "--initial-controllers=" + voters : "--no-initial-controllers"));
             commands.add(
                     new ProcessBuilder(command)
                             .directory(directory.toFile())

@@ -159,20 +159,13 @@ class LinkCompletenessIT {
         moldau.run("link status old --wait");
     }
 
-    private static KafkaProducer<String, String> producer(
-            LinkedCluster cluster, String name, String value) {
-        return new KafkaProducer<>(
-                Map.of("bootstrap.servers", cluster.bootstrap(), name, value),
-                new StringSerializer(),
-                new StringSerializer());
-    }
 
     @Test
     void recordsAboveTheHighWatermarkStopThePromotion() throws Exception {
         createTopic(topic, 1, NODES);
         link();
         stopLastBroker();
-        try (var producer = producer(kafka, "acks", "1")) {
+        try (var producer = kafka.producer("acks", "1")) {
             for (int i = 0; i < 100; i++) {
                 producer.send(new ProducerRecord<>(topic, "x")).get();
             }
@@ -262,7 +255,7 @@ class LinkCompletenessIT {
                 .allSatisfy(text ->
                         assertThat(text)
                                 .contains("lists only the groups that the link may describe"));
-        assertThat(output).contains("lists only the topics", "--accept topics,offsets,users");
+        assertThat(output).contains("lists only the topics", "--accept topics:unchecked:permission,", "offsets:unchecked:cluster-permission", "users:unchecked:all");
     }
 
     @Test
@@ -438,7 +431,7 @@ class LinkCompletenessIT {
         kafka.produce(topic, "a");
         link();
         moldau.run(PROMOTE);
-        try (var producer = producer(moldau, "max.request.size", "9000000")) {
+        try (var producer = moldau.producer("max.request.size", "9000000")) {
             for (int partition : assignment.keySet()) {
                 producer.send(new ProducerRecord<>(topic, partition, null, "x".repeat(8_000_000)))
                         .get();

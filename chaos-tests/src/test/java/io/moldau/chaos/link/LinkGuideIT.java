@@ -43,7 +43,7 @@ class LinkGuideIT {
                                 1,
                                 SETTINGS,
                                 List.of(saslPort));
-                var broker = AcceptanceSupport.startBroker("link-guide")) {
+                var broker = AcceptanceSupport.startBroker("link-guide", "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer", "super.users=User:ANONYMOUS")) {
             // given
             kafkaNodes.awaitServing();
             var kafka = new LinkedCluster(kafkaNodes.bootstrap());

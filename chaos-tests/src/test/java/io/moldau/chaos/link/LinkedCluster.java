@@ -1,5 +1,10 @@
 package io.moldau.chaos.link;
 
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import java.util.function.Supplier;
+import java.lang.reflect.Proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -36,10 +41,18 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.core.ConditionFactory;
 
 /// The clients and commands for one side of a link.
-record LinkedCluster(String bootstrap) {
+record LinkedCluster(String bootstrap, Supplier<Admin> admins) {
+LinkedCluster(String bootstrap) { this(bootstrap, () -> Admin.create(Map.of("bootstrap.servers", bootstrap, "retry.backoff.ms", "10"))); }
+
+/// Returns a view that uses one admin client, and leaves it open.
+LinkedCluster sharing(Admin admin) {
+ var shared = (Admin) Proxy.newProxyInstance(Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, (_, method, arguments) -> method.getName().equals("close") ? null : method.invoke(admin, arguments));
+ return new LinkedCluster(bootstrap, () -> shared);
+}
+
     static ConditionFactory eventually() {
         return await().atMost(Duration.ofMinutes(3))
-                .pollInterval(Duration.ofMillis(200))
+                .pollInterval((count, _) -> Duration.ofMillis(Math.min(200, 10L * count)))
                 .pollInSameThread();
     }
 
@@ -51,7 +64,7 @@ record LinkedCluster(String bootstrap) {
         var out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
         var words = (line + " -b " + bootstrap).split(" ", -1);
         int status =
-                Main.run(new CliSession(InputStream.nullInputStream(), out, out, false), words);
+                ExecutableCommands.run(out, words);
         return new Output(status, bytes.toString(StandardCharsets.UTF_8));
     }
 
@@ -72,12 +85,12 @@ record LinkedCluster(String bootstrap) {
     }
 
     Admin admin() {
-        return Admin.create(Map.of("bootstrap.servers", bootstrap));
+        return admins.get();
     }
 
-    KafkaProducer<String, String> producer() {
-        return new KafkaProducer<>(
-                Map.of("bootstrap.servers", bootstrap),
+    KafkaProducer<String, String> producer() { return producer("acks", "all"); }
+
+KafkaProducer<String, String> producer(String setting, String value) { return new KafkaProducer<>(Map.of("bootstrap.servers", bootstrap, "retry.backoff.ms", "10", setting, value),
                 new StringSerializer(),
                 new StringSerializer());
     }
@@ -118,7 +131,7 @@ record LinkedCluster(String bootstrap) {
     KafkaProducer<String, String> beginTransaction(String transactionalId) {
         var producer =
                 new KafkaProducer<>(
-                        Map.of("bootstrap.servers", bootstrap, "transactional.id", transactionalId),
+                        Map.of("bootstrap.servers", bootstrap, "transactional.id", transactionalId, "retry.backoff.ms", "10"),
                         new StringSerializer(),
                         new StringSerializer());
         producer.initTransactions();
@@ -126,7 +139,22 @@ record LinkedCluster(String bootstrap) {
         return producer;
     }
 
-    /// Returns the committed records of a topic.
+    /// Adds a group's offset for partition 0 to the producer's transaction.
+void sendOffset(KafkaProducer<String, String> producer, String group, String topic, long offset) {
+ try (var consumer = new KafkaConsumer<>(Map.of("bootstrap.servers", bootstrap, "group.id", group), new StringDeserializer(), new StringDeserializer())) {
+  producer.sendOffsetsToTransaction(Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(offset)), consumer.groupMetadata());
+ }
+}
+
+/// Returns the last stable offset of partition 0.
+long stableOffset(String topic) throws Exception {
+ var partition = new TopicPartition(topic, 0);
+ try (var admin = admin()) {
+  return admin.listOffsets(Map.of(partition, OffsetSpec.latest()), new ListOffsetsOptions(IsolationLevel.READ_COMMITTED)).partitionResult(partition).get().offset();
+ }
+}
+
+/// Returns the committed records of a topic.
     List<ConsumerRecord<String, String>> read(String topic) {
         Map<String, Object> settings =
                 Map.of(
@@ -181,7 +209,7 @@ record LinkedCluster(String bootstrap) {
                 admin.deleteAcls(List.of(acl.toFilter())).all().get();
             }
         }
-        eventually().pollDelay(Duration.ZERO).until(() -> acls().contains(acl) == exists);
+        eventually().until(() -> acls().contains(acl) == exists);
     }
 
     /// Returns the effective value of a topic setting.
@@ -200,7 +228,7 @@ record LinkedCluster(String bootstrap) {
     /// Changes a topic setting, and waits until a broker shows the change.
     void set(String topic, String name, String value) {
         run("configs set topic %s %s=%s".formatted(topic, name, value));
-        eventually().pollDelay(Duration.ZERO).until(() -> setting(topic, name).equals(value));
+        eventually().until(() -> setting(topic, name).equals(value));
     }
 
     void deleteRecords(String topic, long beforeOffset) throws Exception {

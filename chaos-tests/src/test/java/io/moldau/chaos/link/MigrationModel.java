@@ -1,308 +1,275 @@
 package io.moldau.chaos.link;
 
+import io.moldau.cli.common.ExitStatus;
+import io.moldau.chaos.link.ModelApplication.Phase;
+import io.moldau.chaos.link.LinkedCluster.Output;
 import static io.moldau.chaos.link.LinkedCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-
-import io.moldau.chaos.run.TopicFixtures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.SplittableRandom;
-import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.acl.AclBinding;
+import java.util.regex.Pattern;
+import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
-/// One random migration of two applications, and what their clients must see.
+/// One random migration of two applications by an operator.
 ///
-/// Whenever a command reports success, the destination must match the model. A command may fail
-/// only for a reason that the model knows.
+/// Whenever a command reports success, the destination must match the [ModelApplication]. A command
+/// may fail only for a reason that the model knows. The operator accepts only findings that a
+/// failed command has named, so the steps also run on versions without `--accept`.
 final class MigrationModel {
-    private static final int STEPS = 24;
-    private static final String RETENTION = "retention.ms";
-    private static final long NO_OFFSET = -1;
+ private static final int STEPS = 24;
 
-    private enum Phase {
-        COPYING,
-        PROMOTED,
-        REVERSING,
-        RETURNED
+ /// One in this many sequences stops a broker, whose restart takes longer than a sequence.
+ private static final int SEQUENCES_PER_OUTAGE = 8;
+
+ private static final Pattern SUGGESTION = Pattern.compile("add --accept (\\S+)");
+
+ private final ModelSource source;
+ private final LinkedCluster moldau;
+ private final Random random;
+ private final String link;
+ private final List<ModelApplication> apps = new ArrayList<>();
+ private final List<String> violations = new ArrayList<>();
+ private boolean isOutageDue;
+ private boolean isPaused;
+
+ MigrationModel(ModelSource source, LinkedCluster moldau, long seed) {
+  this.source = source;
+  this.moldau = moldau;
+  this.random = new Random(new SplittableRandom(seed).nextLong());
+  this.link = "seed" + seed;
+  this.isOutageDue = seed % SEQUENCES_PER_OUTAGE == 1;
+  for (var suffix : List.of("-a", "-b")) {
+   apps.add(new ModelApplication(link + suffix, isOutageDue && random.nextInt(3) > 0, source, moldau, random));
+  }
+ }
+
+ void run() throws Exception {
+  try (AutoCloseable _ = this::cleanUp) {
+   source.cluster().setAcl(LinkedCluster.allow(ModelSource.RESTRICTED_USER, AclOperation.ALL, ResourceType.TOPIC, link), true);
+   for (var app : apps) { app.createTopic(); app.toggleAccess(); }
+   createLink();
+   for (int i = 0; i < STEPS; i++) { step(apps.get(random.nextInt(apps.size()))); }
+   for (var app : apps) { advance(app); }
+   for (var app : apps) { check(app, app.home(), "the last step"); }
+   assertThat(violations).isEmpty();
+  }
+ }
+
+ private void step(ModelApplication app) throws Exception {
+  switch (random.nextInt(22)) {
+   case 0, 1 -> app.produce("all");
+   case 2 -> app.transact(random.nextBoolean());
+   case 3, 4 -> app.commit();
+   case 5, 6 -> app.commitStayingGroup();
+   case 7 -> app.deleteGroup();
+   case 8 -> app.toggleAccess();
+   case 9 -> app.changeRetention();
+   case 10 -> app.revokeInKafka();
+   case 11 -> app.expireRecords();
+   case 12, 13 -> setPaused(!isPaused);
+   case 14 -> rehearse(app);
+   case 15, 16 -> verify(app);
+   case 17 -> slowStep(app);
+   default -> advance(app);
+  }
+ }
+
+ /// Each of these leads to a cutover that fails, which takes a second or more.
+ private void slowStep(ModelApplication app) throws Exception {
+  switch (random.nextInt(4)) {
+   case 0 -> app.moveEarlyGroup();
+   case 1 -> recreateTopic(app);
+   case 2 -> promoteAsRestrictedUser(app);
+   default -> cutOverDuringCommit(app);
+  }
+ }
+
+ private void createLink() throws Exception {
+  require("create", " --topics %s-.*%s".formatted(link, source.connection(false)));
+  isPaused = false;
+  apps.forEach(ModelApplication::awaitCopy);
+ }
+
+ private void setPaused(boolean pauses) {
+  if (isPaused != pauses) {
+   require(pauses ? "pause" : "resume", "");
+   isPaused = pauses;
+  }
+ }
+
+ private void rehearse(ModelApplication app) throws Exception {
+  if (apps.stream().allMatch(each -> each.phase == Phase.COPYING)) {
+   require("delete", " --delete-topics");
+   apps.forEach(ModelApplication::onCopyDeleted);
+   app.toggleAccess();
+   createLink();
+  }
+ }
+
+ /// A running link may lag, so only a paused one is verified without waiting for it.
+ private void verify(ModelApplication app) throws Exception {
+  if (app.phase != Phase.COPYING || (!isPaused && !app.acceptable.isEmpty())) { return; }
+  var options = " --topics " + app.name;
+  if (!isPaused) {
+   eventually().until(() -> attempt("verify", options).status() == 0);
+   check(app, moldau, "verify");
+  } else if (attempt("verify", options).status() == 0) {
+   check(app, moldau, "verify of a paused link");
+  }
+ }
+
+ private void advance(ModelApplication app) throws Exception {
+  if (isOutageDue) {
+   isOutageDue = false;
+   promoteDuringOutage(app);
+   return;
+  }
+  setPaused(false);
+  switch (app.phase) {
+   case COPYING, REVERSING -> cutOver(app);
+   case PROMOTED -> {
+    require("reverse", " --topics " + app.name);
+    app.phase = Phase.REVERSING;
+   }
+   case RETURNED -> {}
+  }
+ }
+
+ /// After a refusal, the operator accepts or repairs each finding and must then succeed.
+ private void cutOver(ModelApplication app) throws Exception {
+  var output = attemptCutover(app, "");
+  if (output.status() != 0) {
+   var options = new StringBuilder();
+   for (var finding : findingsOf(output)) {
+    if (app.acceptable.contains(finding)) {
+     options.append(" --accept ").append(finding);
+     app.onAccepted(finding);
+    } else {
+     assertThat(app.repair(finding)).as("%s is true: %s", finding, output.text()).isTrue();
     }
+   }
+   output = attemptCutover(app, options.toString());
+  }
+  assertThat(output.status()).as(output.text()).isZero();
+  onCutover(app, "");
+ }
 
-    /// An application with one topic, user and group of the same name. A second group reads the
-    /// topic and never leaves Kafka.
-    private static final class App {
-        final String name;
-        final AclBinding acl;
-        final List<String> records = new ArrayList<>();
-        Phase phase = Phase.COPYING;
-        long endOffset;
-        long offset = NO_OFFSET;
-        long stayingOffset = NO_OFFSET;
-        boolean hasAccess;
-        String retentionMs = "604800000";
+ private static List<String> findingsOf(Output refusal) {
+  var matcher = SUGGESTION.matcher(refusal.text());
+  assertThat(matcher.find()).as("names findings: %s", refusal.text()).isTrue();
+  return List.of(matcher.group(1).split(",", -1));
+ }
 
-        /// True after a change that the link does not write back.
-        boolean mayDiverge;
+ private void promoteDuringOutage(ModelApplication app) throws Exception {
+  if (app.phase != Phase.COPYING) { return; }
+  setPaused(true);
+  app.commit();
+  app.commitStayingGroup();
+  app.log("stop a broker");
+  source.stopBroker();
+  Output output;
+  try (AutoCloseable _ = source::startBroker) {
+   app.produce("1");
+   setPaused(false);
+   output = attemptCutover(app, "");
+  }
+  app.awaitStable();
+  if (output.status() == 0) {
+   onCutover(app, " with a stopped broker");
+  } else {
+   var findings = findingsOf(output);
+   assertThat(findings).contains("offsets:unchecked:coordinator");
+   assertThat(findings.contains("end-offsets:different:" + app.name)).as(output.text()).isEqualTo(app.isReplicated);
+  }
+ }
 
-        App(String name) {
-            this.name = name;
-            this.acl = LinkedCluster.allow(name, AclOperation.READ, ResourceType.TOPIC, name);
-        }
+ private void promoteAsRestrictedUser(ModelApplication app) throws Exception {
+  if (app.phase != Phase.COPYING) { return; }
+  require("resume", source.connection(true));
+  isPaused = false;
+  app.commit();
+  var output = attemptCutover(app, "");
+  if (output.status() == 0) {
+   onCutover(app, " without access to the groups");
+  } else {
+   assertThat(findingsOf(output)).contains("offsets:unchecked:cluster-permission");
+  }
+  require("resume", source.connection(false));
+ }
 
-        String stayingGroup() {
-            return name + "-staying";
-        }
+ private void cutOverDuringCommit(ModelApplication app) throws Exception {
+  if (app.phase != Phase.COPYING && app.phase != Phase.REVERSING) { return; }
+  setPaused(false);
+  if (random.nextBoolean()) { app.deleteGroup(); }
+  Output output;
+  try (var _ = app.beginCommit()) { output = attemptCutover(app, " --timeout 1"); }
+  if (output.status() == 0) { onCutover(app, " with a pending offset"); }
+ }
 
-        boolean usesMoldau() {
-            return phase == Phase.PROMOTED || phase == Phase.REVERSING;
-        }
-    }
+ /// The outdated copy must not be promoted. The operator deletes it, to copy the topic again.
+ private void recreateTopic(ModelApplication app) throws Exception {
+  if (app.phase != Phase.COPYING) { return; }
+  setPaused(random.nextBoolean());
+  app.deleteTopic();
+  app.createTopic();
+  setPaused(false);
+  var output = attemptCutover(app, "");
+  assertThat(output.status()).as(output.text()).isNotZero();
+  assertThat(output.text()).containsPattern("ha(s|ve) failed");
+  moldau.admin().deleteTopics(List.of(app.name)).all().get();
+  app.onCopyDeleted();
+  app.awaitCopy();
+ }
 
-    private final LinkedCluster kafka;
-    private final LinkedCluster moldau;
-    private final Random random;
-    private final String link;
-    private final List<App> apps;
-    private final List<String> trace = new ArrayList<>();
-    private boolean isPaused;
+ private Output attemptCutover(ModelApplication app, String options) {
+  var selected = " --topics " + app.name + options;
+  return app.phase == Phase.COPYING ? attempt("promote", " --idle 0" + selected) : attempt("reverse", " --finish" + selected);
+ }
 
-    MigrationModel(LinkedCluster kafka, LinkedCluster moldau, long seed) {
-        this.kafka = kafka;
-        this.moldau = moldau;
-        this.random = new Random(new SplittableRandom(seed).nextLong());
-        this.link = "seed" + seed;
-        this.apps = List.of(new App(link + "-a"), new App(link + "-b"));
-    }
+ private void onCutover(ModelApplication app, String circumstance) throws Exception {
+  if (app.phase == Phase.COPYING) {
+   check(app, moldau, "promote" + circumstance);
+  } else {
+   check(app, source.cluster(), "reverse --finish" + circumstance);
+  }
+  app.onCutover();
+ }
 
-    void run() throws Exception {
-        try {
-            for (var app : apps) {
-                TopicFixtures.create(kafka.bootstrap(), app.name, 1);
-                produce(app);
-                commit(app);
-                commitStayingGroup(app);
-                toggleAccess(app);
-            }
-            createLink();
-            for (int i = 0; i < STEPS; i++) {
-                step(apps.get(random.nextInt(apps.size())));
-            }
-            for (var app : apps) {
-                advance(app);
-            }
-            for (var app : apps) {
-                assertState(app, homeOf(app));
-            }
-        } finally {
-            System.out.println(String.join("\n", trace));
-            cleanUp();
-        }
-    }
+ /// The sequence continues after a violation, so that one does not hide the others.
+ private void check(ModelApplication app, LinkedCluster cluster, String event) throws Exception {
+  for (var difference : app.differences(cluster)) {
+   violations.add("after %s, %s".formatted(event, difference));
+   app.log("violation " + violations.getLast());
+  }
+ }
 
-    private void step(App app) throws Exception {
-        switch (random.nextInt(15)) {
-            case 0 -> produce(app);
-            case 1 -> transact(app, random.nextBoolean());
-            case 2, 3 -> commit(app);
-            case 4 -> commitStayingGroup(app);
-            case 5 -> deleteGroup(app);
-            case 6 -> toggleAccess(app);
-            case 7 -> changeRetention(app);
-            case 8 -> setPaused(!isPaused);
-            case 9 -> rehearse(app);
-            case 10 -> verify(app);
-            case 11 -> revokeInKafka(app);
-            default -> advance(app);
-        }
-    }
+ private Output attempt(String verb, String options) {
+  var line = "link %s %s%s".formatted(verb, link, options);
+  long startNs = System.nanoTime();
+  var output = moldau.attempt(line);
+  System.out.printf("%s: status %s after %s ms%n", line, output.status(), Duration.ofNanos(System.nanoTime() - startNs).toMillis());
+  assertThat(output.status()).as(output.text()).isNotEqualTo(ExitStatus.USAGE);
+  return output;
+ }
 
-    private LinkedCluster homeOf(App app) {
-        return app.usesMoldau() ? moldau : kafka;
-    }
+ private void require(String verb, String options) {
+  var output = attempt(verb, options);
+  assertThat(output.status()).as(output.text()).isZero();
+ }
 
-    private void log(App app, String step) {
-        trace.add("%s (%s): %s".formatted(app.name, app.phase, step));
-    }
-
-    private void produce(App app) throws Exception {
-        log(app, "produce");
-        try (var producer = homeOf(app).producer()) {
-            for (int i = 0; i < 3; i++) {
-                app.records.add(send(producer, app));
-            }
-        }
-    }
-
-    private void transact(App app, boolean commits) throws Exception {
-        log(app, commits ? "commit a transaction" : "abort a transaction");
-        try (var producer = homeOf(app).beginTransaction(app.name)) {
-            var record = send(producer, app);
-            if (commits) {
-                producer.commitTransaction();
-                app.records.add(record);
-            } else {
-                producer.abortTransaction();
-            }
-        }
-        // The marker is written after the response.
-        var partition = new TopicPartition(app.name, 0);
-        try (var admin = homeOf(app).admin()) {
-            eventually()
-                    .pollDelay(Duration.ZERO)
-                    .until(() ->
-                            admin.listOffsets(Map.of(partition, OffsetSpec.latest()))
-                                            .partitionResult(partition)
-                                            .get()
-                                            .offset()
-                                    > app.endOffset);
-        }
-    }
-
-    private String send(KafkaProducer<String, String> producer, App app) throws Exception {
-        var value = "v" + random.nextInt();
-        long offset = producer.send(new ProducerRecord<>(app.name, value)).get().offset();
-        app.endOffset = offset + 1;
-        return offset + "=" + value;
-    }
-
-    private void commit(App app) throws Exception {
-        long offset = random.nextLong(app.endOffset + 1);
-        log(app, "commit offset " + offset);
-        homeOf(app).commit(app.name, app.name, offset);
-        app.mayDiverge |= app.usesMoldau() && offset < app.offset;
-        app.offset = offset;
-    }
-
-    private void commitStayingGroup(App app) throws Exception {
-        app.stayingOffset = random.nextInt(4);
-        log(app, "commit the staying group's offset " + app.stayingOffset);
-        kafka.commit(app.stayingGroup(), app.name, app.stayingOffset);
-    }
-
-    private void deleteGroup(App app) throws Exception {
-        if (!app.usesMoldau() && app.offset != NO_OFFSET) {
-            log(app, "delete the group");
-            try (var admin = kafka.admin()) {
-                admin.deleteConsumerGroups(List.of(app.name)).all().get();
-            }
-            app.offset = NO_OFFSET;
-        }
-    }
-
-    private void toggleAccess(App app) throws Exception {
-        app.hasAccess = !app.hasAccess;
-        log(app, app.hasAccess ? "grant" : "revoke");
-        homeOf(app).setAcl(app.acl, app.hasAccess);
-        app.mayDiverge |= app.usesMoldau();
-    }
-
-    private void revokeInKafka(App app) throws Exception {
-        if (app.usesMoldau()) {
-            log(app, "revoke in Kafka");
-            kafka.setAcl(app.acl, false);
-            app.mayDiverge = true;
-        }
-    }
-
-    private void changeRetention(App app) {
-        log(app, "change the retention");
-        app.retentionMs = Long.toString(Long.parseLong(app.retentionMs) + 1);
-        homeOf(app).set(app.name, RETENTION, app.retentionMs);
-        app.mayDiverge |= app.usesMoldau();
-    }
-
-    private void createLink() {
-        command("create", " --topics %s-.* --from %s".formatted(link, kafka.bootstrap()), false);
-        command("status", " --wait", false);
-        isPaused = false;
-    }
-
-    private void setPaused(boolean pauses) {
-        if (isPaused != pauses) {
-            command(pauses ? "pause" : "resume", "", false);
-            isPaused = pauses;
-        }
-    }
-
-    private void rehearse(App app) throws Exception {
-        if (apps.stream().allMatch(each -> each.phase == Phase.COPYING)) {
-            command("delete", " --delete-topics", false);
-            toggleAccess(app);
-            createLink();
-        }
-    }
-
-    private void verify(App app) throws Exception {
-        if (app.phase == Phase.COPYING
-                && command("verify", " --wait 60 --topics " + app.name, isPaused)) {
-            assertState(app, moldau);
-        }
-    }
-
-    private void advance(App app) throws Exception {
-        setPaused(false);
-        var topics = " --topics " + app.name;
-        switch (app.phase) {
-            case COPYING -> {
-                command("promote", " --idle 0" + topics, false);
-                assertState(app, moldau);
-                app.phase = Phase.PROMOTED;
-            }
-            case PROMOTED -> {
-                command("reverse", topics, false);
-                app.phase = Phase.REVERSING;
-            }
-            case REVERSING -> {
-                if (command("reverse", " --finish" + topics, app.mayDiverge)) {
-                    app.phase = Phase.RETURNED;
-                    assertState(app, kafka);
-                }
-            }
-            case RETURNED -> {}
-        }
-    }
-
-    /// Returns true if the command has succeeded.
-    private boolean command(String verb, String options, boolean mayFail) {
-        var line = "link %s %s%s".formatted(verb, link, options);
-        var output = moldau.attempt(line);
-        trace.add(line + ": status " + output.status());
-        assertThat(output.status() == 0 || mayFail).as("%s: %s", line, output.text()).isTrue();
-        return output.status() == 0;
-    }
-
-    private void assertState(App app, LinkedCluster cluster) throws Exception {
-        assertThat(cluster.values(app.name))
-                .as("records when %s", app.phase)
-                .isEqualTo(app.records);
-        assertThat(cluster.committed(app.name, app.name))
-                .as("offset when %s", app.phase)
-                .isEqualTo(app.offset);
-        assertThat((app.usesMoldau() ? kafka : cluster).committed(app.stayingGroup(), app.name))
-                .as("staying offset when %s", app.phase)
-                .isEqualTo(app.stayingOffset);
-        assertThat(cluster.acls().contains(app.acl))
-                .as("access when %s", app.phase)
-                .isEqualTo(app.hasAccess);
-        assertThat(cluster.setting(app.name, RETENTION))
-                .as("retention when %s", app.phase)
-                .isEqualTo(app.retentionMs);
-    }
-
-    private void cleanUp() throws Exception {
-        command("delete", " --delete-topics", true);
-        for (var cluster : List.of(kafka, moldau)) {
-            try (var admin = cluster.admin()) {
-                admin.deleteAcls(List.of(AclBindingFilter.ANY)).all().get();
-                admin.deleteTopics(admin.listTopics().names().get()).all().get();
-            }
-        }
-    }
+ private void cleanUp() throws Exception {
+  attempt("delete", " --delete-topics");
+  var kafka = source.cluster().admin();
+  kafka.deleteConsumerGroups(kafka.listGroups().all().get().stream().map(GroupListing::groupId).toList()).all().get();
+  for (var admin : List.of(kafka, moldau.admin())) {
+   admin.deleteAcls(List.of(AclBindingFilter.ANY)).all().get();
+   admin.deleteTopics(admin.listTopics().names().get()).all().get();
+  }
+ }
 }
