@@ -390,6 +390,20 @@ step("clients are listed and a transaction is aborted", async () => {
   await shows("No open transactions");
 });
 
+step("a link shows its latest comparison", async () => {
+  await open("links/old");
+  await shows("There is no such link");
+  console.log("create a link");
+  await shows("The clusters have not been compared");
+  console.log("verify the link");
+  await row("only this cluster has an authorizer").filter({ hasText: "Different" }).waitFor();
+  await row("end-offsets").filter({ hasText: "Equal" }).waitFor();
+  await open("overview");
+  await follow("old");
+  await shows("moldau link verify old");
+  await inspect("link");
+});
+
 step("a killed node is reported, and the other nodes keep serving", async () => {
   await open("overview");
   await shows("Active nodes");

@@ -81,7 +81,8 @@ final class CutoverOperations {
                 Cutover.newBuilder()
                         .addAllTopics(names)
                         .setFenceSource(request.getFenceSource())
-                        .addAllAccepted(known(request.getAcceptedList())).addAllAcceptedNames(request.getAcceptedNamesList())
+                        .addAllAccepted(known(request.getAcceptedList()))
+                        .addAllAcceptedNames(request.getAcceptedNamesList())
                         .setIdleMs(request.getIdleMs()),
                 request.getTimeoutMs());
     }
@@ -132,7 +133,8 @@ final class CutoverOperations {
                     topics,
                     Cutover.newBuilder()
                             .setToSource(true)
-                            .addAllAccepted(known(request.getAcceptedList())).addAllAcceptedNames(request.getAcceptedNamesList())
+                            .addAllAccepted(known(request.getAcceptedList()))
+                            .addAllAcceptedNames(request.getAcceptedNamesList())
                             .addAllTopics(
                                     request.getTopics().isEmpty() ? List.of() : namesOf(topics)),
                     request.getTimeoutMs());
@@ -152,9 +154,11 @@ final class CutoverOperations {
                     "The ACLs that deny writes in the source are removed, because they deny the link's too.");
         }
         if (!link.storesComparisons()) {
- response.addNotices("At this feature level, a partition stops at records that were deleted before they were written back: %s.".formatted(LinkContext.FINALIZE));
-}
-var limited = namesOf(topics).stream().filter(this::rejectsOldRecords).toList();
+            response.addNotices(
+                    "At this feature level, a partition stops at records that were deleted before they were written back: %s."
+                            .formatted(LinkContext.FINALIZE));
+        }
+        var limited = namesOf(topics).stream().filter(this::rejectsOldRecords).toList();
         if (!limited.isEmpty()) {
             response.addNotices(
                     "These topics limit the age of records, so the source may reject those that are written back late; raise %s there: %s."
@@ -183,9 +187,11 @@ var limited = namesOf(topics).stream().filter(this::rejectsOldRecords).toList();
                             .formatted(summary(namesOf(failed)), link.name()));
         }
         if (cutover.getAcceptedNamesCount() > 0 && !link.storesComparisons()) {
- throw new LinkException("--accept requires a higher feature level: %s.".formatted(LinkContext.FINALIZE));
-}
-cutover.setDeadlineMs(link.clock().wallMs() + Math.clamp(timeoutMs, 0, TIMEOUT_MS_MAX));
+            throw new LinkException(
+                    "--accept requires a higher feature level: %s."
+                            .formatted(LinkContext.FINALIZE));
+        }
+        cutover.setDeadlineMs(link.clock().wallMs() + Math.clamp(timeoutMs, 0, TIMEOUT_MS_MAX));
         link.apply(LinkChange.newBuilder().setBeginCutover(cutover));
         return responseFor(topics).setCutoverId(LinkOperations.require(link).getCutoverId());
     }

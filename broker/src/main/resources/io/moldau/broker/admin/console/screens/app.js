@@ -12,6 +12,7 @@ import { AccessScreen } from "./access.js";
 import { FinderDialog } from "./finder.js";
 import { GroupScreen } from "./group.js";
 import { GroupsScreen } from "./groups.js";
+import { LinkScreen } from "./links.js";
 import { LoginScreen } from "./login.js";
 import { OverviewScreen } from "./overview.js";
 import { RecordsScreen } from "./records.js";
@@ -26,6 +27,9 @@ const SECTIONS = [
   ["groups", "Groups"],
   ["access", "Access"],
 ];
+
+/** The entries of the navigation for the screens that have none of their own. */
+const PARENT_SECTIONS = new Map([["", "overview"], ["links", "overview"], ["trash", "topics"]]);
 
 const THEME_KEY = "moldau-theme";
 
@@ -59,6 +63,8 @@ function Screen({ segments: [section, name, tab] }) {
     case "":
     case "overview":
       return h(OverviewScreen, null);
+    case "links":
+      return h(LinkScreen, { name: name ?? "" });
     case "topics":
       return name ? h(TopicScreen, { topic: name, tab: tab ?? "partitions" }) : h(TopicsScreen, { tab: "topics" });
     case "trash":
@@ -88,7 +94,7 @@ function onShortcut(event) {
 function Shell({ session, onLogout }) {
   const segments = useLocation();
   const [section = "", name] = segments;
-  const current = section === "trash" ? "topics" : section || "overview";
+  const current = PARENT_SECTIONS.get(section) ?? section;
   const page = JSON.stringify([current, current === "access" ? null : name]);
   const content = useRef(/** @type {HTMLElement | null} */ (null));
   const firstPage = useRef(page);
