@@ -3,7 +3,6 @@ package io.moldau.cli.link;
 import io.moldau.broker.link.compare.Acceptance;
 import io.moldau.broker.link.compare.Comparisons;
 import io.moldau.cli.common.CliException;
-import io.moldau.proto.link.Subject;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
@@ -22,15 +21,20 @@ final class AcceptOption {
         var known = Comparisons.SUBJECTS.stream().map(Comparisons::nameOf).toList();
         for (var name : names) {
             var subject = name.split(":", 2)[0];
-if (!known.contains(subject)) {
+            if (!known.contains(subject)) {
                 throw CliException.usage(
                         "--accept has no subject '%s'; use %s."
                                 .formatted(subject, String.join(", ", known)));
             }
         }
-        return new Acceptance(Comparisons.SUBJECTS.stream()
-                .filter(subject -> names.contains(Comparisons.nameOf(subject))).toList(), names.stream().filter(name -> !known.contains(name)).toList());
+        return new Acceptance(
+                Comparisons.SUBJECTS.stream()
+                        .filter(subject -> names.contains(Comparisons.nameOf(subject)))
+                        .toList(),
+                names.stream().filter(name -> !known.contains(name)).toList());
     }
 
-boolean isPresent() { return !names.isEmpty(); }
+    boolean isPresent() {
+        return !names.isEmpty();
+    }
 }

@@ -52,7 +52,8 @@ final class ComparisonOutput {
                         "differenceCount",
                         "differences",
                         "unchecked",
-                        "notes", "names");
+                        "notes",
+                        "names");
         for (var check : comparison.getChecksList()) {
             table.row(
                     Comparisons.nameOf(check.getSubject()),
@@ -62,7 +63,8 @@ final class ComparisonOutput {
                     check.getDifferenceCount(),
                     check.getDifferencesList(),
                     check.getUncheckedList(),
-                    check.getNotesList(), Acceptance.namesOf(check));
+                    check.getNotesList(),
+                    Acceptance.namesOf(check));
         }
         return table.asObjects();
     }

@@ -8,7 +8,6 @@ import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.LinkedTopic.State;
 import io.moldau.proto.link.PromoteRequest;
 import io.moldau.proto.link.ReverseRequest;
-import io.moldau.proto.link.Subject;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -37,7 +36,8 @@ abstract class CutoverCommand extends NamedLinkCommand {
 
     @Mixin private AcceptOption accept;
 
-    final AcceptOption accept() { return accept;
+    final AcceptOption accept() {
+        return accept;
     }
 
     final String topics() {
@@ -141,7 +141,7 @@ abstract class CutoverCommand extends NamedLinkCommand {
             }
             var before = promoted(cluster);
             var accepted = accept().parse();
-var begun =
+            var begun =
                     cluster.send(
                             request()
                                     .setPromote(
@@ -149,7 +149,8 @@ var begun =
                                                     .setTopics(topics())
                                                     .setFenceSource(fenceSource)
                                                     .setForce(force)
-                                                    .addAllAccepted(accepted.subjects()).addAllAcceptedNames(accepted.names())
+                                                    .addAllAccepted(accepted.subjects())
+                                                    .addAllAcceptedNames(accepted.names())
                                                     .setIdleMs((long) (idleSeconds * 1000))
                                                     .setTimeoutMs(timeoutMs())));
             var result = force ? forcedResult(begun) : await(cluster, begun);
@@ -198,14 +199,15 @@ var begun =
                 throw CliException.usage("--accept needs --finish, which compares the clusters.");
             }
             var accepted = accept().parse();
-var begun =
+            var begun =
                     cluster.send(
                             request()
                                     .setReverse(
                                             ReverseRequest.newBuilder()
                                                     .setTopics(topics())
                                                     .setFinish(finish)
-                                                    .addAllAccepted(accepted.subjects()).addAllAcceptedNames(accepted.names())
+                                                    .addAllAccepted(accepted.subjects())
+                                                    .addAllAcceptedNames(accepted.names())
                                                     .setTimeoutMs(timeoutMs())));
             var topics = begun.getSelectedMap().keySet();
             var size = count(topics.size(), "topic");

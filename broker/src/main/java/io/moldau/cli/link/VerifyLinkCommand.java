@@ -1,10 +1,10 @@
 package io.moldau.cli.link;
 
-import io.moldau.broker.link.compare.Acceptance;
 import static io.moldau.cli.link.NamedLinkCommand.count;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
+import io.moldau.broker.link.compare.Acceptance;
 import io.moldau.broker.link.compare.Comparisons;
 import io.moldau.broker.link.compare.Findings;
 import io.moldau.broker.link.compare.Verdict;
@@ -201,7 +201,8 @@ final class VerifyLinkCommand extends AdminCommand {
                 done++;
             }
         } catch (CliException e) {
-            findings.unchecked("checksums", 
+            findings.unchecked(
+                    "checksums",
                     "stopped after %s of %s: %s"
                             .formatted(
                                     done, count(partitions.size(), "partition"), e.getMessage()));
@@ -234,10 +235,11 @@ final class VerifyLinkCommand extends AdminCommand {
     private void conclude(Comparison comparison, int partitions) {
         var failures = Comparisons.failures(comparison);
         if (!failures.isEmpty()) {
- var names = failures.stream().flatMap(check -> Acceptance.namesOf(check).stream()).toList();
- printStatus("Names for --accept: " + String.join(",", names));
-}
-var different = namesWith(Verdict.DIFFERENT, failures);
+            var names =
+                    failures.stream().flatMap(check -> Acceptance.namesOf(check).stream()).toList();
+            printStatus("Names for --accept: " + String.join(",", names));
+        }
+        var different = namesWith(Verdict.DIFFERENT, failures);
         var unchecked = namesWith(Verdict.UNCHECKED, failures);
         var gaps =
                 unchecked.isEmpty() ? "" : " These could not be checked: %s.".formatted(unchecked);

@@ -20,7 +20,7 @@ class ConsoleIT {
                         AcceptanceSupport.startCluster(
                                 "console", NODES, ConsoleWorkload.SETTINGS.toArray(String[]::new));
                 var source = AcceptanceSupport.startBroker("console-source");
-var workload = new ConsoleWorkload(cluster.bootstrap())) {
+                var workload = new ConsoleWorkload(cluster.bootstrap())) {
             workload.start(NODES);
 
             script.run(
@@ -29,7 +29,12 @@ var workload = new ConsoleWorkload(cluster.bootstrap())) {
                         if (line.equals("kill node 3")) {
                             cluster.node(3).kill();
                         } else if (line.equals("start a move")) {
-                            workload.startMoveToNode(3); } else if (line.equals("create a link")) { workload.link(source.bootstrap()); } else if (line.equals("verify the link")) { workload.verifyLink(); }
+                            workload.startMoveToNode(3);
+                        } else if (line.equals("create a link")) {
+                            workload.link(source.bootstrap());
+                        } else if (line.equals("verify the link")) {
+                            workload.verifyLink();
+                        }
                     });
 
             assertThat(cluster.node(3).isAlive()).isFalse();

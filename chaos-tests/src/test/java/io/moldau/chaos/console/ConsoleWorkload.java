@@ -1,15 +1,15 @@
 package io.moldau.chaos.console;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import io.moldau.chaos.run.TopicFixtures;
-import java.io.InputStream;
-import io.moldau.cli.common.CliSession;
-import io.moldau.cli.Main;
 import static io.moldau.chaos.cluster.ClusterView.get;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.chaos.run.TopicFixtures;
+import io.moldau.cli.Main;
+import io.moldau.cli.common.CliSession;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -121,22 +121,27 @@ final class ConsoleWorkload implements AutoCloseable {
     }
 
     /// Creates the link `old` from an empty cluster without an authorizer.
-void link(String source) {
- TopicFixtures.create(source, "legacy", 1);
- run(0, "link create old --from " + source);
- run(0, "link status old --wait");
-}
+    void link(String source) {
+        TopicFixtures.create(source, "legacy", 1);
+        run(0, "link create old --from " + source);
+        run(0, "link status old --wait");
+    }
 
-void verifyLink() { run(1, "link verify old --wait 0"); }
+    void verifyLink() {
+        run(1, "link verify old --wait 0");
+    }
 
-private void run(int expectedStatus, String line) {
- var words = new ArrayList<>(List.of((line + " -b " + bootstrap).split(" ", -1)));
- settings("admin", Map.of()).forEach((name, value) -> words.addAll(List.of("-X", name + "=" + value)));
- var session = new CliSession(InputStream.nullInputStream(), System.out, System.out, false);
- assertThat(Main.run(session, words.toArray(String[]::new))).as(line).isEqualTo(expectedStatus);
-}
+    private void run(int expectedStatus, String line) {
+        var words = new ArrayList<>(List.of((line + " -b " + bootstrap).split(" ", -1)));
+        settings("admin", Map.of())
+                .forEach((name, value) -> words.addAll(List.of("-X", name + "=" + value)));
+        var session = new CliSession(InputStream.nullInputStream(), System.out, System.out, false);
+        assertThat(Main.run(session, words.toArray(String[]::new)))
+                .as(line)
+                .isEqualTo(expectedStatus);
+    }
 
-/// Starts to move a partition to a node that is down, so that the move does not complete.
+    /// Starts to move a partition to a node that is down, so that the move does not complete.
     void startMoveToNode(int nodeId) {
         try (var admin = Admin.create(settings("admin", Map.of()))) {
             get(admin.createTopics(List.of(new NewTopic("archive", Map.of(0, List.of(1))))).all());

@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 
-/// An Apache Kafka cluster that is small enough to run during a build. By default, a node is a combined
-/// broker and controller process with a small heap and few threads. Node ids start at 1.
+/// An Apache Kafka cluster that is small enough to run during a build. By default, a node is a
+/// combined broker and controller process with a small heap and few threads. Node ids start at 1.
 public final class KafkaNodes implements AutoCloseable {
     /// The directory into which `clients/pom.xml` downloads Kafka's jars.
     public static final String JARS = "kafka-server-4.4.0";
@@ -62,11 +62,17 @@ public final class KafkaNodes implements AutoCloseable {
     public static KafkaNodes launch(
             String jars, Path home, int count, List<String> settings, List<Integer> saslPorts) {
         return launch(jars, home, count, count, settings, saslPorts);
-}
+    }
 
-/// @param controllers the number of combined nodes; those after them are only brokers
-public static KafkaNodes launch(String jars, Path home, int count, int controllers, List<String> settings, List<Integer> saslPorts) {
-var nodes = new KafkaNodes(jars, home, count, controllers);
+    /// @param controllers the number of combined nodes; those after them are only brokers
+    public static KafkaNodes launch(
+            String jars,
+            Path home,
+            int count,
+            int controllers,
+            List<String> settings,
+            List<Integer> saslPorts) {
+        var nodes = new KafkaNodes(jars, home, count, controllers);
         var voters =
                 nodes.controllerPorts.stream()
                         .map(port ->
@@ -87,7 +93,7 @@ var nodes = new KafkaNodes(jars, home, count, controllers);
         var directory = home.resolve("node-" + (index + 1));
         var data = directory.resolve("data");
         boolean isController = index < controllerPorts.size();
-var lines = new ArrayList<>(settings);
+        var lines = new ArrayList<>(settings);
         lines.addFirst("log.dirs=" + data); // The settings may name more, as in "data,second".
         lines.addAll(
                 List.of(
@@ -96,7 +102,10 @@ var lines = new ArrayList<>(settings);
                         "listeners=PLAINTEXT://127.0.0.1:%s%s%s"
                                 .formatted(
                                         ports.get(index),
-                                        isController ? ",CONTROLLER://127.0.0.1:" + controllerPorts.get(index) : "",
+                                        isController
+                                                ? ",CONTROLLER://127.0.0.1:"
+                                                        + controllerPorts.get(index)
+                                                : "",
                                         moreListeners),
                         "controller.listener.names=CONTROLLER",
                         "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT",
@@ -124,7 +133,9 @@ var lines = new ArrayList<>(settings);
                             KafkaLauncher.class.getName(),
                             properties.toString(),
                             data.toString(),
-                            isController ? "--initial-controllers=" + voters : "--no-initial-controllers"));
+                            isController
+                                    ? "--initial-controllers=" + voters
+                                    : "--no-initial-controllers"));
             commands.add(
                     new ProcessBuilder(command)
                             .directory(directory.toFile())

@@ -36,9 +36,14 @@ final class ExecutableCommands {
             var sessionClass = LOADER.loadClass(CliSession.class.getName());
             var session =
                     sessionClass
-                            .getConstructor(InputStream.class, PrintStream.class, PrintStream.class, boolean.class)
+                            .getConstructor(
+                                    InputStream.class,
+                                    PrintStream.class,
+                                    PrintStream.class,
+                                    boolean.class)
                             .newInstance(InputStream.nullInputStream(), out, out, false);
-            return (int) LOADER.loadClass(Main.class.getName())
+            return (int)
+                    LOADER.loadClass(Main.class.getName())
                             .getMethod("run", sessionClass, String[].class)
                             .invoke(null, session, words);
         } catch (ReflectiveOperationException e) {

@@ -21,7 +21,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionReplica;
@@ -31,7 +30,6 @@ import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -159,7 +157,6 @@ class LinkCompletenessIT {
         moldau.run("link status old --wait");
     }
 
-
     @Test
     void recordsAboveTheHighWatermarkStopThePromotion() throws Exception {
         createTopic(topic, 1, NODES);
@@ -255,7 +252,12 @@ class LinkCompletenessIT {
                 .allSatisfy(text ->
                         assertThat(text)
                                 .contains("lists only the groups that the link may describe"));
-        assertThat(output).contains("lists only the topics", "--accept topics:unchecked:permission,", "offsets:unchecked:cluster-permission", "users:unchecked:all");
+        assertThat(output)
+                .contains(
+                        "lists only the topics",
+                        "--accept topics:unchecked:permission,",
+                        "offsets:unchecked:cluster-permission",
+                        "users:unchecked:all");
     }
 
     @Test

@@ -43,7 +43,11 @@ class LinkGuideIT {
                                 1,
                                 SETTINGS,
                                 List.of(saslPort));
-                var broker = AcceptanceSupport.startBroker("link-guide", "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer", "super.users=User:ANONYMOUS")) {
+                var broker =
+                        AcceptanceSupport.startBroker(
+                                "link-guide",
+                                "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                                "super.users=User:ANONYMOUS")) {
             // given
             kafkaNodes.awaitServing();
             var kafka = new LinkedCluster(kafkaNodes.bootstrap());

@@ -1,31 +1,28 @@
 package io.moldau.chaos.link;
 
-import org.apache.kafka.common.IsolationLevel;
-import org.apache.kafka.clients.admin.ListOffsetsOptions;
-import org.apache.kafka.clients.admin.OffsetSpec;
-import java.util.function.Supplier;
-import java.lang.reflect.Proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.cli.Main;
-import io.moldau.cli.common.CliSession;
 import java.io.ByteArrayOutputStream;
-import java.io.InputStream;
 import java.io.PrintStream;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
@@ -42,13 +39,27 @@ import org.awaitility.core.ConditionFactory;
 
 /// The clients and commands for one side of a link.
 record LinkedCluster(String bootstrap, Supplier<Admin> admins) {
-LinkedCluster(String bootstrap) { this(bootstrap, () -> Admin.create(Map.of("bootstrap.servers", bootstrap, "retry.backoff.ms", "10"))); }
+    LinkedCluster(String bootstrap) {
+        this(
+                bootstrap,
+                () ->
+                        Admin.create(
+                                Map.of("bootstrap.servers", bootstrap, "retry.backoff.ms", "10")));
+    }
 
-/// Returns a view that uses one admin client, and leaves it open.
-LinkedCluster sharing(Admin admin) {
- var shared = (Admin) Proxy.newProxyInstance(Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, (_, method, arguments) -> method.getName().equals("close") ? null : method.invoke(admin, arguments));
- return new LinkedCluster(bootstrap, () -> shared);
-}
+    /// Returns a view that uses one admin client, and leaves it open.
+    LinkedCluster sharing(Admin admin) {
+        var shared =
+                (Admin)
+                        Proxy.newProxyInstance(
+                                Admin.class.getClassLoader(),
+                                new Class<?>[] {Admin.class},
+                                (_, method, arguments) ->
+                                        method.getName().equals("close")
+                                                ? null
+                                                : method.invoke(admin, arguments));
+        return new LinkedCluster(bootstrap, () -> shared);
+    }
 
     static ConditionFactory eventually() {
         return await().atMost(Duration.ofMinutes(3))
@@ -63,8 +74,7 @@ LinkedCluster sharing(Admin admin) {
         var bytes = new ByteArrayOutputStream();
         var out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
         var words = (line + " -b " + bootstrap).split(" ", -1);
-        int status =
-                ExecutableCommands.run(out, words);
+        int status = ExecutableCommands.run(out, words);
         return new Output(status, bytes.toString(StandardCharsets.UTF_8));
     }
 
@@ -88,9 +98,13 @@ LinkedCluster sharing(Admin admin) {
         return admins.get();
     }
 
-    KafkaProducer<String, String> producer() { return producer("acks", "all"); }
+    KafkaProducer<String, String> producer() {
+        return producer("acks", "all");
+    }
 
-KafkaProducer<String, String> producer(String setting, String value) { return new KafkaProducer<>(Map.of("bootstrap.servers", bootstrap, "retry.backoff.ms", "10", setting, value),
+    KafkaProducer<String, String> producer(String setting, String value) {
+        return new KafkaProducer<>(
+                Map.of("bootstrap.servers", bootstrap, "retry.backoff.ms", "10", setting, value),
                 new StringSerializer(),
                 new StringSerializer());
     }
@@ -131,7 +145,13 @@ KafkaProducer<String, String> producer(String setting, String value) { return ne
     KafkaProducer<String, String> beginTransaction(String transactionalId) {
         var producer =
                 new KafkaProducer<>(
-                        Map.of("bootstrap.servers", bootstrap, "transactional.id", transactionalId, "retry.backoff.ms", "10"),
+                        Map.of(
+                                "bootstrap.servers",
+                                bootstrap,
+                                "transactional.id",
+                                transactionalId,
+                                "retry.backoff.ms",
+                                "10"),
                         new StringSerializer(),
                         new StringSerializer());
         producer.initTransactions();
@@ -140,21 +160,33 @@ KafkaProducer<String, String> producer(String setting, String value) { return ne
     }
 
     /// Adds a group's offset for partition 0 to the producer's transaction.
-void sendOffset(KafkaProducer<String, String> producer, String group, String topic, long offset) {
- try (var consumer = new KafkaConsumer<>(Map.of("bootstrap.servers", bootstrap, "group.id", group), new StringDeserializer(), new StringDeserializer())) {
-  producer.sendOffsetsToTransaction(Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(offset)), consumer.groupMetadata());
- }
-}
+    void sendOffset(
+            KafkaProducer<String, String> producer, String group, String topic, long offset) {
+        try (var consumer =
+                new KafkaConsumer<>(
+                        Map.of("bootstrap.servers", bootstrap, "group.id", group),
+                        new StringDeserializer(),
+                        new StringDeserializer())) {
+            producer.sendOffsetsToTransaction(
+                    Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(offset)),
+                    consumer.groupMetadata());
+        }
+    }
 
-/// Returns the last stable offset of partition 0.
-long stableOffset(String topic) throws Exception {
- var partition = new TopicPartition(topic, 0);
- try (var admin = admin()) {
-  return admin.listOffsets(Map.of(partition, OffsetSpec.latest()), new ListOffsetsOptions(IsolationLevel.READ_COMMITTED)).partitionResult(partition).get().offset();
- }
-}
+    /// Returns the last stable offset of partition 0.
+    long stableOffset(String topic) throws Exception {
+        var partition = new TopicPartition(topic, 0);
+        try (var admin = admin()) {
+            return admin.listOffsets(
+                            Map.of(partition, OffsetSpec.latest()),
+                            new ListOffsetsOptions(IsolationLevel.READ_COMMITTED))
+                    .partitionResult(partition)
+                    .get()
+                    .offset();
+        }
+    }
 
-/// Returns the committed records of a topic.
+    /// Returns the committed records of a topic.
     List<ConsumerRecord<String, String>> read(String topic) {
         Map<String, Object> settings =
                 Map.of(

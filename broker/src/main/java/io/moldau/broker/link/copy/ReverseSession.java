@@ -1,7 +1,7 @@
 package io.moldau.broker.link.copy;
 
-import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.client.ClusterClient;
+import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.copy.ReversePlan.Step;
 import io.moldau.broker.partition.LinkedLog;
@@ -245,10 +245,14 @@ final class ReverseSession extends BrokerSession<ReverseSession.Reverse> {
             return true;
         }
         if (!context.link.storesComparisons()) {
- release(each, "records were deleted before they were written back, and this feature level cannot record the loss; to continue, " + LinkContext.FINALIZE);
- return false;
-}
-var report = ReportUnwritten.newBuilder()
+            release(
+                    each,
+                    "records were deleted before they were written back, and this feature level cannot record the loss; to continue, "
+                            + LinkContext.FINALIZE);
+            return false;
+        }
+        var report =
+                ReportUnwritten.newBuilder()
                         .setTopicId(each.task.topic.getTopicId())
                         .setPartition(each.name().partition())
                         .setFromOffset(each.next)

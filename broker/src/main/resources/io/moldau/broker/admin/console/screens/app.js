@@ -29,7 +29,11 @@ const SECTIONS = [
 ];
 
 /** The entries of the navigation for the screens that have none of their own. */
-const PARENT_SECTIONS = new Map([["", "overview"], ["links", "overview"], ["trash", "topics"]]);
+const PARENT_SECTIONS = new Map([
+  ["", "overview"],
+  ["links", "overview"],
+  ["trash", "topics"],
+]);
 
 const THEME_KEY = "moldau-theme";
 

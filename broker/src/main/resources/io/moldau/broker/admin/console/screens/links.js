@@ -4,7 +4,17 @@ import { count, localTime, plural, words } from "../lib/format.js";
 import { useApi } from "../lib/hooks.js";
 import { href } from "../lib/router.js";
 import { moldau } from "../lib/shell.js";
-import { badge, commandLine, emptyState, errorNotice, notice, PageHeader, placeholder, stats, titled } from "../ui/parts.js";
+import {
+  badge,
+  commandLine,
+  emptyState,
+  errorNotice,
+  notice,
+  PageHeader,
+  placeholder,
+  stats,
+  titled,
+} from "../ui/parts.js";
 import { dataTable } from "../ui/table.js";
 import { mono, text } from "../ui/text.js";
 
@@ -61,7 +71,10 @@ const LINK_COLUMNS = [
 export function Links() {
   const { data } = useApi("GET /links", {});
   return data?.total
-    ? titled("Cluster links", div("card list", dataTable("Links", LINK_COLUMNS, data.items), commandLine("moldau link list")))
+    ? titled(
+        "Cluster links",
+        div("card list", dataTable("Links", LINK_COLUMNS, data.items), commandLine("moldau link list")),
+      )
     : null;
 }
 
@@ -77,10 +90,14 @@ function content(link) {
       ["Last comparison", resultBadge(link)],
     ]),
     titled(
-      comparison ? `Comparison of ${plural(comparison.topics, "topic")} at ${localTime(comparison.timeMs)}` : "Comparison",
+      comparison
+        ? `Comparison of ${plural(comparison.topics, "topic")} at ${localTime(comparison.timeMs)}`
+        : "Comparison",
       div(
         "card list",
-        comparison ? dataTable("Subjects", CHECK_COLUMNS, comparison.checks) : emptyState("The clusters have not been compared"),
+        comparison
+          ? dataTable("Subjects", CHECK_COLUMNS, comparison.checks)
+          : emptyState("The clusters have not been compared"),
         commandLine(moldau("link verify", [link.name])),
       ),
     ),
