@@ -164,6 +164,8 @@ final class CutoverOperations {
                     "These topics limit the age of records, so the source may reject those that are written back late; raise %s there: %s."
                             .formatted(TopicConfigs.TIMESTAMP_BEFORE, summary(limited)));
         }
+        response.addNotices(
+                "In the source, the link needs Write on the topics, Read on the groups and ClusterAction on the cluster; 'moldau link status' shows whether it writes.");
         return response.addNotices(
                 "No other client may write to these topics in the source; its first record ends the way back.");
     }

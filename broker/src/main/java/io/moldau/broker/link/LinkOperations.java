@@ -5,6 +5,7 @@ import static io.moldau.broker.link.common.LinkContext.summary;
 import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
+import io.moldau.broker.link.source.SourceAccess;
 import io.moldau.broker.link.sync.AccessSync;
 import io.moldau.broker.link.sync.SourceCheck;
 import io.moldau.metadata.Links;
@@ -23,6 +24,7 @@ import io.moldau.proto.link.LinkedTopic;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.Uuid;
 
@@ -161,14 +163,21 @@ final class LinkOperations {
         }
     }
 
+    private List<String> namesOf(Predicate<LinkedTopic> condition) {
+        return link.topics().stream().filter(condition).map(LinkedTopic::getName).toList();
+    }
+
     LinkResponse.Builder delete(DeleteRequest request) throws LinkException {
         var current = require(link);
         var response = LinkResponse.newBuilder();
-        var fenced =
-                link.topics().stream()
-                        .filter(LinkedTopic::getFenced)
-                        .map(LinkedTopic::getName)
-                        .toList();
+        var fenced = namesOf(LinkedTopic::getFenced);
+        var reversed = namesOf(Links::isReversed);
+        var failed = namesOf(topic -> Links.isCopy(topic) && !topic.getFailure().isEmpty());
+        if (!request.getDeleteTopics() && !failed.isEmpty()) {
+            throw new LinkException(
+                    "These topics have failed, and may hold records that the source no longer has: %s. Keep them with 'moldau link promote --force --topics', or delete all topics that are not promoted with --delete-topics."
+                            .formatted(summary(failed)));
+        }
         boolean hasDeletedCopies = false;
         if (request.getDeleteTopics() && !current.hasCutover()) {
             // Paused, the link does not create them again.
@@ -191,8 +200,18 @@ final class LinkOperations {
         }
         if (!fenced.isEmpty()) {
             response.addNotices(
-                    "The source keeps the ACLs that deny Write to User:* on %s."
-                            .formatted(summary(fenced)));
+                    "The source keeps the ACLs that deny Write to User:* on %s. To remove one, run: %s"
+                            .formatted(
+                                    summary(fenced), SourceAccess.fenceRemoval(fenced.getFirst())));
+        }
+        if (!reversed.isEmpty()) {
+            response.addNotices(
+                    "The write-back of %s ended without --finish. The source may lack records that this cluster has, so clients cannot return to it."
+                            .formatted(summary(reversed)));
+        }
+        if (response.getSelectedCount() > 0) {
+            response.addNotices(
+                    "Deleted here: %s.".formatted(summary(response.getSelectedMap().keySet())));
         }
         return response;
     }

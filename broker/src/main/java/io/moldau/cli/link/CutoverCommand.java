@@ -78,7 +78,9 @@ abstract class CutoverCommand extends NamedLinkCommand {
                             .formatted(
                                     result.getError(),
                                     result.getNoticesCount() == 0
-                                            ? "No topic has changed."
+                                            ? LinkSummary.read(cluster, name())
+                                                    .remainingFence()
+                                                    .orElse("No topic has changed.")
                                             : String.join(" ", result.getNoticesList())));
         }
         return result;

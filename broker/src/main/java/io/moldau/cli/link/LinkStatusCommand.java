@@ -37,7 +37,7 @@ final class LinkStatusCommand extends NamedLinkCommand {
 
     @Override
     void run(LinkClient cluster) throws Exception {
-        var summary = read(cluster);
+        var summary = LinkSummary.read(cluster, name());
         var progress = new ProgressLine(session());
         int currentPolls = 0;
         while (waits && !needsOperator(summary)) {
@@ -49,7 +49,7 @@ final class LinkStatusCommand extends NamedLinkCommand {
             var problems = problemsOf(summary);
             progress.show(problems.isEmpty() ? progressOf(summary) : problems.getFirst());
             Thread.sleep(POLL_INTERVAL);
-            summary = read(cluster);
+            summary = LinkSummary.read(cluster, name());
         }
         progress.clear();
         if (asJson()) {
@@ -61,11 +61,6 @@ final class LinkStatusCommand extends NamedLinkCommand {
             throw CliException.failure(
                     "The link cannot catch up: its state is %s.".formatted(summary.state()));
         }
-    }
-
-    private LinkSummary read(LinkClient cluster) throws InterruptedException {
-        var response = cluster.describe(name(), true);
-        return new LinkSummary(response.getLinks(0), response.getTopicsList(), response.getNowMs());
     }
 
     /// The controller reports after it has created the topics, so none is still to come.
@@ -182,6 +177,7 @@ final class LinkStatusCommand extends NamedLinkCommand {
         if (!summary.link().getReport().getProblem().isEmpty()) {
             problems.add(summary.link().getReport().getProblem() + ".");
         }
+        summary.remainingFence().ifPresent(problems::add);
         var partitionsByProblem = new TreeMap<String, List<String>>();
         for (var topic : summary.topics()) {
             if (!topic.getFailure().isEmpty()) {
@@ -207,7 +203,7 @@ final class LinkStatusCommand extends NamedLinkCommand {
 
     private static String remedyFor(LinkedTopic topic) {
         return Links.isCopy(topic)
-                ? "Delete the topic here to copy it again, or keep the copy with 'moldau link promote --force --topics'."
+                ? "Delete the topic here to copy it again if the source still has it, or keep the copy with 'moldau link promote --force --topics'."
                 : "The topic still accepts writes here, and 'moldau link resume' checks it again.";
     }
 

@@ -1,11 +1,13 @@
 package io.moldau.cli.link;
 
+import io.moldau.broker.link.common.LinkContext;
 import io.moldau.metadata.Links;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.Progress;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +16,11 @@ import org.jspecify.annotations.Nullable;
 /// @param nowMs the cluster's wall-clock time
 record LinkSummary(Link link, List<LinkedTopic> topics, long nowMs) {
     private static final int BAR_WIDTH = 30;
+
+    static LinkSummary read(LinkClient cluster, String name) throws InterruptedException {
+        var response = cluster.describe(name, true);
+        return new LinkSummary(response.getLinks(0), response.getTopicsList(), response.getNowMs());
+    }
 
     /// Returns the partitions whose records are due in the other cluster.
     private List<Progress> partitions() {
@@ -43,6 +50,23 @@ record LinkSummary(Link link, List<LinkedTopic> topics, long nowMs) {
             return "stalled";
         }
         return any(Links::isReversed) && !any(Links::isCopy) ? "reversing" : "copying";
+    }
+
+    /// Describes the ACLs of `--fence-source` that a rolled back promotion has not removed yet.
+    Optional<String> remainingFence() {
+        var names =
+                topics.stream()
+                        .filter(topic ->
+                                topic.getFenced()
+                                        && Links.isCopy(topic)
+                                        && !Links.isInCutover(link, topic))
+                        .map(LinkedTopic::getName)
+                        .toList();
+        return names.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        "The source may still deny writes to %s, and the link keeps trying to allow them."
+                                .formatted(LinkContext.summary(names)));
     }
 
     private boolean any(Predicate<LinkedTopic> condition) {

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -168,6 +169,37 @@ class LinkSecurityTest {
         assertThat(aclsOf(target)).isEmpty();
         target.run("link reverse old");
         eventually().untilAsserted(() -> assertThat(aclsOf(source)).isEmpty());
+        assertThat(target.run("link delete old")).contains("orders ended without --finish");
+    }
+
+    @Test
+    void theFenceOfARehearsalStopsTheNextPromotion() throws Exception {
+        target.run(createAsLink());
+        target.run("link promote old --fence-source --idle 0");
+        assertThat(target.run("link delete old")).contains("--operation Write --topic orders");
+        target.admin().deleteTopics(List.of("orders")).all().get();
+        target.run(createAsLink());
+
+        var output = target.failure("link promote old --idle 0");
+
+        assertThat(output).contains("both clusters deny all writes to orders", "acls:fence:orders");
+    }
+
+    @Test
+    void aCancelledPromotionNamesTheFenceThatItCannotRemove() throws Exception {
+        target.run(createAsLink());
+        var promotion =
+                CompletableFuture.supplyAsync(
+                        () -> target.failure("link promote old --fence-source --idle 50"),
+                        Thread::startVirtualThread);
+        target.awaitStatus("the writes to the source to stop");
+        eventually().untilAsserted(() -> assertThat(aclsOf(source)).hasSize(1));
+        source.close();
+
+        target.run("link pause old");
+
+        assertThat(promotion.get()).contains("may still deny writes");
+        assertThat(target.run("link status old")).contains("may still deny writes to orders");
     }
 
     @Test

@@ -19,6 +19,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -29,6 +31,7 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -383,6 +386,27 @@ class LinkCompletenessIT {
         moldau.run(PROMOTE);
 
         assertThat(moldau.setting(topic, "min.insync.replicas")).isEqualTo("2");
+    }
+
+    @Test
+    void stopsAtADefaultOnWhichTheBrokersDisagree() throws Exception {
+        createTopic(topic, 1);
+        alterRetentionOfBroker(AlterConfigOp.OpType.SET);
+        try {
+            link();
+
+            var output = moldau.run(1, PROMOTE);
+
+            assertThat(output).contains("different defaults for retention.ms");
+        } finally {
+            alterRetentionOfBroker(AlterConfigOp.OpType.DELETE);
+        }
+    }
+
+    private void alterRetentionOfBroker(AlterConfigOp.OpType type) throws Exception {
+        var resource = new ConfigResource(ConfigResource.Type.BROKER, "2");
+        var change = new AlterConfigOp(new ConfigEntry("log.retention.ms", "3600000"), type);
+        admin.incrementalAlterConfigs(Map.of(resource, List.of(change))).all().get();
     }
 
     @Test

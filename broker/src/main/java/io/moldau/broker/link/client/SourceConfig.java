@@ -113,7 +113,7 @@ public final class SourceConfig {
         while (root.getCause() != null) {
             root = root.getCause();
         }
-        return root.getMessage() == null
+        return root.getMessage() == null || root.getMessage().isBlank()
                 ? root.getClass().getSimpleName()
                 : root.getMessage().strip().replaceAll("\\.$", "");
     }

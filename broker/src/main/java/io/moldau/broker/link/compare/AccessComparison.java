@@ -53,10 +53,23 @@ record AccessComparison(Scope scope) {
                                         here.contains(acl) ? "this cluster" : "the source",
                                         TopicAcls.describe(acl)));
             } else if (acl.equals(SourceAccess.fenceOf(acl.pattern().name()))) {
-                findings.note(
-                        "both clusters deny all writes to %s, as after --fence-source of a deleted link"
-                                .formatted(acl.pattern().name()));
+                reportFence(acl.pattern().name(), findings);
             }
+        }
+    }
+
+    /// The ACLs are equal, but no producer could use the topic after a cutover.
+    private void reportFence(String topic, Findings findings) {
+        var text =
+                "both clusters deny all writes to %s, as after --fence-source of a deleted link"
+                        .formatted(topic);
+        if (scope.hasLink() && scope.topics().containsKey(topic)) {
+            findings.differs(
+                    "fence",
+                    topic,
+                    text + "; to allow them, run " + SourceAccess.fenceRemoval(topic));
+        } else {
+            findings.note(text);
         }
     }
 

@@ -141,6 +141,9 @@ final class TopicComparison {
                 findings.unchecked(name, e.getMessage());
             }
         }
+        if (!scope.movesToSource()) {
+            new BrokerDefaults(scope).report(findings);
+        }
         topicsByNote.forEach((note, names) -> findings.note(summary(names) + ": " + note));
     }
 

@@ -315,7 +315,8 @@ final class ReverseSession extends BrokerSession<ReverseSession.Reverse> {
                 differs(
                         each,
                         Math.min(each.next, result.baseOffset()),
-                        "another client has written to the source");
+                        "another client has written to the source, which appended the link's batch of offset %s at offset %s"
+                                .formatted(each.next, result.baseOffset()));
             } else {
                 onProduced(each);
             }

@@ -39,6 +39,12 @@ public final class SourceAccess {
                 new AccessControlEntry("User:*", "*", AclOperation.WRITE, AclPermissionType.DENY));
     }
 
+    /// Returns the command that removes that ACL.
+    public static String fenceRemoval(String topic) {
+        return "kafka-acls --bootstrap-server HOST:PORT --remove --deny-principal 'User:*' --operation Write --topic "
+                + topic;
+    }
+
     /// Returns the ACLs other than the links' fences, or null if the source has no authorizer.
     public static @Nullable Set<AclBinding> acls(LinkContext link, SourceCluster source)
             throws LinkException {

@@ -1,5 +1,6 @@
 package io.moldau.broker.link.source;
 
+import io.moldau.broker.link.client.ClusterClient;
 import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.LinkException;
 import java.io.IOException;
@@ -17,7 +18,9 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// An admin client for a link's source, whose failures are messages for the operator.
@@ -69,11 +72,16 @@ public final class SourceCluster implements AutoCloseable {
     }
 
     public LinkException failure(String action, Throwable cause) {
-        // The message of a timeout has timestamps, which would make every report differ.
+        // The message of a timeout has timestamps, which would make every report differ. That of a
+        // denial may be a dump of the request.
         var reason =
-                cause instanceof TimeoutException
-                        ? "the request timed out"
-                        : config.describe(cause);
+                switch (cause) {
+                    case TimeoutException _ -> "the request timed out";
+                    case AuthorizationException _ ->
+                            "the link's user lacks a permission in the source: "
+                                    + ClusterClient.describe(Errors.forException(cause).code());
+                    default -> config.describe(cause);
+                };
         return new LinkException("cannot %s: %s".formatted(action, reason));
     }
 

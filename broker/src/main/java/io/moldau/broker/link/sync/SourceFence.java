@@ -32,7 +32,9 @@ final class SourceFence {
         if (!names.isEmpty()) {
             record(link, names, true);
             var acls = names.stream().map(SourceAccess::fenceOf).toList();
-            source.get(source.admin().createAcls(acls).all(), "fence the source");
+            source.get(
+                    source.admin().createAcls(acls).all(),
+                    "fence the source, which needs Alter on its cluster");
         }
     }
 
