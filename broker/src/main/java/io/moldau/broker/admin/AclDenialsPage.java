@@ -2,6 +2,7 @@ package io.moldau.broker.admin;
 
 import io.moldau.broker.access.AuthorizationDenial;
 import io.moldau.broker.access.RecentDenials;
+import io.moldau.broker.admin.route.ApiRoutes;
 import java.util.List;
 
 /// Renders this node's recent authorization failures as tab-separated values, newest first.
@@ -11,8 +12,10 @@ public final class AclDenialsPage {
 
     /// Returns the route `/acl-denials`.
     public static Route route(int nodeId, RecentDenials denials) {
-        return Route.localOnly(
+        return Route.of(
                         "/acl-denials",
+                        Route.Access.LOCAL_DIAGNOSTIC,
+                        () -> ApiRoutes.DENIALS.permission(),
                         request ->
                                 AdminResponse.tabSeparated(
                                         of(nodeId, denials.latest(), request.usesAlias())))

@@ -1,5 +1,6 @@
 package io.moldau.broker.admin;
 
+import io.moldau.broker.admin.route.NameFilter;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -15,11 +16,13 @@ import org.jspecify.annotations.Nullable;
 /// @param accept the `Accept` header; `null` if there is none
 /// @param usesAlias whether the path is one of earlier releases, whose pages keep their column
 ///   names
+/// @param names what the client may see
 record AdminRequest(
         Map<String, String> pathParameters,
         @Nullable String rawQuery,
         @Nullable String accept,
-        boolean usesAlias) {
+        boolean usesAlias,
+        NameFilter names) {
 
     /// Thrown if a request is invalid. The client receives status 400 and the message.
     static final class BadRequestException extends RuntimeException {

@@ -1,6 +1,7 @@
 package io.moldau.broker.admin;
 
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.Map;
 
 /// An HTTP response.
@@ -28,6 +29,12 @@ record AdminResponse(
 
     static AdminResponse tabSeparated(String body) {
         return of(200, "text/tab-separated-values; charset=utf-8", body);
+    }
+
+    AdminResponse withHeader(String name, String value) {
+        var all = new HashMap<>(headers);
+        all.put(name, value);
+        return new AdminResponse(status, contentType, body, length, all);
     }
 
     private static AdminResponse of(int status, String contentType, String body) {

@@ -10,30 +10,19 @@ import io.moldau.broker.admin.model.ApiError;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The HTTP server of the admin endpoint.
 ///
-/// The subsystems of the node supply the [Route]s; this class only dispatches requests to them.
-///
-/// These routes have no authentication, so the server binds to loopback by default and
-/// [LocalOnlyCheck] restricts some of them to local clients. The admin API, under `/api/`,
-/// authenticates its clients. [AllowedHosts] prevents web pages from reading either through a
-/// browser. Each request has its own thread, so one connection cannot block another. Expensive
-/// responses, which may wait for a partition's thread, are computed one at a time. [#LIMITS] bounds
-/// the resources that clients can hold.
+/// It passes requests under `/api/` to the admin API, and all others to the [RouteDispatcher].
+/// [AllowedHosts] prevents web pages from reading either through a browser. Each request has its
+/// own thread, so one connection cannot block another. [#LIMITS] bounds the resources that clients
+/// can hold.
 public final class AdminServer implements AutoCloseable {
-    private static final Logger LOGGER = LoggerFactory.getLogger(AdminServer.class);
 
     /// The JDK's server reads these limits from system properties; a property that is already set
     /// is kept. Times are in seconds. A connection is closed if its request is incomplete, its
@@ -60,20 +49,14 @@ public final class AdminServer implements AutoCloseable {
     private final AllowedHosts hosts;
 
     /// Incomplete while the node starts.
-    private final CompletableFuture<Supplier<List<Route>>> routes;
-
-    /// Created by the first request after the start, so that it does not delay the start.
-    private @Nullable RouteTable table;
+    private final CompletableFuture<Supplier<RouteDispatcher>> routes;
 
     private volatile String startupProblem = "";
-
-    /// Held while an expensive response is computed.
-    private final Lock expensiveRequestLock = new ReentrantLock();
 
     private AdminServer(
             HttpServer server,
             AllowedHosts hosts,
-            CompletableFuture<Supplier<List<Route>>> routes) {
+            CompletableFuture<Supplier<RouteDispatcher>> routes) {
         this.server = server;
         this.hosts = hosts;
         this.routes = routes;
@@ -86,7 +69,7 @@ public final class AdminServer implements AutoCloseable {
     public static AdminServer open(
             InetSocketAddress listen,
             AllowedHosts hosts,
-            CompletableFuture<Supplier<List<Route>>> routes,
+            CompletableFuture<Supplier<RouteDispatcher>> routes,
             CompletableFuture<Supplier<HttpHandler>> api,
             Optional<ListenerHttps> https) {
         try {
@@ -121,7 +104,7 @@ public final class AdminServer implements AutoCloseable {
         server.createContext(
                 "/api/",
                 exchange -> {
-                    if (!isHostAllowed(exchange, true)) {
+                    if (!hosts.acceptsRequest(exchange, true)) {
                         sendApiError(
                                 exchange,
                                 403,
@@ -146,20 +129,14 @@ public final class AdminServer implements AutoCloseable {
                                 JsonType.of(ApiError.class), new ApiError(code, message))));
     }
 
-    @SuppressWarnings("CatchingUnchecked") // Reported to the client.
     private AdminResponse respond(HttpExchange exchange) {
-        try {
-            return routes.isDone() ? dispatch(exchange) : respondWhileStarting(exchange);
-        } catch (AdminRequest.BadRequestException e) {
-            return AdminResponse.line(400, e.getMessage());
-        } catch (RuntimeException | Error e) {
-            LOGGER.atError().setCause(e).log("admin request failed");
-            return AdminResponse.line(500, "The request failed: " + e.getMessage());
-        }
+        return routes.isDone()
+                ? routes.join().get().respond(exchange, hosts)
+                : respondWhileStarting(exchange);
     }
 
     private AdminResponse respondWhileStarting(HttpExchange exchange) {
-        if (!isHostAllowed(exchange, false)) {
+        if (!hosts.acceptsRequest(exchange, false)) {
             return AdminResponse.text(403, AllowedHosts.REJECTION);
         }
         return exchange.getRequestURI().getPath().equals(HealthRoutes.LIVENESS_PATH)
@@ -175,54 +152,6 @@ public final class AdminServer implements AutoCloseable {
     /// Sets the reason that the responses give while the node starts; empty if none is known.
     public void setStartupProblem(String problem) {
         startupProblem = problem;
-    }
-
-    private AdminResponse dispatch(HttpExchange exchange) {
-        var uri = exchange.getRequestURI();
-        var match = table().find(uri.getRawPath());
-        if (match.isEmpty()) {
-            return AdminResponse.line(
-                    404,
-                    "Not found. The routes are %s."
-                            .formatted(String.join(", ", table().documentedPaths())));
-        }
-        var route = match.get().route();
-        if (route.isLocalOnly() && !LocalOnlyCheck.isLocalRequest(exchange)) {
-            return AdminResponse.text(403, LocalOnlyCheck.REJECTION);
-        }
-        if (!isHostAllowed(exchange, route.isLocalOnly())) {
-            return AdminResponse.text(403, AllowedHosts.REJECTION);
-        }
-        var request =
-                new AdminRequest(
-                        match.get().parameters(),
-                        uri.getRawQuery(),
-                        exchange.getRequestHeaders().getFirst("Accept"),
-                        match.get().isAlias());
-        return route.isExpensive() ? handleSerially(route, request) : route.handle(request);
-    }
-
-    private synchronized RouteTable table() {
-        if (table == null) {
-            table = new RouteTable(routes.join().get());
-        }
-        return table;
-    }
-
-    private boolean isHostAllowed(HttpExchange exchange, boolean isLocalOnly) {
-        boolean isPublic =
-                !isLocalOnly && !exchange.getLocalAddress().getAddress().isLoopbackAddress();
-        return exchange.getRequestHeaders().getOrDefault("Host", List.of()).stream()
-                .allMatch(host -> hosts.accepts(host, isPublic));
-    }
-
-    private AdminResponse handleSerially(Route route, AdminRequest request) {
-        expensiveRequestLock.lock();
-        try {
-            return route.handle(request);
-        } finally {
-            expensiveRequestLock.unlock();
-        }
     }
 
     private static void send(HttpExchange exchange, AdminResponse response) throws IOException {

@@ -1,5 +1,6 @@
 package io.moldau.broker.admin;
 
+import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.metadata.UserImage;
 import java.util.Collection;
 import java.util.function.Supplier;
@@ -11,7 +12,11 @@ public final class AdminUsersPage {
 
     /// Returns the route `/admins`.
     public static Route route(Supplier<Collection<UserImage>> users) {
-        return Route.localOnly("/admins", _ -> AdminResponse.text(200, of(users.get())));
+        return Route.of(
+                "/admins",
+                Route.Access.LOCAL_DIAGNOSTIC,
+                () -> ApiRoutes.USERS.permission(),
+                _ -> AdminResponse.text(200, of(users.get())));
     }
 
     private static String of(Collection<UserImage> users) {

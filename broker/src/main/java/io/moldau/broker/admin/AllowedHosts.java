@@ -1,10 +1,12 @@
 package io.moldau.broker.admin;
 
+import com.sun.net.httpserver.HttpExchange;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -77,5 +79,13 @@ public final class AllowedHosts {
         return Files.exists(LINUX_HOST_NAME)
                 ? Files.readString(LINUX_HOST_NAME).strip()
                 : InetAddress.getLocalHost().getHostName();
+    }
+
+    /// @param isRestricted whether the route never accepts an unknown name
+    boolean acceptsRequest(HttpExchange exchange, boolean isRestricted) {
+        boolean isPublic =
+                !isRestricted && !exchange.getLocalAddress().getAddress().isLoopbackAddress();
+        return exchange.getRequestHeaders().getOrDefault("Host", List.of()).stream()
+                .allMatch(host -> accepts(host, isPublic));
     }
 }

@@ -1,5 +1,6 @@
 package io.moldau.broker.admin;
 
+import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.net.ConnectedClient;
 import java.util.List;
 import java.util.Map;
@@ -16,8 +17,10 @@ public final class ClientPage {
             int nodeId,
             Supplier<List<ConnectedClient>> clients,
             Supplier<Map<String, String>> clientMetrics) {
-        return Route.localOnly(
+        return Route.of(
                 "/clients",
+                Route.Access.LOCAL_DIAGNOSTIC,
+                () -> ApiRoutes.CLIENTS.permission(),
                 _ -> AdminResponse.tabSeparated(of(nodeId, clients.get(), clientMetrics.get())));
     }
 

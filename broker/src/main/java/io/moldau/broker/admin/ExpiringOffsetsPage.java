@@ -1,8 +1,10 @@
 package io.moldau.broker.admin;
 
+import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.group.UpcomingOffsetExpiry;
 import java.util.List;
 import java.util.function.Supplier;
+import org.apache.kafka.common.resource.ResourceType;
 
 /// Renders the groups that this node coordinates and whose offsets expire soon, as tab-separated
 /// values.
@@ -12,11 +14,20 @@ public final class ExpiringOffsetsPage {
 
     /// Returns the route `/expiring-offsets`.
     public static Route route(int nodeId, Supplier<List<UpcomingOffsetExpiry>> expiring) {
-        return Route.localOnly(
+        return Route.of(
                         "/expiring-offsets",
-                        request ->
-                                AdminResponse.tabSeparated(
-                                        of(nodeId, expiring.get(), request.usesAlias())))
+                        Route.Access.LOCAL_DIAGNOSTIC,
+                        () -> ApiRoutes.GROUPS.permission(),
+                        request -> {
+                            var visible =
+                                    request.names()
+                                            .describable(
+                                                    ResourceType.GROUP,
+                                                    expiring.get(),
+                                                    UpcomingOffsetExpiry::groupId);
+                            return AdminResponse.tabSeparated(
+                                    of(nodeId, visible, request.usesAlias()));
+                        })
                 .withAlias("/expiring");
     }
 

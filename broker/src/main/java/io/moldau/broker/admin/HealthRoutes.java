@@ -1,5 +1,6 @@
 package io.moldau.broker.admin;
 
+import io.moldau.broker.admin.route.NameFilter;
 import io.moldau.broker.text.Json;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.quorum.QuorumStatus;
@@ -9,7 +10,9 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The probes for orchestrators. Each responds with 200, or with 503 and the reason.
+/// The probes for orchestrators. Each responds with 200, or with 503 and the reason. The status is
+/// the same for all clients, but an error message can contain the path of a partition, so not all
+/// may read it.
 ///
 /// @param failure the fatal error that requires the node to stop, or an empty string
 /// @param recovery the progress of log recovery, or an empty string when it is complete
@@ -33,34 +36,52 @@ public record HealthRoutes(
     /// Returns the routes `/livez`, `/readyz` and `/safe-to-stop`.
     public List<Route> routes() {
         return List.of(
-                Route.unrestricted(LIVENESS_PATH, _ -> response(failure.get())),
-                Route.unrestricted("/readyz", _ -> readiness()),
-                Route.unrestricted("/safe-to-stop", _ -> safeToStop()));
+                Route.unrestricted(LIVENESS_PATH, request -> response(fatalError(request.names()))),
+                Route.unrestricted("/readyz", request -> readiness(request.names())),
+                Route.unrestricted("/safe-to-stop", request -> safeToStop(request.names())));
     }
 
     private static AdminResponse response(String problem) {
         return problem.isEmpty() ? AdminResponse.line(200, "ok") : AdminResponse.line(503, problem);
     }
 
-    private AdminResponse readiness() {
-        var problem = readinessProblem();
+    private static String visible(NameFilter names, String problem, String summary) {
+        return problem.isEmpty() || names.showsFreeText()
+                ? problem
+                : summary
+                        + " For the cause, see the node's log, or authenticate as a user with DESCRIBE on the cluster.";
+    }
+
+    private String fatalError(NameFilter names) {
+        return visible(names, failure.get(), "This node has failed.");
+    }
+
+    private AdminResponse readiness(NameFilter names) {
+        var problem = readinessProblem(names);
         if (!problem.isEmpty()) {
             return response(problem);
         }
-        var lines = Stream.concat(Stream.of("ok"), warnings.get().stream());
+        var directories =
+                warnings.get().stream()
+                        .map(text ->
+                                visible(
+                                        names,
+                                        text,
+                                        "A data directory is offline, full or nearly full."));
+        var lines = Stream.concat(Stream.of("ok"), directories);
         return AdminResponse.line(200, lines.collect(Collectors.joining("\n")));
     }
 
     /// Returns an empty string if the node is live, makes progress, is registered and unfenced,
     /// knows the leader of the metadata quorum, and has recovered its logs.
-    private String readinessProblem() {
-        var fatalError = failure.get();
+    private String readinessProblem(NameFilter names) {
+        var fatalError = fatalError(names);
         if (!fatalError.isEmpty()) {
             return fatalError;
         }
         var stall = localProblem.get();
         if (!stall.isEmpty()) {
-            return stall;
+            return visible(names, stall, "This node is stalled or impaired.");
         }
         var noMajority = quorumProblem.get();
         if (!noMajority.isEmpty()) {
@@ -76,8 +97,8 @@ public record HealthRoutes(
         return quorum.get().leaderId() < 0 ? "The metadata quorum has no leader." : recovery.get();
     }
 
-    private AdminResponse safeToStop() {
+    private AdminResponse safeToStop(NameFilter names) {
         var result = SafeToStop.evaluate(nodeId, image.get(), quorum.get(), minInsyncReplicas);
-        return AdminResponse.json(result.isSafe() ? 200 : 503, Json.of(result.asMap()));
+        return AdminResponse.json(result.isSafe() ? 200 : 503, Json.of(result.asMap(names)));
     }
 }

@@ -3,8 +3,8 @@ package io.moldau.broker.admin;
 import com.sun.net.httpserver.HttpExchange;
 import java.net.InetAddress;
 
-/// Restricts routes that name clients, users and groups to clients on the node's machine. Unlike
-/// the admin API, these routes have no authentication.
+/// Restricts routes that name clients, users and groups to clients on the node's machine, if they
+/// require no login.
 final class LocalOnlyCheck {
     static final String REJECTION =
             "This route names clients, users and groups, so it is only available from the node's"

@@ -1,5 +1,6 @@
 package io.moldau.broker.admin;
 
+import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.metrics.NodeMetrics;
 
 /// Serves the node's metrics in the Prometheus text format or as OpenMetrics.
@@ -10,8 +11,10 @@ public final class MetricsPage {
     ///
     /// @param metrics must have no other reader
     public static Route route(NodeMetrics metrics) {
-        return Route.unrestricted(
+        return Route.of(
                         "/metrics",
+                        Route.Access.METRICS,
+                        () -> ApiRoutes.NODE_METRICS.permission(),
                         request -> {
                             var scrape = metrics.scrape(request.accept());
                             return new AdminResponse(

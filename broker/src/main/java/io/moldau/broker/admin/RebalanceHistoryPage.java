@@ -1,5 +1,7 @@
 package io.moldau.broker.admin;
 
+import io.moldau.broker.admin.route.ApiRoutes;
+import io.moldau.broker.admin.route.NameFilter;
 import io.moldau.broker.group.history.RebalanceEvent;
 import io.moldau.broker.group.history.RebalanceReason;
 import java.util.List;
@@ -16,18 +18,22 @@ public final class RebalanceHistoryPage {
     ///
     /// @param history the rebalances by group id while this node was the coordinator, oldest first
     public static Route route(int nodeId, Function<String, List<RebalanceEvent>> history) {
-        return Route.localOnly(
+        return Route.of(
                         "/groups/{group}/rebalances",
+                        Route.Access.LOCAL_DIAGNOSTIC,
+                        () -> ApiRoutes.REBALANCES.permission(),
                         request ->
                                 AdminResponse.tabSeparated(
                                         of(
                                                 nodeId,
                                                 history.apply(request.parameter("group")),
+                                                request.names(),
                                                 request.usesAlias())))
                 .withAlias("/groups");
     }
 
-    private static String of(int nodeId, List<RebalanceEvent> history, boolean oldColumnNames) {
+    private static String of(
+            int nodeId, List<RebalanceEvent> history, NameFilter names, boolean oldColumnNames) {
         var page =
                 new TsvWriter(
                         "node",
@@ -50,6 +56,7 @@ public final class RebalanceHistoryPage {
                                     RebalanceReason.of(
                                             RebalanceReason.Kind.OTHER, "no reason was given"))
                             : event.reasons();
+            var moved = String.join(" ", names.visiblePartitions(event.moved().names()));
             for (var reason : reasons) {
                 page.row(
                         nodeId,
@@ -58,12 +65,12 @@ public final class RebalanceHistoryPage {
                         event.memberCount(),
                         event.pausedMs(),
                         event.moved().count(),
-                        String.join(" ", event.moved().names()),
+                        moved,
                         event.omittedReasons(),
                         reason.kind().name().toLowerCase(Locale.ROOT),
                         reason.memberId(),
                         reason.clientId(),
-                        reason.text(),
+                        names.visibleRebalanceReason(reason.text()),
                         reason.kind().advice());
             }
         }

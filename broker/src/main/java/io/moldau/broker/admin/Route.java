@@ -1,7 +1,9 @@
 package io.moldau.broker.admin;
 
+import io.moldau.broker.admin.route.Permission;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// One resource of the admin endpoint: its paths, its access rule and its handler.
@@ -9,44 +11,65 @@ import java.util.stream.Stream;
 /// A path segment of the form `{name}` matches any value, which the handler reads with
 /// [AdminRequest#parameter].
 public final class Route {
+    /// Who may read a route.
+    enum Access {
+        /// Every client. The handler must filter names with [AdminRequest#names].
+        PUBLIC,
+        /// Every client, unless [RouteSecurity#protectsMetrics].
+        METRICS,
+        /// Every client, unless [RouteSecurity#protectsDiagnostics].
+        DIAGNOSTIC,
+        /// Clients on the node's machine, unless [RouteSecurity#protectsDiagnostics].
+        LOCAL_DIAGNOSTIC
+    }
+
     private final List<String> paths;
-    private final boolean isLocalOnly;
+    private final Access access;
+    private final Supplier<Permission> permission;
     private final boolean isExpensive;
     private final Function<AdminRequest, AdminResponse> handler;
 
     private Route(
             List<String> paths,
-            boolean isLocalOnly,
+            Access access,
+            Supplier<Permission> permission,
             boolean isExpensive,
             Function<AdminRequest, AdminResponse> handler) {
         this.paths = paths;
-        this.isLocalOnly = isLocalOnly;
+        this.access = access;
+        this.permission = permission;
         this.isExpensive = isExpensive;
         this.handler = handler;
     }
 
     /// Returns a route that every client may read.
     static Route unrestricted(String path, Function<AdminRequest, AdminResponse> handler) {
-        return new Route(List.of(path), false, false, handler);
+        return of(path, Access.PUBLIC, () -> new Permission.None(), handler);
     }
 
-    /// Returns a route that only clients on the node's machine may read; see [LocalOnlyCheck].
-    static Route localOnly(String path, Function<AdminRequest, AdminResponse> handler) {
-        return new Route(List.of(path), true, false, handler);
+    /// @param permission what a user needs if the route requires a login: that of the admin API's
+    ///   route for the same data. It is a supplier so that an unused API is not loaded
+    static Route of(
+            String path,
+            Access access,
+            Supplier<Permission> permission,
+            Function<AdminRequest, AdminResponse> handler) {
+        return new Route(List.of(path), access, permission, false, handler);
     }
 
     /// Returns a copy that is also served under the path that earlier releases used.
     Route withAlias(String path) {
         return new Route(
                 Stream.concat(paths.stream(), Stream.of(path)).toList(),
-                isLocalOnly,
+                access,
+                permission,
                 isExpensive,
                 handler);
     }
 
     /// Returns a copy whose handler never runs concurrently with that of any expensive route.
     Route expensive() {
-        return new Route(paths, isLocalOnly, true, handler);
+        return new Route(paths, access, permission, true, handler);
     }
 
     /// Returns the documented path, followed by the aliases.
@@ -54,8 +77,12 @@ public final class Route {
         return paths;
     }
 
-    boolean isLocalOnly() {
-        return isLocalOnly;
+    Access access() {
+        return access;
+    }
+
+    Permission permission() {
+        return permission.get();
     }
 
     boolean isExpensive() {

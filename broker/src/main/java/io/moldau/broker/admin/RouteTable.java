@@ -41,6 +41,11 @@ final class RouteTable {
         return Optional.empty();
     }
 
+    /// Returns all paths, including the aliases.
+    List<String> paths() {
+        return routes.stream().flatMap(route -> route.paths().stream()).toList();
+    }
+
     /// Returns the documented paths in alphabetical order.
     List<String> documentedPaths() {
         return routes.stream().map(route -> route.paths().getFirst()).sorted().toList();

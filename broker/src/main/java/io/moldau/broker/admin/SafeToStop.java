@@ -1,5 +1,6 @@
 package io.moldau.broker.admin;
 
+import io.moldau.broker.admin.route.NameFilter;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.Impairment.Cause;
 import io.moldau.metadata.NodeImage;
@@ -87,13 +88,16 @@ public record SafeToStop(List<String> offline, List<String> underMinIsr, String 
         return offline.isEmpty() && underMinIsr.isEmpty() && quorum.isEmpty();
     }
 
-    /// Returns the fields of the JSON response.
-    Map<String, Object> asMap() {
+    /// Returns the fields of the JSON response. The verdict and the counts include hidden
+    /// partitions.
+    Map<String, Object> asMap(NameFilter names) {
         var map = new LinkedHashMap<String, Object>();
         map.put("safe", isSafe());
-        map.put("offline", offline.stream().limit(LISTED_MAX).toList());
+        map.put("offline", names.visiblePartitions(offline).stream().limit(LISTED_MAX).toList());
         map.put("offlineCount", offline.size());
-        map.put("belowMinInsyncReplicas", underMinIsr.stream().limit(LISTED_MAX).toList());
+        map.put(
+                "belowMinInsyncReplicas",
+                names.visiblePartitions(underMinIsr).stream().limit(LISTED_MAX).toList());
         map.put("belowMinInsyncReplicasCount", underMinIsr.size());
         map.put("quorum", quorum);
         return map;

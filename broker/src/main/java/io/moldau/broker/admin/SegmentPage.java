@@ -1,5 +1,6 @@
 package io.moldau.broker.admin;
 
+import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.partition.PartitionReport;
 import io.moldau.metadata.ClusterImage;
 import java.util.List;
@@ -21,8 +22,10 @@ public final class SegmentPage {
             int nodeId,
             Supplier<ClusterImage> image,
             Function<String, List<PartitionReport>> reports) {
-        return Route.unrestricted(
+        return Route.of(
                         "/segments",
+                        Route.Access.DIAGNOSTIC,
+                        () -> ApiRoutes.SEGMENTS.permission(),
                         request -> {
                             var topic = request.parameter("topic");
                             return image.get().topic(topic) == null

@@ -1,9 +1,12 @@
 package io.moldau.broker.admin;
 
+import io.moldau.broker.admin.route.ApiRoutes;
+import io.moldau.broker.admin.route.NameFilter;
 import io.moldau.proto.share.SharePartitionStatus;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
+import org.apache.kafka.common.resource.ResourceType;
 
 /// Renders the share partitions of a group as tab-separated values, for `moldau groups describe`
 /// and `explain`. The node collects them from the leaders of the partitions.
@@ -12,14 +15,18 @@ public final class SharePartitionsPage {
 
     /// Returns the route `/groups/{group}/share-partitions`.
     public static Route route(Function<String, List<SharePartitionStatus>> describer) {
-        return Route.localOnly(
+        return Route.of(
                 "/groups/{group}/share-partitions",
-                request ->
-                        AdminResponse.tabSeparated(
-                                of(describer.apply(request.parameter("group")))));
+                Route.Access.LOCAL_DIAGNOSTIC,
+                () -> ApiRoutes.GROUP_OFFSETS.permission(),
+                request -> {
+                    var group = request.parameter("group");
+                    return AdminResponse.tabSeparated(
+                            of(group, describer.apply(group), request.names()));
+                });
     }
 
-    private static String of(List<SharePartitionStatus> statuses) {
+    private static String of(String group, List<SharePartitionStatus> statuses, NameFilter names) {
         var page =
                 new TsvWriter(
                         "topic",
@@ -36,7 +43,9 @@ public final class SharePartitionsPage {
                         "oldestRemainingMs",
                         "deadLetterError");
         var sorted =
-                statuses.stream()
+                names
+                        .describable(ResourceType.TOPIC, statuses, SharePartitionStatus::getTopic)
+                        .stream()
                         .sorted(
                                 Comparator.comparing(SharePartitionStatus::getTopic)
                                         .thenComparingInt(SharePartitionStatus::getPartition))
@@ -56,7 +65,7 @@ public final class SharePartitionsPage {
                     oldest.getDeliveryCount(),
                     oldest.getMemberId(),
                     oldest.getRemainingMs(),
-                    status.getDeadLetterError());
+                    names.visibleDeadLetterError(group, status.getDeadLetterError()));
         }
         return page.text();
     }

@@ -1,10 +1,16 @@
 package io.moldau.broker.app;
 
+import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import io.moldau.broker.access.AuthorizationRequest;
 import io.moldau.broker.access.AuthorizationResult;
+import io.moldau.broker.admin.RouteDispatcher;
+import io.moldau.broker.admin.RouteSecurity;
 import io.moldau.broker.admin.auth.Authenticator;
+import io.moldau.broker.admin.auth.HttpPeer;
 import io.moldau.broker.admin.cluster.AdminNodesService;
+import io.moldau.broker.admin.cluster.ApiCall;
+import io.moldau.broker.admin.cluster.Caller;
 import io.moldau.broker.admin.cluster.LocalNode;
 import io.moldau.broker.admin.cluster.LocalRequests;
 import io.moldau.broker.admin.cluster.NodeClient;
@@ -24,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The admin API of this node, and its service for the APIs of other nodes. The parts are created
 /// by the first request, so that an unused API costs neither startup time nor memory.
-final class AdminApi {
+final class AdminApi implements RouteSecurity {
     private final NodeContext node;
     private final ClusterMembership membership;
     private final CoordinatorSubsystem coordinators;
@@ -36,6 +42,13 @@ final class AdminApi {
     private final LocalHealth health;
     private @Nullable LocalNode localNode;
     private @Nullable HttpHandler dispatcher;
+    private @Nullable Authenticator authenticator;
+    private @Nullable NodeClient cluster;
+
+    /// A lock of its own, so that a probe does not wait while the API is created.
+    private final Object routesLock = new Object();
+
+    private @Nullable RouteDispatcher routes;
 
     AdminApi(
             ClusterMembership membership,
@@ -65,31 +78,76 @@ final class AdminApi {
 
     synchronized HttpHandler dispatcher() {
         if (dispatcher == null) {
-            var quorum = node.quorum();
+            dispatcher =
+                    new ApiDispatcher(
+                            authenticator(),
+                            cluster(),
+                            node.quorum()::status,
+                            node.settings()::current,
+                            this::explain,
+                            node.clock());
+        }
+        return dispatcher;
+    }
+
+    /// Returns the routes outside the API, which share its login and permissions.
+    RouteDispatcher routes() {
+        synchronized (routesLock) {
+            if (routes == null) {
+                routes = new RouteDispatcher(node.nodeId(), monitoring.routes(), this);
+            }
+            return routes;
+        }
+    }
+
+    @Override
+    public boolean protectsDiagnostics() {
+        return node.config().getBoolean("admin.diagnostics.login.required")
+                && AdminSecurity.hasAuthorizer(node.config(), node.quorum().image());
+    }
+
+    @Override
+    public boolean protectsMetrics() {
+        return node.config().getBoolean("admin.metrics.login.required");
+    }
+
+    @Override
+    public Caller authenticate(HttpExchange exchange) {
+        var peer = HttpPeer.of(exchange);
+        authenticator().checkConnection(peer);
+        return authenticator().authenticate(peer, false);
+    }
+
+    @Override
+    public ApiCall callOf(Caller caller) {
+        return new ApiCall(caller, cluster(), node.quorum().image());
+    }
+
+    private synchronized Authenticator authenticator() {
+        if (authenticator == null) {
             var policy =
                     new AdminLoginPolicy(
                             node,
                             security.authentication(),
                             AdminSecurity.of(node.config()).loginListener());
             var nodeName =
-                    Integer.toHexString(quorum.image().clusterId().hashCode())
+                    Integer.toHexString(node.quorum().image().clusterId().hashCode())
                             + "-"
                             + node.nodeId();
-            var cluster =
+            authenticator = new Authenticator(policy, nodeName, node.clock());
+        }
+        return authenticator;
+    }
+
+    private synchronized NodeClient cluster() {
+        if (cluster == null) {
+            cluster =
                     new NodeClient(
                             localNode(),
-                            quorum,
+                            node.quorum(),
                             address -> membership.link().map(link -> link.channels().to(address)));
-            dispatcher =
-                    new ApiDispatcher(
-                            new Authenticator(policy, nodeName, node.clock()),
-                            cluster,
-                            quorum::status,
-                            node.settings()::current,
-                            this::explain,
-                            node.clock());
         }
-        return dispatcher;
+        return cluster;
     }
 
     private AuthorizationResult explain(AuthorizationRequest request) {

@@ -4,11 +4,15 @@ import com.sun.net.httpserver.HttpHandler;
 import io.moldau.broker.admin.AdminServer;
 import io.moldau.broker.admin.AllowedHosts;
 import io.moldau.broker.admin.ListenerHttps;
-import io.moldau.broker.admin.Route;
+import io.moldau.broker.admin.RouteDispatcher;
+import io.moldau.broker.admin.cluster.Caller;
+import io.moldau.broker.api.RequestContext;
+import io.moldau.broker.api.cluster.PageRequestHandler;
 import io.moldau.broker.config.AdminSecurity;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.security.DynamicListenerSecurity;
 import io.moldau.env.HostPort;
+import io.moldau.proto.admin.PageResponse;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -27,7 +31,7 @@ final class AdminEndpoint implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(AdminEndpoint.class);
 
     private final BrokerConfig config;
-    private final CompletableFuture<Supplier<List<Route>>> routes = new CompletableFuture<>();
+    private final CompletableFuture<Supplier<RouteDispatcher>> routes = new CompletableFuture<>();
     private final CompletableFuture<Supplier<HttpHandler>> api = new CompletableFuture<>();
     private final CompletableFuture<Void> bindAttempted = new CompletableFuture<>();
     private final Optional<DynamicListenerSecurity> tlsListener;
@@ -63,10 +67,28 @@ final class AdminEndpoint implements AutoCloseable {
     /// Starts serving all routes.
     ///
     /// @return this endpoint, which must be closed before the components that the routes read
-    AdminEndpoint serve(Supplier<List<Route>> routeFactory, Supplier<HttpHandler> apiFactory) {
+    AdminEndpoint serve(Supplier<RouteDispatcher> routeFactory, Supplier<HttpHandler> apiFactory) {
         api.complete(apiFactory);
         routes.complete(routeFactory);
         return this;
+    }
+
+    List<String> paths() {
+        return routes.join().get().paths();
+    }
+
+    /// Serves a page to a client of a Kafka listener, on a thread of its own.
+    CompletableFuture<PageResponse> readPage(RequestContext client, String target) {
+        if (config.cluster().admin().isEmpty()) {
+            return PageRequestHandler.unavailable(
+                    "The node has no diagnostic pages: its admin.listen is none.");
+        }
+        var connection = client.connection();
+        var caller =
+                new Caller(client.principal(), connection.listener(), connection.clientAddress());
+        return routes.thenApplyAsync(
+                dispatcher -> dispatcher.get().respond(caller, target),
+                task -> Thread.ofVirtual().name("admin").start(task));
     }
 
     /// Returns the URL under which a client on this machine reaches the endpoint.

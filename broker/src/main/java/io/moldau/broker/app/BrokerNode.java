@@ -139,7 +139,8 @@ public final class BrokerNode implements AutoCloseable {
                         storage.mover(),
                         telemetry,
                         links,
-                        balancer);
+                        balancer,
+                        admin::readPage);
         if (quorum.image().brokers().isEmpty()) {
             quorum.submit(node.settings().bootstrapCommand()).join();
         }
@@ -392,6 +393,11 @@ public final class BrokerNode implements AutoCloseable {
     /// has none. The default port is bound in the background, so this may wait for that.
     public Optional<String> adminUrl() {
         return admin.url();
+    }
+
+    /// Returns the path templates that the admin endpoint serves besides the admin API.
+    List<String> adminPaths() {
+        return admin.paths();
     }
 
     /// Returns a future that completes with a message when a fatal error requires the process to

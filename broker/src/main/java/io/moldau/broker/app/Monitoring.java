@@ -13,7 +13,7 @@ import java.util.List;
 record Monitoring(List<Subsystem> subsystems) {
 
     void start(NodeContext node, AdminEndpoint admin, AdminApi api) {
-        node.components().add(admin.serve(this::routes, api::dispatcher));
+        node.components().add(admin.serve(api::routes, api::dispatcher));
         var collector = OtlpCollector.of(node.config());
         if (collector.isPresent()) {
             var instanceId = node.nodeId() + "@" + node.quorum().image().clusterId();
@@ -27,7 +27,7 @@ record Monitoring(List<Subsystem> subsystems) {
         }
     }
 
-    private List<Route> routes() {
+    List<Route> routes() {
         var routes = new ArrayList<Route>();
         subsystems.forEach(subsystem -> routes.addAll(subsystem.routes()));
         routes.add(MetricsPage.route(newMetrics()));

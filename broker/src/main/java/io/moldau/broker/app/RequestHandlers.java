@@ -5,6 +5,7 @@ import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.api.RequestRouter;
 import io.moldau.broker.api.cluster.BalancerRequestHandler;
 import io.moldau.broker.api.cluster.ClusterHandlers;
+import io.moldau.broker.api.cluster.PageRequestHandler;
 import io.moldau.broker.api.config.ConfigHandlers;
 import io.moldau.broker.api.group.GroupHandlers;
 import io.moldau.broker.api.records.RecordHandlers;
@@ -37,7 +38,8 @@ final class RequestHandlers {
             LogDirMover mover,
             ClientTelemetry telemetry,
             LinkSubsystem links,
-            BalancerSubsystem balancer) {
+            BalancerSubsystem balancer,
+            PageRequestHandler.Pages pages) {
         var replicaManager = coordinators.replicaManager();
         var groups = coordinators.groups();
         var transactions = coordinators.transactions();
@@ -70,7 +72,10 @@ final class RequestHandlers {
                         mover,
                         telemetry));
         handlers.add(
-                new BalancerRequestHandler(balancer.service(), shared.metadata(), links.handler()));
+                new PageRequestHandler(
+                        pages,
+                        new BalancerRequestHandler(
+                                balancer.service(), shared.metadata(), links.handler())));
         var admission =
                 new RequestAdmission(
                         shared.store(), groups::usage, shared.settings(), shared.clock());

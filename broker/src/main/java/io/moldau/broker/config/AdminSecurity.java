@@ -68,6 +68,12 @@ public record AdminSecurity(
                                 String.valueOf(config.securityOf(listener).get("ssl.client.auth")));
     }
 
+    /// Whether this node, or any other, has an authorizer.
+    public static boolean hasAuthorizer(BrokerConfig config, ClusterImage image) {
+        return config.find(Authorizers.SETTING).isPresent()
+                || CommonSettings.anyNodeHasAuthorizer(image);
+    }
+
     /// Whether this node, or any other, authenticates or authorizes clients.
     public static boolean isLoginRequired(BrokerConfig config, ClusterImage image) {
         var protocols =
@@ -86,8 +92,7 @@ public record AdminSecurity(
         return protocols.contains(SecurityProtocol.SASL_SSL)
                 || protocols.contains(SecurityProtocol.SASL_PLAINTEXT)
                 || onlyOthersHaveSsl
-                || config.find(Authorizers.SETTING).isPresent()
-                || CommonSettings.anyNodeHasAuthorizer(image)
+                || hasAuthorizer(config, image)
                 || config.listeners().stream()
                         .anyMatch(listener -> requiresCertificate(config, listener));
     }

@@ -32,12 +32,13 @@ import org.jspecify.annotations.Nullable;
 /// The state of a cluster that only its admin endpoints have. Thread-safe.
 ///
 /// The tab-separated pages are used if the admin API does not return the data: the nodes run an
-/// earlier release, the upgrade is not finalized, or the client cannot authenticate to the API but
-/// runs on the node's machine. The methods throw [CliException] if neither returns it.
+/// earlier release, the upgrade is not finalized, or the client cannot authenticate to the API. The
+/// methods throw [CliException] if neither returns it.
 public final class Diagnostics {
     private final Admin admin;
     private final EndpointLocator locator;
     private final EndpointHttp http;
+    private final ListenerPages listeners;
     private final AdminApiClient api;
 
     /// The nodes whose own endpoint failed, so that their metrics are read through another node.
@@ -51,10 +52,11 @@ public final class Diagnostics {
     /// @param errors why the items of other nodes are missing
     public record Partial<T>(List<T> items, Set<String> errors) {}
 
-    Diagnostics(Admin admin, EndpointLocator locator, EndpointHttp http) {
+    Diagnostics(Admin admin, EndpointLocator locator, EndpointHttp http, ListenerPages listeners) {
         this.admin = admin;
         this.locator = locator;
         this.http = http;
+        this.listeners = listeners;
         this.api = new AdminApiClient(admin, locator, http);
     }
 
@@ -144,8 +146,8 @@ public final class Diagnostics {
                 pages -> pages.lines("/admins"));
     }
 
-    /// Returns the lines of a node's metrics. Its own endpoint is preferred, because it needs no
-    /// login and depends on no other node.
+    /// Returns the lines of a node's metrics. Its own endpoint is preferred, because it depends on
+    /// no other node.
     public List<String> metrics(Node node) throws Exception {
         if (!locator.given().isEmpty()) {
             return metricsFromApi(node);
@@ -208,7 +210,7 @@ public final class Diagnostics {
     }
 
     private TabSeparatedPages pagesOf(Node node) throws Exception {
-        return new TabSeparatedPages(http, locator.urlOf(node), node.id());
+        return new TabSeparatedPages(http, listeners, locator.urlOf(node), node.id());
     }
 
     private List<Callable<TabSeparatedPages>> pagesOf(Callable<Collection<Node>> nodes)
@@ -219,7 +221,7 @@ public final class Diagnostics {
                         .toList()
                 : locator.given().stream()
                         .<Callable<TabSeparatedPages>>map(
-                                url -> () -> new TabSeparatedPages(http, url, null))
+                                url -> () -> new TabSeparatedPages(http, listeners, url, null))
                         .toList();
     }
 
@@ -240,7 +242,10 @@ public final class Diagnostics {
                 return fromPage.apply(pages.call());
             } catch (CliException unreadable) {
                 failure =
-                        failure instanceof AdminApiClient.RejectedException ? failure : unreadable;
+                        failure instanceof AdminApiClient.RejectedException
+                                        && !listeners.hasResponded()
+                                ? failure
+                                : unreadable;
             }
         }
         throw CliException.failure(failure.getMessage());
@@ -279,7 +284,8 @@ public final class Diagnostics {
         return result;
     }
 
-    /// @param rejection the API's reason, which says more than the failure of a page
+    /// @param rejection the API's reason, which says more than the failure of a page, unless a
+    ///   listener has authenticated the client
     private <T> Partial<T> fromPages(
             Callable<Collection<Node>> nodes,
             Function<TabSeparatedPages, List<T>> fromPage,
@@ -297,7 +303,9 @@ public final class Diagnostics {
         }
         if (!anyResponded && !result.errors().isEmpty()) {
             throw CliException.failure(
-                    rejection == null ? result.errors().iterator().next() : rejection);
+                    rejection == null || listeners.hasResponded()
+                            ? result.errors().iterator().next()
+                            : rejection);
         }
         return result;
     }

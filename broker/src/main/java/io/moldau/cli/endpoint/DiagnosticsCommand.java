@@ -23,7 +23,8 @@ public abstract class DiagnosticsCommand extends AdminCommand {
 
     protected final Diagnostics diagnostics(Admin admin) {
         if (diagnostics == null) {
-            var http = new EndpointHttp(client().properties(Map.of()));
+            var properties = client().properties(Map.of());
+            var http = new EndpointHttp(properties);
             diagnostics =
                     new Diagnostics(
                             admin,
@@ -31,7 +32,8 @@ public abstract class DiagnosticsCommand extends AdminCommand {
                                     admin,
                                     Objects.requireNonNullElse(endpoints, List.of()),
                                     http.clientUsesTls()),
-                            http);
+                            http,
+                            new ListenerPages(admin, properties));
         }
         return diagnostics;
     }

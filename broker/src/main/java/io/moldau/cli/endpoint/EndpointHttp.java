@@ -2,6 +2,7 @@ package io.moldau.cli.endpoint;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.moldau.broker.admin.RouteDispatcher;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.cli.common.CliException;
 import java.io.IOException;
@@ -33,7 +34,9 @@ final class EndpointHttp {
     private @Nullable SSLSocketFactory sockets;
 
     /// @param clusterId the cluster that handled a request of the admin API
-    record Response(int status, boolean isJson, @Nullable String clusterId, String body) {}
+    /// @param loginNodeId the node that requires a login for a page, or -1
+    record Response(
+            int status, boolean isJson, @Nullable String clusterId, int loginNodeId, String body) {}
 
     EndpointHttp(Properties clientProperties) {
         settings = AdminClientConfig.configDef().parse(clientProperties);
@@ -73,6 +76,7 @@ final class EndpointHttp {
                         status,
                         "application/json".equals(connection.getContentType()),
                         clusterId == null ? null : URLDecoder.decode(clusterId, UTF_8),
+                        connection.getHeaderFieldInt(RouteDispatcher.NODE_HEADER, -1),
                         stream == null ? "" : new String(stream.readAllBytes(), UTF_8));
             }
         } catch (SSLException failure) {

@@ -16,6 +16,7 @@ import java.net.HttpURLConnection;
 import java.net.URLEncoder;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -28,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// paths that all releases serve.
 ///
 /// @param nodeId the node that must respond; null to accept any node
-record TabSeparatedPages(EndpointHttp http, String endpoint, @Nullable Integer nodeId) {
+record TabSeparatedPages(
+        EndpointHttp http, ListenerPages listeners, String endpoint, @Nullable Integer nodeId) {
     private record Row(List<String> header, List<String> fields) {
         /// Returns an empty string for a column that the node's release does not have.
         String text(String column) {
@@ -54,6 +56,12 @@ record TabSeparatedPages(EndpointHttp http, String endpoint, @Nullable Integer n
 
     List<String> lines(String target) {
         var response = http.get(endpoint, target);
+        if (response.loginNodeId() >= 0) {
+            return listeners
+                    .read(Objects.requireNonNullElse(nodeId, response.loginNodeId()), target)
+                    .lines()
+                    .toList();
+        }
         if (response.status() == HttpURLConnection.HTTP_FORBIDDEN) {
             throw CliException.failure(
                     "The admin endpoint %s rejected the request: %s"

@@ -78,11 +78,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class AdminServerTest {
     private final Node node = new Node();
+    private volatile RouteDispatcher routes =
+            new RouteDispatcher(1, node.routes(), NoLogin.UNPROTECTED);
     private final AdminServer server =
             AdminServer.open(
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                     new AllowedHosts(List.of("kafka_1"), List.of()),
-                    CompletableFuture.completedFuture(node::routes),
+                    CompletableFuture.completedFuture(() -> routes),
                     new CompletableFuture<>(),
                     Optional.empty());
     private final HttpClient client = HttpClient.newHttpClient();
@@ -565,6 +567,54 @@ class AdminServerTest {
 
         assertThat(response.statusCode()).isEqualTo(404);
         assertThat(response.body()).contains("/metrics");
+    }
+
+    private void protect(List<Route> served) {
+        routes = new RouteDispatcher(1, served, new NoLogin(true, false));
+    }
+
+    @Test
+    void protectedProbesHideTheCauseOfAFailure() throws Exception {
+        protect(node.routes());
+        node.failure = "cannot write /data/orders-0";
+
+        for (var path : List.of("/livez", "/readyz")) {
+            var response = get(path);
+            assertThat(response.statusCode()).isEqualTo(503);
+            assertThat(response.body()).contains("has failed").doesNotContain("orders");
+        }
+    }
+
+    @Test
+    void aProtectedProbeHidesTheErrorOfAnOfflineDirectory() throws Exception {
+        protect(node.routes());
+        registerAndUnfence();
+        node.warnings = List.of("cannot write /data/orders-0");
+
+        assertThat(get("/readyz").body())
+                .startsWith("ok\nA data directory")
+                .doesNotContain("orders");
+    }
+
+    @Test
+    void aProtectedProbeHidesTheStalledDirectory() throws Exception {
+        protect(node.routes());
+        node.localProblem = "/data has not responded";
+
+        assertThat(get("/readyz").body()).contains("stalled").doesNotContain("/data");
+    }
+
+    @Test
+    void aProtectedNodeHidesTheMessageOfAnException() throws Exception {
+        protect(
+                List.of(
+                        Route.unrestricted(
+                                "/failing",
+                                _ -> {
+                                    throw new IllegalStateException("orders-0");
+                                })));
+
+        assertThat(get("/failing").body()).isEqualTo("The request failed. See the node's log.\n");
     }
 
     private HttpResponse<String> get(String path) throws IOException, InterruptedException {

@@ -3,6 +3,7 @@ package io.moldau.broker.admin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.admin.route.NameFilter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +17,10 @@ class ConsoleFilesTest {
 
     private static AdminResponse get(String rawPath) {
         var match = new RouteTable(ConsoleFiles.routes()).find(rawPath).orElseThrow();
-        return match.route().handle(new AdminRequest(match.parameters(), null, null, false));
+        return match.route()
+                .handle(
+                        new AdminRequest(
+                                match.parameters(), null, null, false, NameFilter.SHOW_ALL));
     }
 
     @Test

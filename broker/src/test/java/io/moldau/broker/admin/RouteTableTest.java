@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class RouteTableTest {
     private final Route route =
-            Route.localOnly("/groups/{group}/rebalances", _ -> AdminResponse.line(200, "ok"))
+            Route.unrestricted("/groups/{group}/rebalances", _ -> AdminResponse.line(200, "ok"))
                     .withAlias("/groups");
     private final RouteTable table = new RouteTable(List.of(route));
 

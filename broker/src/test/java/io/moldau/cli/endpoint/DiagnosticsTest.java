@@ -23,7 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A command prints the same from the admin API as from the tab-separated pages. Without
-/// `admin.tls` the password is not sent, so the commands use the pages of a secured node.
+/// `admin.tls` the password is not sent, so the commands use the pages of a secured node, through
+/// its Kafka listener.
 @Tag(Tier.FULL)
 class DiagnosticsTest {
     @TempDir Path directory;
@@ -74,6 +75,7 @@ class DiagnosticsTest {
                     .contains(
                             "\"role\":\"leader\",\"baseOffset\":0,\"endOffset\":1,",
                             "\"active\":true");
+            assertThat(moldau.apply("top --seconds 0.1")).contains("orders");
             if (isSecured) {
                 nodes.client(1)
                         .login("guest", ApiNodes.PASSWORD)
@@ -89,6 +91,7 @@ class DiagnosticsTest {
     private static Map<String, String> settings(boolean isSecured) throws IOException {
         var settings = new HashMap<>(isSecured ? ApiNodes.SECURED : Map.<String, String>of());
         settings.put("admin.listen", ApiNodes.freeAddresses(1).getFirst());
+        settings.put("admin.metrics.login.required", Boolean.toString(isSecured));
         return settings;
     }
 }

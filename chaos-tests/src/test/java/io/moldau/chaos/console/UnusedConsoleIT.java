@@ -25,11 +25,14 @@ class UnusedConsoleIT {
     private static final Pattern API_CLASS =
             Pattern.compile("(?m)^io\\.moldau\\.broker\\.admin\\.([a-z]+\\.\\w+)");
 
-    /// The path matcher of all routes, the service for other nodes, and three types that the JVM
-    /// loads to verify or link the code that refers to them.
+    /// The path matcher and the name filter of all routes, the service for other nodes, and the
+    /// types that the JVM loads to verify or link the code that refers to them.
     private static final List<String> LOADED_AT_START =
             List.of(
                     "route.PathTemplate",
+                    "route.NameFilter",
+                    "route.Permission",
+                    "route.ApiException",
                     "cluster.AdminNodesService",
                     "cluster.LocalNode",
                     "auth.LoginPolicy",

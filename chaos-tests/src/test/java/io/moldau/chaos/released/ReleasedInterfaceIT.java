@@ -41,6 +41,9 @@ class ReleasedInterfaceIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String PASSWORD = "password-of-alice";
 
+    /// The routes are requested without credentials from a node with an authorizer.
+    private static final String OPEN_PAGES = "admin.diagnostics.login.required=false\n";
+
     private static final List<String> QUERIES =
             List.of(
                     "topics list",
@@ -122,7 +125,8 @@ class ReleasedInterfaceIT {
         var settings =
                 Files.writeString(
                         home.resolve("node.properties"),
-                        settings(home.resolve("data"), port, saslPort, adminPort));
+                        settings(home.resolve("data"), port, saslPort, adminPort)
+                                + (version == Version.CURRENT ? OPEN_PAGES : ""));
         var passwordFile = Files.writeString(home.resolve("password"), PASSWORD);
         versions.select(version);
         var launch =

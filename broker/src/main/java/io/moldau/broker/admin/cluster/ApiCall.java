@@ -4,16 +4,17 @@ import io.moldau.broker.access.Resource;
 import io.moldau.broker.admin.json.JsonType;
 import io.moldau.broker.admin.model.Empty;
 import io.moldau.broker.admin.route.ApiException;
+import io.moldau.broker.admin.route.NameFilter;
+import io.moldau.broker.admin.route.Permission;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.TopicImage;
 import java.util.Collection;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -22,7 +23,7 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /// One request of the admin API: its user, and the metadata as of its start. All methods block, and
 /// throw [ApiException].
-public record ApiCall(Caller caller, NodeClient cluster, ClusterImage image) {
+public record ApiCall(Caller caller, NodeClient cluster, ClusterImage image) implements NameFilter {
     /// Throws unless the user may perform the operation.
     ///
     /// @param key the corresponding Kafka request
@@ -41,17 +42,24 @@ public record ApiCall(Caller caller, NodeClient cluster, ClusterImage image) {
         }
     }
 
-    /// Returns the names of the resources that the user may describe.
-    public Set<String> describable(ResourceType type, Collection<String> names) {
-        return cluster.permissions(caller, ApiKeys.METADATA)
-                .filter(AclOperation.DESCRIBE, type, names);
+    /// Throws unless the user has the permission of a route.
+    ///
+    /// @param parameters the request's parameters by name
+    public void authorize(Permission permission, UnaryOperator<String> parameters) {
+        if (permission
+                instanceof Permission.Operation(var operation, var type, var parameter, var key)) {
+            var resource =
+                    type == ResourceType.CLUSTER
+                            ? Resource.CLUSTER
+                            : new Resource(type, parameters.apply(parameter));
+            authorize(operation, resource, key);
+        }
     }
 
-    /// Returns the items whose resource the user may describe.
-    public <T> List<T> describable(
-            ResourceType type, Collection<T> items, Function<T, String> name) {
-        var allowed = describable(type, items.stream().map(name).toList());
-        return items.stream().filter(item -> allowed.contains(name.apply(item))).toList();
+    @Override
+    public Set<String> permitted(
+            AclOperation operation, ResourceType type, Collection<String> names) {
+        return cluster.permissions(caller, ApiKeys.METADATA).filter(operation, type, names);
     }
 
     public TopicImage topic(String name) {

@@ -6,7 +6,6 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import io.moldau.broker.access.AuthorizationRequest;
 import io.moldau.broker.access.AuthorizationResult;
-import io.moldau.broker.access.Resource;
 import io.moldau.broker.admin.auth.Authenticator;
 import io.moldau.broker.admin.auth.HttpPeer;
 import io.moldau.broker.admin.cluster.ApiCall;
@@ -27,7 +26,6 @@ import io.moldau.broker.admin.route.ApiRoute;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.admin.route.Download;
 import io.moldau.broker.admin.route.OpenApi;
-import io.moldau.broker.admin.route.Permission;
 import io.moldau.broker.admin.route.RequestBinding;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.env.Clock;
@@ -39,7 +37,6 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.resource.ResourceType;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -219,20 +216,10 @@ public final class ApiDispatcher implements HttpHandler {
     }
 
     private static void authorize(ApiCall call, ApiRoute<?, ?> route, Object request) {
-        if (route.permission()
-                instanceof Permission.Operation(var operation, var type, var parameter, var key)) {
-            var fields = route.request();
-            var resource =
-                    type == ResourceType.CLUSTER
-                            ? Resource.CLUSTER
-                            : new Resource(
-                                    type,
-                                    (String)
-                                            fields.fields()
-                                                    .get(fields.indexOf(parameter))
-                                                    .get(request));
-            call.authorize(operation, resource, key);
-        }
+        var fields = route.request();
+        call.authorize(
+                route.permission(),
+                name -> (String) fields.fields().get(fields.indexOf(name)).get(request));
     }
 
     private static Download json(JsonType type, Object value) {

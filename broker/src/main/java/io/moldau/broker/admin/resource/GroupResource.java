@@ -14,6 +14,8 @@ import io.moldau.broker.admin.model.GroupModel.GroupsRequest;
 import io.moldau.broker.admin.model.GroupModel.OffsetSnapshot;
 import io.moldau.broker.admin.model.GroupModel.PartitionOffset;
 import io.moldau.broker.admin.model.GroupModel.Rebalance;
+import io.moldau.broker.admin.model.GroupModel.RebalanceCause;
+import io.moldau.broker.admin.model.GroupModel.ShareProgress;
 import io.moldau.broker.admin.model.Page;
 import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.admin.route.ApiRoutes;
@@ -154,9 +156,32 @@ record GroupResource(GroupSummaries summaries) {
                             lag.lagRecords(),
                             lag.lagSeconds(),
                             commit == null ? null : commit.commitTimestampMs(),
-                            lag.share()));
+                            lag.share() == null ? null : visible(call, id, lag.share())));
         });
         return new Page<>(offsets, offsets.size(), reports.unavailable());
+    }
+
+    private static ShareProgress visible(ApiCall call, String group, ShareProgress share) {
+        var error = share.deadLetterError();
+        return new ShareProgress(
+                share.acquired(),
+                share.awaitingRedelivery(),
+                share.awaitingDeadLetter(),
+                share.stalledMs(),
+                share.oldestState(),
+                share.oldestDeliveryCount(),
+                share.oldestMember(),
+                share.oldestRemainingMs(),
+                error == null ? null : call.visibleDeadLetterError(group, error));
+    }
+
+    private static RebalanceCause visible(ApiCall call, RebalanceCause cause) {
+        return new RebalanceCause(
+                cause.type(),
+                cause.member(),
+                cause.client(),
+                call.visibleRebalanceReason(cause.reason()),
+                cause.advice());
     }
 
     /// A rebalance names the partitions that moved. Those of topics that the user may not describe
@@ -168,13 +193,6 @@ record GroupResource(GroupSummaries summaries) {
                                 NodeQueries.REBALANCES,
                                 new GroupRequest(request.group()))
                         .rebalances();
-        var topics =
-                call.describable(
-                        ResourceType.TOPIC,
-                        all.stream()
-                                .flatMap(rebalance -> rebalance.moved().stream())
-                                .map(GroupResource::topicOf)
-                                .toList());
         var visible =
                 all.stream()
                         .map(each ->
@@ -185,12 +203,10 @@ record GroupResource(GroupSummaries summaries) {
                                         each.members(),
                                         each.pausedMs(),
                                         each.movedCount(),
-                                        each.moved().stream()
-                                                .filter(name ->
-                                                        !name.contains("-")
-                                                                || topics.contains(topicOf(name)))
+                                        call.visiblePartitions(each.moved()),
+                                        each.causes().stream()
+                                                .map(cause -> visible(call, cause))
                                                 .toList(),
-                                        each.causes(),
                                         each.moreCauses()))
                         .toList();
         return Pages.of(
@@ -198,11 +214,6 @@ record GroupResource(GroupSummaries summaries) {
                 visible,
                 request.page(),
                 Comparator.comparingLong(Rebalance::atMs));
-    }
-
-    /// @param moved a partition such as `orders-3`, or a task of a streams group such as `0_3`
-    private static String topicOf(String moved) {
-        return moved.substring(0, Math.max(0, moved.lastIndexOf('-')));
     }
 
     /// Returns the offset history, oldest first, without deleted topics.

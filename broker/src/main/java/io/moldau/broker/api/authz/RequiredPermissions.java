@@ -21,6 +21,7 @@ import static org.apache.kafka.common.acl.AclOperation.READ;
 import static org.apache.kafka.common.acl.AclOperation.WRITE;
 
 import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.api.cluster.PageRequestHandler;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -42,6 +43,8 @@ import org.apache.kafka.common.message.DescribeProducersResponseData;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.EndTxnRequestData;
+import org.apache.kafka.common.message.EnvelopeRequestData;
+import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
@@ -292,6 +295,15 @@ final class RequiredPermissions {
         register(ApiKeys.ALTER_USER_SCRAM_CREDENTIALS, require(ALTER, cluster()));
     }
 
+    /// A diagnostic page is authorized with the permission of its route when it is read.
+    private static AuthorizationCheck<EnvelopeRequestData, EnvelopeResponseData> envelopeCheck() {
+        var others = LinkAuthorization.check();
+        return (context, request, next) ->
+                PageRequestHandler.targetOf(request).isPresent()
+                        ? next.apply(request)
+                        : others.apply(context, request, next);
+    }
+
     private void registerClusterApis() {
         register(ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS, allowAll());
         register(ApiKeys.PUSH_TELEMETRY, allowAll());
@@ -302,7 +314,7 @@ final class RequiredPermissions {
         register(ApiKeys.ELECT_LEADERS, require(ALTER, cluster(), ElectLeadersErrorResponse::of));
         register(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, require(ALTER, cluster()));
         register(ApiKeys.LIST_PARTITION_REASSIGNMENTS, require(DESCRIBE, cluster()));
-        register(ApiKeys.ENVELOPE, LinkAuthorization.check());
+        register(ApiKeys.ENVELOPE, envelopeCheck());
         register(ApiKeys.UPDATE_FEATURES, require(ALTER, cluster()));
         register(ApiKeys.UNREGISTER_BROKER, require(ALTER, cluster()));
         register(ApiKeys.ADD_RAFT_VOTER, require(ALTER, cluster()));

@@ -200,6 +200,14 @@ public final class ClusterSettings {
                             "admin.listener.name",
                             ConfigDef.Type.STRING,
                             "The listener whose mechanisms and principal builder authenticate the users of the admin API. The default is the first listener with SASL_SSL, or else with SASL_PLAINTEXT, SSL or PLAINTEXT."),
+                    ofBoolean(
+                            "admin.diagnostics.login.required",
+                            true,
+                            "In a cluster with an authorizer, the diagnostic pages of the admin endpoint need the login and the permissions of the admin API, and the probes name topics and directories only to authorized users. If false, both are served as without an authorizer."),
+                    ofBoolean(
+                            "admin.metrics.login.required",
+                            false,
+                            "Whether /metrics, which names topics and groups, needs the login of the admin API and DESCRIBE on the cluster. In a cluster without authentication, only the node's machine can then read it."),
                     ofLong(
                                     "admin.session.timeout.ms",
                                     28_800_000,

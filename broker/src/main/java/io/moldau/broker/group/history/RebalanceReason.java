@@ -4,7 +4,8 @@ package io.moldau.broker.group.history;
 ///
 /// @param memberId the member that caused it; empty if no member did
 /// @param clientId that member's client id
-/// @param text a description, as a sentence without the final period
+/// @param text a description, as a sentence without the final period. Anything that can name a
+///   topic must follow a colon and a space, because not every user may read it
 public record RebalanceReason(Kind kind, String memberId, String clientId, String text) {
     /// The text contains strings from clients, so its length is limited.
     private static final int CHARS_MAX = 400;

@@ -1,0 +1,177 @@
+package io.moldau.broker.admin;
+
+import com.google.protobuf.ByteString;
+import com.sun.net.httpserver.HttpExchange;
+import io.moldau.broker.admin.cluster.Caller;
+import io.moldau.broker.admin.route.ApiException;
+import io.moldau.broker.admin.route.NameFilter;
+import io.moldau.proto.admin.PageResponse;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Finds the [Route] of a request, applies its access rule and calls its handler. Expensive
+/// responses, which may wait for a partition's thread, are computed one at a time. The methods
+/// block, and are thread-safe.
+public final class RouteDispatcher {
+    /// In the response to a client that is not authenticated, the id of the node whose Kafka
+    /// listeners also serve the page.
+    public static final String NODE_HEADER = "X-Moldau-Node";
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(RouteDispatcher.class);
+
+    private final int nodeId;
+    private final RouteTable table;
+    private final RouteSecurity security;
+    private final Lock expensiveRequestLock = new ReentrantLock();
+
+    public RouteDispatcher(int nodeId, List<Route> routes, RouteSecurity security) {
+        this.nodeId = nodeId;
+        this.table = new RouteTable(routes);
+        this.security = security;
+    }
+
+    /// Returns the path templates of all routes, including the aliases.
+    public List<String> paths() {
+        return table.paths();
+    }
+
+    /// Serves a client of the admin endpoint.
+    AdminResponse respond(HttpExchange exchange, AllowedHosts hosts) {
+        return reportingFailures(() -> dispatch(exchange, hosts));
+    }
+
+    /// Serves a client that a Kafka listener has authenticated. Only the routes that require a
+    /// login are available, because the others rely on the address of the admin endpoint.
+    public PageResponse respond(Caller caller, String target) {
+        var response = reportingFailures(() -> dispatch(caller, target));
+        return PageResponse.newBuilder()
+                .setStatus(response.status())
+                .setBody(ByteString.copyFrom(response.body(), 0, response.length()))
+                .build();
+    }
+
+    private AdminResponse dispatch(HttpExchange exchange, AllowedHosts hosts) {
+        var uri = exchange.getRequestURI();
+        var match = table.find(uri.getRawPath()).orElse(null);
+        if (match == null) {
+            return AdminResponse.line(
+                    404,
+                    "Not found. The routes are %s."
+                            .formatted(String.join(", ", table.documentedPaths())));
+        }
+        var route = match.route();
+        boolean requiresLogin = requiresLogin(route);
+        boolean isLocal = route.access() == Route.Access.LOCAL_DIAGNOSTIC;
+        if (isLocal && !requiresLogin && !LocalOnlyCheck.isLocalRequest(exchange)) {
+            return AdminResponse.text(403, LocalOnlyCheck.REJECTION);
+        }
+        if (!hosts.acceptsRequest(exchange, isLocal)) {
+            return AdminResponse.text(403, AllowedHosts.REJECTION);
+        }
+        var accept = exchange.getRequestHeaders().getFirst("Accept");
+        if (!requiresLogin) {
+            var names =
+                    security.protectsDiagnostics()
+                            ? new OptionalLogin(security, exchange)
+                            : NameFilter.SHOW_ALL;
+            return handle(route, request(match, uri, accept, names));
+        }
+        Caller caller;
+        try {
+            caller = security.authenticate(exchange);
+        } catch (ApiException rejected) {
+            return rejection(rejected, loginAdvice(route))
+                    .withHeader(NODE_HEADER, Integer.toString(nodeId));
+        }
+        return handleAs(caller, match, uri, accept).withHeader("Cache-Control", "no-store");
+    }
+
+    private AdminResponse dispatch(Caller caller, String target) {
+        URI uri;
+        try {
+            uri = new URI(target);
+        } catch (URISyntaxException _) {
+            return AdminResponse.line(400, "The path or the query is malformed.");
+        }
+        return Optional.ofNullable(uri.getRawPath())
+                .flatMap(table::find)
+                .filter(match -> requiresLogin(match.route()))
+                .map(match -> handleAs(caller, match, uri, null))
+                .orElseGet(() ->
+                        AdminResponse.line(
+                                404,
+                                "A Kafka listener serves only the pages that require a login. Use the node's admin endpoint."));
+    }
+
+    private boolean requiresLogin(Route route) {
+        return switch (route.access()) {
+            case PUBLIC -> false;
+            case METRICS -> security.protectsMetrics();
+            case DIAGNOSTIC, LOCAL_DIAGNOSTIC -> security.protectsDiagnostics();
+        };
+    }
+
+    private static String loginAdvice(Route route) {
+        return " This route needs the login of the admin API: send credentials, use the moldau command of the node's version, or set admin.%s.login.required=false on the node."
+                .formatted(route.access() == Route.Access.METRICS ? "metrics" : "diagnostics");
+    }
+
+    private AdminResponse handleAs(
+            Caller caller, RouteTable.Match match, URI uri, @Nullable String accept) {
+        var call = security.callOf(caller);
+        var request = request(match, uri, accept, call);
+        call.authorize(match.route().permission(), request::parameter);
+        return handle(match.route(), request);
+    }
+
+    private static AdminRequest request(
+            RouteTable.Match match, URI uri, @Nullable String accept, NameFilter names) {
+        return new AdminRequest(
+                match.parameters(), uri.getRawQuery(), accept, match.isAlias(), names);
+    }
+
+    private AdminResponse handle(Route route, AdminRequest request) {
+        if (!route.isExpensive()) {
+            return route.handle(request);
+        }
+        expensiveRequestLock.lock();
+        try {
+            return route.handle(request);
+        } finally {
+            expensiveRequestLock.unlock();
+        }
+    }
+
+    @SuppressWarnings("CatchingUnchecked") // Reported to the client.
+    private AdminResponse reportingFailures(Supplier<AdminResponse> response) {
+        try {
+            return response.get();
+        } catch (AdminRequest.BadRequestException e) {
+            return AdminResponse.line(400, e.getMessage());
+        } catch (ApiException e) {
+            return rejection(e, "");
+        } catch (RuntimeException | Error e) {
+            LOGGER.atError().setCause(e).log("admin request failed");
+            return AdminResponse.line(
+                    500,
+                    security.protectsDiagnostics()
+                            ? "The request failed. See the node's log."
+                            : "The request failed: " + e.getMessage());
+        }
+    }
+
+    private static AdminResponse rejection(ApiException cause, String advice) {
+        var response = AdminResponse.line(cause.status(), cause.getMessage() + advice);
+        return cause.status() == 429
+                ? response.withHeader("Retry-After", Long.toString(cause.retryAfterS()))
+                : response;
+    }
+}

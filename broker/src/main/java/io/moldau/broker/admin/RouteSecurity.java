@@ -1,0 +1,18 @@
+package io.moldau.broker.admin;
+
+import com.sun.net.httpserver.HttpExchange;
+import io.moldau.broker.admin.cluster.ApiCall;
+import io.moldau.broker.admin.cluster.Caller;
+
+/// Says which [Route]s require a login, and provides the admin API's login and permissions.
+public interface RouteSecurity {
+    /// Whether the diagnostic pages require a login, and the probes hide names without one.
+    boolean protectsDiagnostics();
+
+    boolean protectsMetrics();
+
+    /// @throws io.moldau.broker.admin.route.ApiException if the admin API would reject the client
+    Caller authenticate(HttpExchange exchange);
+
+    ApiCall callOf(Caller caller);
+}

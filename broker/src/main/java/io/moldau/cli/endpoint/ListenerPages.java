@@ -1,0 +1,77 @@
+package io.moldau.cli.endpoint;
+
+import io.moldau.broker.link.client.ClusterClient;
+import io.moldau.cli.common.CliException;
+import io.moldau.env.HostPort;
+import io.moldau.proto.admin.PageRequest;
+import io.moldau.proto.admin.PageResponse;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Properties;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.message.EnvelopeRequestData;
+import org.apache.kafka.common.message.EnvelopeResponseData;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Reads the pages that require a login through a node's Kafka listener, which accepts every kind
+/// of credentials that the client can have. Thread-safe.
+final class ListenerPages {
+    private final Admin admin;
+    private final Properties clientProperties;
+    private volatile boolean hasResponded;
+
+    ListenerPages(Admin admin, Properties clientProperties) {
+        this.admin = admin;
+        this.clientProperties = clientProperties;
+    }
+
+    /// Whether any node has responded, which shows that the client needs no login over HTTP.
+    boolean hasResponded() {
+        return hasResponded;
+    }
+
+    /// @throws CliException if the node is unreachable or rejects the request
+    String read(int nodeId, String target) {
+        var payload = PageRequest.newBuilder().setTarget(target).build().toByteArray();
+        var request = new EnvelopeRequestData().setRequestData(ByteBuffer.wrap(payload));
+        try (var client = new ClusterClient(clientProperties)) {
+            return bodyOf(
+                    (EnvelopeResponseData) client.sendUnadvertised(addressOf(nodeId), request));
+        } catch (IOException | ExecutionException failure) {
+            throw CliException.failure(
+                    "Cannot read %s through the Kafka listener of node %s: %s."
+                            .formatted(target, nodeId, failure.getMessage()));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw CliException.failure("Node %s did not respond in time.".formatted(nodeId));
+        }
+    }
+
+    private HostPort addressOf(int nodeId)
+            throws IOException, ExecutionException, InterruptedException {
+        return admin.describeCluster().nodes().get().stream()
+                .filter(node -> node.id() == nodeId)
+                .findFirst()
+                .map(node -> new HostPort(node.host(), node.port()))
+                .orElseThrow(() -> new IOException("it is not an active broker of this cluster"));
+    }
+
+    private String bodyOf(EnvelopeResponseData envelope) throws IOException {
+        if (envelope.errorCode() != Errors.NONE.code()) {
+            throw new IOException(
+                    "it responded with " + ClusterClient.describe(envelope.errorCode()));
+        }
+        var page = PageResponse.parseFrom(envelope.responseData());
+        if (page.getStatus() == 0) {
+            throw new IOException(
+                    "it runs an earlier version, and another node uses the port of its admin.listen");
+        }
+        hasResponded = true;
+        var body = page.getBody().toStringUtf8();
+        if (page.getStatus() != 200) {
+            throw CliException.failure(body.strip());
+        }
+        return body;
+    }
+}

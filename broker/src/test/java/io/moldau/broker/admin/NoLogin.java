@@ -1,0 +1,21 @@
+package io.moldau.broker.admin;
+
+import com.sun.net.httpserver.HttpExchange;
+import io.moldau.broker.admin.cluster.ApiCall;
+import io.moldau.broker.admin.cluster.Caller;
+import io.moldau.broker.admin.route.ApiException;
+
+/// A node on which no client can authenticate.
+record NoLogin(boolean protectsDiagnostics, boolean protectsMetrics) implements RouteSecurity {
+    static final NoLogin UNPROTECTED = new NoLogin(false, false);
+
+    @Override
+    public Caller authenticate(HttpExchange exchange) {
+        throw new ApiException(401, "AUTHENTICATION_REQUIRED", "Authentication is required.");
+    }
+
+    @Override
+    public ApiCall callOf(Caller caller) {
+        throw new AssertionError("no client is authenticated");
+    }
+}

@@ -1,0 +1,420 @@
+package io.moldau.broker.app;
+
+import static io.moldau.broker.admin.resource.ApiNodes.PASSWORD;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import io.moldau.broker.admin.model.AccessModel.AclEntry;
+import io.moldau.broker.admin.model.AccessModel.SetPasswordRequest;
+import io.moldau.broker.admin.model.Empty;
+import io.moldau.broker.admin.model.TopicModel.TopicRequest;
+import io.moldau.broker.admin.resource.ApiNodes;
+import io.moldau.broker.admin.resource.ApiTestClient;
+import io.moldau.broker.admin.route.ApiRoutes;
+import io.moldau.broker.link.client.ClusterClient;
+import io.moldau.cli.Main;
+import io.moldau.cli.common.CliSession;
+import io.moldau.proto.admin.PageRequest;
+import io.moldau.proto.admin.PageResponse;
+import io.moldau.proto.balancer.BalancerChange;
+import io.moldau.proto.balancer.BalancerRequest;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.EnvelopeRequestData;
+import org.apache.kafka.common.message.EnvelopeResponseData;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Requests every route of a secured node, taken from its route tables, and looks for names in the
+/// responses.
+///
+/// The user `guest` may describe the topics and groups that start with `known`. All other names
+/// contain `secret-`, including those of the topics that the known groups consume.
+class SecretNamesTest {
+    private static final String SECRET = "secret-";
+    private static final String TOPIC = "secret-topic";
+    private static final Duration POLL = Duration.ofMillis(100);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    @TempDir static Path directory;
+    private static ApiNodes nodes;
+    private static ApiTestClient root;
+    private static ApiTestClient guest;
+    private static KafkaProducer<String, String> producer;
+
+    @BeforeAll
+    static void start() throws Exception {
+        var settings = new HashMap<>(ApiNodes.SECURED);
+        settings.put("admin.metrics.login.required", "true");
+        settings.put("topic.trash.retention.ms", "86400000");
+        settings.put("offsets.retention.check.interval.ms", "200");
+        // Otherwise the internal topics fill the lists of /safe-to-stop.
+        settings.put("offsets.topic.num.partitions", "1");
+        nodes = new ApiNodes(directory.resolve("secret-directory"), 1, settings);
+        root = nodes.client(1).withPassword("root", PASSWORD);
+        guest = nodes.client(1).withPassword("guest", PASSWORD);
+        for (var topic : List.of(TOPIC, "secret-deleted", "known-topic")) {
+            root.createTopic(topic, 1, 1, Map.of());
+        }
+        commitOffsetThatExpiresSoon();
+        root.call(ApiRoutes.DELETE_TOPIC, new TopicRequest("secret-deleted"));
+        root.call(ApiRoutes.SET_PASSWORD, new SetPasswordRequest("secret-user", PASSWORD));
+        nodes.client(1)
+                .withPassword("secret-user", PASSWORD)
+                .send(ApiRoutes.TOPIC, new TopicRequest(TOPIC));
+        for (var type : List.of(ResourceType.TOPIC, ResourceType.GROUP)) {
+            root.call(
+                    ApiRoutes.CREATE_ACL,
+                    new AclEntry(
+                            "User:guest",
+                            "*",
+                            AclOperation.DESCRIBE,
+                            AclPermissionType.ALLOW,
+                            type,
+                            "known",
+                            PatternType.PREFIXED));
+        }
+        produceInOpenTransaction();
+        rebalanceForAReasonThatNamesATopic();
+        rejectRecordsWithoutDeadLetterTopic();
+    }
+
+    private static void commitOffsetThatExpiresSoon() throws Exception {
+        var age = Duration.ofDays(7).minusHours(2);
+        nodes.advanceClock(age.negated());
+        nodes.commit("secret-group", new TopicPartition(TOPIC, 0), 0);
+        nodes.advanceClock(age);
+        await().atMost(TIMEOUT).until(() -> get(root, "/expiring-offsets").contains(SECRET));
+    }
+
+    private static void produceInOpenTransaction() throws Exception {
+        producer =
+                new KafkaProducer<>(
+                        nodes.kafka(
+                                Map.of(
+                                        "client.id",
+                                        "secret-client",
+                                        "transactional.id",
+                                        "secret-transactionalId",
+                                        "transaction.timeout.ms",
+                                        900_000)));
+        producer.initTransactions();
+        producer.beginTransaction();
+        for (var topic : List.of(TOPIC, "known-topic")) {
+            producer.send(new ProducerRecord<>(topic, "secret-value")).get();
+        }
+    }
+
+    private static void rebalanceForAReasonThatNamesATopic() {
+        try (var consumer =
+                new KafkaConsumer<String, String>(
+                        nodes.kafka(
+                                Map.of(
+                                        "group.id",
+                                        "known-group",
+                                        "auto.offset.reset",
+                                        "earliest")))) {
+            consumer.subscribe(List.of(TOPIC, "known-topic"));
+            await().atMost(TIMEOUT).pollInSameThread().until(() -> !consumer.poll(POLL).isEmpty());
+            consumer.enforceRebalance("the metadata of secret-deleted has changed");
+            await().atMost(TIMEOUT)
+                    .pollInSameThread()
+                    .untilAsserted(() -> {
+                        consumer.poll(POLL);
+                        assertThat(get(root, "/groups/known-group/rebalances"))
+                                .contains("secret-deleted");
+                    });
+            consumer.commitSync();
+        }
+        await().atMost(TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(get(root, "/groups/known-group/offset-history"))
+                                .contains(TOPIC, "known-topic"));
+    }
+
+    private static void rejectRecordsWithoutDeadLetterTopic() throws Exception {
+        var group = "known-share-group";
+        try (var admin = Admin.create(nodes.kafka(Map.of()))) {
+            var changes =
+                    Stream.of(
+                                    new ConfigEntry("share.auto.offset.reset", "earliest"),
+                                    new ConfigEntry(
+                                            "errors.deadletterqueue.topic.name",
+                                            "dlq.secret-letters"))
+                            .map(entry -> new AlterConfigOp(entry, AlterConfigOp.OpType.SET))
+                            .toList();
+            admin.incrementalAlterConfigs(
+                            Map.of(new ConfigResource(ConfigResource.Type.GROUP, group), changes))
+                    .all()
+                    .get();
+        }
+        try (var consumer =
+                new KafkaShareConsumer<String, String>(
+                        nodes.kafka(
+                                Map.of(
+                                        "group.id",
+                                        group,
+                                        "share.acknowledgement.mode",
+                                        "explicit")))) {
+            consumer.subscribe(List.of(TOPIC, "known-topic"));
+            await().atMost(TIMEOUT)
+                    .pollInSameThread()
+                    .untilAsserted(() -> {
+                        consumer.poll(POLL)
+                                .forEach(record ->
+                                        consumer.acknowledge(record, AcknowledgeType.REJECT));
+                        assertThat(get(root, "/groups/" + group + "/share-partitions").lines())
+                                .filteredOn(line -> line.contains("dlq.secret-letters"))
+                                .hasSize(2);
+                    });
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        producer.close(Duration.ZERO);
+        nodes.close();
+    }
+
+    private static String get(ApiTestClient client, String target) {
+        return textOf(client.send("GET", target, ""));
+    }
+
+    private static String textOf(ApiTestClient.Response response) {
+        return response.status() + " " + response.body();
+    }
+
+    private static List<RouteSample> samples(String... prefixes) {
+        return Stream.of(prefixes)
+                .flatMap(prefix -> RouteSample.all(nodes.node(1), prefix).stream())
+                .distinct()
+                .toList();
+    }
+
+    private static ClusterClient connect(ApiNodes cluster, String user) {
+        var settings = cluster.kafka(Map.of());
+        settings.computeIfPresent(
+                "sasl.jaas.config", (_, jaas) -> jaas.toString().replace("root", user));
+        return new ClusterClient(settings);
+    }
+
+    private static String read(ClusterClient client, String target) throws IOException {
+        return read(client, target, ByteString.EMPTY);
+    }
+
+    private static String read(ClusterClient client, String target, ByteString suffix)
+            throws IOException {
+        var payload =
+                PageRequest.newBuilder().setTarget(target).build().toByteString().concat(suffix);
+        var request =
+                new EnvelopeRequestData().setRequestData(ByteBuffer.wrap(payload.toByteArray()));
+        var response = (EnvelopeResponseData) client.sendUnadvertised(client.anyBroker(), request);
+        var page = PageResponse.parseFrom(response.responseData());
+        return page.getStatus() + " " + page.getBody().toStringUtf8();
+    }
+
+    private static String moldau(String user, String line) throws IOException {
+        var password = Files.writeString(directory.resolve("password"), PASSWORD);
+        var out = new ByteArrayOutputStream();
+        var stream = new PrintStream(out, true, UTF_8);
+        var command =
+                "%s -b %s --admin 127.0.0.1:%s --user %s --user-password-file %s"
+                        .formatted(line, nodes.bootstrap(), root.port(), user, password);
+        Main.run(
+                new CliSession(InputStream.nullInputStream(), stream, stream, false),
+                command.split(" ", -1));
+        return out.toString(UTF_8);
+    }
+
+    @Test
+    void noRouteTellsAnAnonymousClientAName() {
+        assertThat(samples("known", "known-share", "secret"))
+                .allSatisfy(sample ->
+                        assertThat(sample.send(nodes.client(1)).toString())
+                                .doesNotContain(SECRET, "known-", "guest")
+                                .doesNotContainPattern("(User:|body=)root"));
+    }
+
+    @Test
+    void noRouteTellsALimitedUserAHiddenName() {
+        assertThat(samples("known", "known-share"))
+                .allSatisfy(sample ->
+                        assertThat(sample.send(guest).toString())
+                                .doesNotContain(SECRET)
+                                .doesNotContainPattern("(User:|body=)root"));
+    }
+
+    @Test
+    void aLimitedUserCannotTellAHiddenNameFromOneThatDoesNotExist() {
+        var hidden = samples("secret");
+        var missing = samples("missing");
+
+        assertThat(hidden)
+                .filteredOn(sample -> !missing.contains(sample))
+                .isNotEmpty()
+                .allSatisfy(sample -> {
+                    var expected = textOf(missing.get(hidden.indexOf(sample)).send(guest));
+                    assertThat(textOf(sample.send(guest)))
+                            .isEqualTo(expected.replace("missing-", SECRET));
+                });
+    }
+
+    @Test
+    void aKafkaListenerTellsALimitedUserNoHiddenName() {
+        try (var client = connect(nodes, "guest")) {
+            assertThat(samples("known", "known-share"))
+                    .filteredOn(RouteSample::isPage)
+                    .allSatisfy(sample ->
+                            assertThat(read(client, sample.target()))
+                                    .doesNotContain(SECRET, "root"));
+        }
+    }
+
+    @Test
+    void aLimitedUserSeesThePermittedNames() {
+        assertThat(
+                        List.of(
+                                "/safe-to-stop",
+                                "/groups/known-group/offset-history",
+                                "/groups/known-share-group/share-partitions"))
+                .allSatisfy(target -> assertThat(get(guest, target)).contains("known-topic"));
+    }
+
+    /// Shows that the samples reach the handlers, and that these have names to hide.
+    @Test
+    void aSuperUserReadsEveryRouteAndSeesTheNames() {
+        var responses =
+                samples("known", "known-share", "secret").stream()
+                        .filter(sample -> sample.method().equals("GET"))
+                        .collect(
+                                Collectors.groupingBy(
+                                        RouteSample::route,
+                                        Collectors.mapping(
+                                                sample -> textOf(sample.send(root)),
+                                                Collectors.toList())));
+
+        responses.forEach((route, texts) ->
+                assertThat(texts)
+                        .as(route)
+                        .anyMatch(text ->
+                                text.startsWith(route.endsWith("/safe-to-stop") ? "503" : "200")));
+        assertThat(
+                        List.of(
+                                "/safe-to-stop",
+                                "/metrics",
+                                "/clients",
+                                "/acl-denials",
+                                "/denials",
+                                "/expiring-offsets",
+                                "/groups",
+                                "/past",
+                                "/groups/{group}/share-partitions",
+                                "/api/v1/cluster",
+                                "/api/v1/topics",
+                                "/api/v1/trash",
+                                "/api/v1/groups",
+                                "/api/v1/groups/{group}/offsets",
+                                "/api/v1/groups/{group}/rebalances",
+                                "/api/v1/transactions",
+                                "/api/v1/users"))
+                .allSatisfy(path ->
+                        assertThat(responses.get("GET " + path))
+                                .anyMatch(text -> text.contains(SECRET)));
+        assertThat(responses.get("GET /admins")).containsOnly("200 root\n");
+    }
+
+    @Test
+    void probesGiveTheirVerdictWithoutValidCredentials() {
+        for (var client :
+                List.of(nodes.client(1), nodes.client(1).withPassword("other", "wrong"))) {
+            assertThat(get(client, "/livez")).startsWith("200 ok");
+            assertThat(get(client, "/safe-to-stop"))
+                    .startsWith("503 {\"safe\":false,\"offline\":[],")
+                    .doesNotContain("\"offlineCount\":0");
+        }
+    }
+
+    @Test
+    void aPageRequestCarriesNoOtherRequestPastItsAuthorization() throws IOException {
+        var pause =
+                BalancerRequest.newBuilder()
+                        .setChange(BalancerChange.newBuilder().setSetPaused(true))
+                        .build();
+        try (var client = connect(nodes, "guest")) {
+            assertThat(read(client, "/admins", pause.toByteString())).startsWith("403");
+        }
+        assertThat(root.call(ApiRoutes.BALANCER, new Empty()).state()).isNotEqualTo("paused");
+    }
+
+    @Test
+    void aKafkaListenerRejectsMalformedTargets() {
+        try (var client = connect(nodes, "guest")) {
+            assertThat(List.of("/segments", "/segments?topic=%", "a:b", "?", "/api/v1/topics"))
+                    .allSatisfy(
+                            target -> assertThat(read(client, target)).containsPattern("^40[04] "));
+        }
+    }
+
+    @Test
+    void commandsUseTheirKafkaCredentialsIfTheEndpointHasNoTls() throws IOException {
+        assertThat(moldau("root", "acls denials")).contains("secret-user");
+        assertThat(moldau("guest", "groups history known-group --partitions"))
+                .contains("known-topic")
+                .doesNotContain(SECRET);
+        assertThat(moldau("guest", "acls denials"))
+                .contains("User:guest is not authorized for DESCRIBE on the cluster.");
+    }
+
+    @Test
+    void metricsAreOpenByDefault() throws IOException {
+        try (var other = new ApiNodes(directory.resolve("default"), 1, ApiNodes.SECURED)) {
+            assertThat(get(other.client(1), "/metrics")).startsWith("200");
+            assertThat(get(other.client(1), "/admins"))
+                    .startsWith("401")
+                    .contains("admin.diagnostics.login.required=false");
+        }
+    }
+
+    @Test
+    void aSettingOpensThePagesOnTheAdminEndpointOnly() throws IOException {
+        var settings = new HashMap<>(ApiNodes.SECURED);
+        settings.put("admin.diagnostics.login.required", "false");
+        try (var other = new ApiNodes(directory.resolve("open"), 1, settings);
+                var client = connect(other, "guest")) {
+            other.client(1).withPassword("root", PASSWORD).createTopic(TOPIC, 1, 1, Map.of());
+
+            assertThat(get(other.client(1), "/admins")).isEqualTo("200 root\n");
+            assertThat(get(other.client(1), "/safe-to-stop")).contains(TOPIC);
+            assertThat(read(client, "/admins")).startsWith("404");
+        }
+    }
+}
