@@ -11,6 +11,7 @@
 
   <properties>
     <moldau.executable>${project.basedir}/target/moldau</moldau.executable>
+    <moldau.licenses>${project.basedir}/target/LICENSES.txt</moldau.licenses>
     <!-- The compression level of the executable, from 1 (fastest) to 9 (smallest). -->
     <moldau.compression>6</moldau.compression>
     <moldau.aot.skip>false</moldau.aot.skip>
@@ -25,7 +26,7 @@
 
   <build>
     <plugins>
-      <!-- Builds a single jar, with the libraries' service files merged and their licences kept. -->
+      <!-- Builds a single jar, with the libraries' service files merged. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
@@ -38,7 +39,6 @@
               <createDependencyReducedPom>false</createDependencyReducedPom>
               <transformers>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheLicenseResourceTransformer"/>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <manifestEntries>
                     <Main-Class>io.moldau.cli.Main</Main-Class>
@@ -61,6 +61,19 @@
                     <exclude>META-INF/INDEX.LIST</exclude>
                     <exclude>module-info.class</exclude>
                     <exclude>META-INF/versions/*/module-info.class</exclude>
+                    <!-- These names collide. META-INF/LICENSES.txt has the files of every jar. -->
+                    <exclude>LICENSE</exclude>
+                    <exclude>NOTICE</exclude>
+                    <exclude>META-INF/*LICENSE*</exclude>
+                    <exclude>META-INF/NOTICE*</exclude>
+                    <exclude>META-INF/DEPENDENCIES</exclude>
+                    <exclude>META-INF/license/**</exclude>
+                    <!-- Unused parts under other licenses than their libraries: MPL-2.0, APSL-2.0 and CC-BY-2.5. -->
+                    <exclude>**/com/google/thirdparty/publicsuffix/**</exclude>
+                    <exclude>**/com/google/common/net/InternetDomainName.class</exclude>
+                    <exclude>**/com/google/common/net/HostSpecifier.class</exclude>
+                    <exclude>META-INF/native/*resolver_dns_native_macos*</exclude>
+                    <exclude>javax/annotation/concurrent/**</exclude>
                   </excludes>
                 </filter>
                 <!-- Of Kafka's server jars, only the generated record classes. -->
@@ -133,6 +146,26 @@
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
+          <!-- Collects the licenses and notices, and fails if a license is unknown or not permissive. -->
+          <execution>
+            <id>licenses</id>
+            <phase>package</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>${java.command}</executable>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-XX:+UseSerialGC</argument>
+                <argument>${project.basedir}/src/main/packaging/CollectLicenses.java</argument>
+                <argument>${project.basedir}/../LICENSE</argument>
+                <argument>${project.basedir}/src/main/licenses/libraries.txt</argument>
+                <argument>${project.build.directory}/moldau-${project.version}.jar</argument>
+                <argument>${settings.localRepository}</argument>
+                <classpath/>
+                <argument>${moldau.licenses}</argument>
+              </arguments>
+            </configuration>
+          </execution>
           <!-- Concatenates the launcher script and the jar. -->
           <execution>
             <id>one-executable</id>
@@ -149,6 +182,7 @@
                 <argument>${moldau.executable}</argument>
                 <argument>${moldau.compression}</argument>
                 <argument>${project.basedir}/..</argument>
+                <argument>${moldau.licenses}</argument>
               </arguments>
             </configuration>
           </execution>

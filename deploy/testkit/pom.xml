@@ -52,7 +52,7 @@
             <goals><goal>enforce</goal></goals>
             <configuration>
               <rules>
-                <requireFilesExist><files><file>${moldau.executable}</file></files></requireFilesExist>
+                <requireFilesExist><files><file>${moldau.executable}</file><file>${project.basedir}/../target/LICENSES.txt</file></files></requireFilesExist>
                 <bannedDependencies><excludes><exclude>*:*:*:*:compile</exclude><exclude>*:*:*:*:runtime</exclude></excludes><searchTransitive>false</searchTransitive></bannedDependencies>
               </rules>
             </configuration>
@@ -63,6 +63,15 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-resources-plugin</artifactId>
         <executions>
+          <execution>
+            <id>embed-licenses</id>
+            <phase>prepare-package</phase>
+            <goals><goal>copy-resources</goal></goals>
+            <configuration>
+              <resources><resource><directory>${project.basedir}/../target</directory><includes><include>LICENSES.txt</include></includes></resource></resources>
+              <outputDirectory>${project.build.outputDirectory}/META-INF</outputDirectory>
+            </configuration>
+          </execution>
           <execution>
             <id>embed-executable</id>
             <phase>prepare-package</phase>

@@ -14,7 +14,9 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
@@ -25,9 +27,9 @@ import java.util.zip.ZipOutputStream;
 /// Classes compiled for old Java releases (picocli targets Java 5) are converted to a format with
 /// stack maps. The AOT cache accepts only such classes, and loading them from the jar would take a
 /// third of the startup time. All other entries, including Moldau's classes, are copied unchanged.
-/// One entry is added: the commit of the checkout.
+/// Two entries are added: the licenses and the commit of the checkout.
 ///
-///     java Assemble.java SCRIPT JAR EXECUTABLE COMPRESSION CHECKOUT
+///     java Assemble.java SCRIPT JAR EXECUTABLE COMPRESSION CHECKOUT LICENSES
 class Assemble {
     private static final int OLDEST_WITH_STACK_MAPS = ClassFile.JAVA_6_VERSION;
     private static final int FORMAT = ClassFile.JAVA_8_VERSION;
@@ -37,10 +39,14 @@ class Assemble {
     static void main(String[] args) throws IOException, InterruptedException {
         var executable = Path.of(args[2]);
         var temporary = executable.resolveSibling(executable.getFileName() + ".new");
+        var additions = new TreeMap<String, byte[]>();
+        additions.put("META-INF/LICENSES.txt", Files.readAllBytes(Path.of(args[5])));
+        commitOf(Path.of(args[4]))
+                .ifPresent(id -> additions.put("io/moldau/env/commit.txt", id.getBytes(US_ASCII)));
         try (var jar = new ZipFile(args[1]);
                 var out = Files.newOutputStream(temporary)) {
             Files.copy(Path.of(args[0]), out);
-            copy(jar, out, Integer.parseInt(args[3]), commitOf(Path.of(args[4])));
+            copy(jar, out, Integer.parseInt(args[3]), additions);
         }
         Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rwxr-xr-x"));
         // Rename atomically, so that a partially written executable is never run.
@@ -71,7 +77,7 @@ class Assemble {
     }
 
     private static void copy(
-            ZipFile jar, OutputStream out, int compression, Optional<String> commit)
+            ZipFile jar, OutputStream out, int compression, Map<String, byte[]> additions)
             throws IOException {
         var classes =
                 ClassFile.of(
@@ -88,11 +94,11 @@ class Assemble {
             byte[] bytes = jar.getInputStream(entry).readAllBytes();
             zip.write(entry.getName().endsWith(".class") ? prepareForAot(classes, bytes) : bytes);
         }
-        if (commit.isPresent()) {
-            var added = new ZipEntry("io/moldau/env/commit.txt");
+        for (var addition : additions.entrySet()) {
+            var added = new ZipEntry(addition.getKey());
             added.setTimeLocal(jar.getEntry("META-INF/MANIFEST.MF").getTimeLocal());
             zip.putNextEntry(added);
-            zip.write(commit.get().getBytes(US_ASCII));
+            zip.write(addition.getValue());
         }
         zip.finish();
     }

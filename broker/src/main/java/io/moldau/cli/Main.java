@@ -95,7 +95,8 @@ public final class Main implements Callable<Integer>, CliSessionProvider {
                     "recover",
                     "generate",
                     "profiles",
-                    "completion");
+                    "completion",
+                    "licenses");
 
     private final CliSession session;
 
@@ -156,6 +157,7 @@ public final class Main implements Callable<Integer>, CliSessionProvider {
             case "generate" -> new GenerateCommand();
             case "profiles" -> new ProfilesCommand();
             case "completion" -> new CompletionCommand(Main::withAllCommands);
+            case "licenses" -> new LicensesCommand();
             default -> throw new IllegalArgumentException("unknown command " + name);
         };
     }
