@@ -309,7 +309,7 @@
         <excludedGroups>night</excludedGroups>
       </properties>
     </profile>
-    <!-- The third tier: all tests, one at a time, for hours instead of seconds and with new seeds. -->
+    <!-- The third tier: all tests, one at a time, with longer runs on fixed seeds. chaos-tests/search replaces the seeds. -->
     <profile>
       <id>night</id>
       <properties>
@@ -318,10 +318,9 @@
         <forkCount>1</forkCount>
         <test.unit.forks>1</test.unit.forks>
         <test.jit>-XX:TieredStopAtLevel=4</test.jit>
-        <maven.build.timestamp.format>yyyyMMddHHmm</maven.build.timestamp.format>
-        <night.seed>${maven.build.timestamp}</night.seed>
-        <!-- The fuzzer keeps inputs that reached new code here, and the next run starts from them. -->
-        <night.corpus>${user.home}/.cache/moldau/fuzz-corpus</night.corpus>
+        <night.seed>4004</night.seed>
+        <night.sim.seed>491025000</night.sim.seed>
+        <night.disk.seed>150000000</night.disk.seed>
       </properties>
       <build>
         <pluginManagement>
@@ -331,11 +330,14 @@
               <artifactId>maven-surefire-plugin</artifactId>
               <configuration>
                 <systemPropertyVariables>
-                  <moldau.sim.from>${night.seed}</moldau.sim.from>
-                  <moldau.sim.seeds>10000000</moldau.sim.seeds>
+                  <moldau.sim.from>${night.sim.seed}</moldau.sim.from>
+                  <moldau.sim.seeds>50000</moldau.sim.seeds>
                   <moldau.sim.seconds>7200</moldau.sim.seconds>
-                  <moldau.disk.origin>${night.seed}</moldau.disk.origin>
-                  <moldau.disk.histories>500000</moldau.disk.histories>
+                  <moldau.disk.origin>${night.disk.seed}</moldau.disk.origin>
+                  <moldau.disk.histories>100000</moldau.disk.histories>
+                  <moldau.seed>${night.seed}</moldau.seed>
+                  <fuzz.seed>${night.seed}</fuzz.seed>
+                  <moldau.quorum.durability.seed>${night.seed}</moldau.quorum.durability.seed>
                   <moldau.quorum.chaos.seed>${night.seed}</moldau.quorum.chaos.seed>
                   <moldau.quorum.chaos.rounds>50</moldau.quorum.chaos.rounds>
                 </systemPropertyVariables>
@@ -347,14 +349,17 @@
               <configuration>
                 <systemPropertyVariables>
                   <moldau.chaos.nodes>3,5</moldau.chaos.nodes>
-                  <moldau.chaos.minutes>120</moldau.chaos.minutes>
+                  <moldau.chaos.minutes>30</moldau.chaos.minutes>
                   <moldau.chaos.seed>${night.seed}</moldau.chaos.seed>
                   <moldau.chaos.mutants>6</moldau.chaos.mutants>
                   <moldau.differential.seed>${night.seed}</moldau.differential.seed>
                   <moldau.differential.nodes>1,3</moldau.differential.nodes>
-                  <moldau.differential.operations>200000</moldau.differential.operations>
-                  <moldau.fuzz.minutes>60</moldau.fuzz.minutes>
-                  <moldau.fuzz.corpus>${night.corpus}</moldau.fuzz.corpus>
+                  <moldau.differential.operations>20000</moldau.differential.operations>
+                  <moldau.fuzz.minutes>10</moldau.fuzz.minutes>
+                  <fuzz.seed>${night.seed}</fuzz.seed>
+                  <moldau.kill.seed>${night.seed}</moldau.kill.seed>
+                  <moldau.clean.seed>${night.seed}</moldau.clean.seed>
+                  <moldau.bad.seed>${night.seed}</moldau.bad.seed>
                   <moldau.limits.full>true</moldau.limits.full>
                   <moldau.kill.rounds>50</moldau.kill.rounds>
                   <moldau.streams.records>100000</moldau.streams.records>

@@ -61,6 +61,8 @@
         <!-- Shared test support, such as the Kerberos realm. -->
         <dependency><groupId>io.moldau</groupId><artifactId>broker</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
+        <!-- For PropertySeedHook. -->
+        <dependency><groupId>io.moldau</groupId><artifactId>raft-log</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
         <!-- Only for compilation; the drivers run on the class paths that clients/ downloads. -->

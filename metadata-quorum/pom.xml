@@ -41,4 +41,16 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Inactive in the quick build, which has no tests. -->
+    <profile>
+      <id>tests</id>
+      <activation><property><name>!quick</name></property></activation>
+      <dependencies>
+        <!-- For PropertySeedHook. -->
+        <dependency><groupId>io.moldau</groupId><artifactId>raft-log</artifactId><type>test-jar</type><scope>test</scope></dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

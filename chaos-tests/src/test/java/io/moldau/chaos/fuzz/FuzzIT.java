@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /// next run.
 ///
 /// System properties: `moldau.fuzz.minutes` (0.1) is the duration; `moldau.fuzz.corpus` is a
-/// directory that persists between nightly runs.
+/// directory that persists between runs (default: an empty one); `fuzz.seed` (1) is the seed.
 @Tag(Tier.NIGHT)
 class FuzzIT {
     private static final String MINUTES = System.getProperty("moldau.fuzz.minutes", "0.1");
@@ -27,8 +27,9 @@ class FuzzIT {
                 Path.of(
                         System.getProperty(
                                 "moldau.fuzz.corpus",
-                                AcceptanceSupport.workDirectory()
-                                        .resolve("fuzz-corpus")
+                                AcceptanceSupport.cleanDirectory(
+                                                AcceptanceSupport.workDirectory()
+                                                        .resolve("fuzz-corpus"))
                                         .toString()));
 
         // when
@@ -40,6 +41,8 @@ class FuzzIT {
                         "fuzz",
                         "--minutes",
                         MINUTES,
+                        "--seed",
+                        System.getProperty("fuzz.seed", "1"),
                         "--corpus",
                         corpus.toString());
 

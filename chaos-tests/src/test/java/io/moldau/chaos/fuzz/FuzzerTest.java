@@ -16,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class FuzzerTest {
+    private static final long SEED = Long.getLong("fuzz.seed", System.nanoTime());
     private static final long NO_DEADLINE = Long.MAX_VALUE;
 
     @TempDir private Path directory;
@@ -101,7 +102,7 @@ class FuzzerTest {
     void batchValidatorSurvivesMalformedBatches() {
         // when
         var failure =
-                new Fuzzer(new BatchFuzzTarget(), Corpus.open(directory), System.nanoTime())
+                new Fuzzer(new BatchFuzzTarget(), Corpus.open(directory), SEED)
                         .run(NO_DEADLINE, Long.getLong("fuzz.inputs", 3_000));
 
         // then
@@ -114,7 +115,7 @@ class FuzzerTest {
         try (var node = RequestFuzzTarget.start(directory.resolve("data"))) {
             // when
             var failure =
-                    new Fuzzer(node, Corpus.open(directory.resolve("corpus")), System.nanoTime())
+                    new Fuzzer(node, Corpus.open(directory.resolve("corpus")), SEED)
                             .run(NO_DEADLINE, Long.getLong("fuzz.inputs", 200));
 
             // then
@@ -139,11 +140,7 @@ class FuzzerTest {
         // given
         try (var handshakes = HandshakeFuzzTarget.start(directory.resolve("data"))) {
             // when
-            var fuzzer =
-                    new Fuzzer(
-                            handshakes,
-                            Corpus.open(directory.resolve("corpus")),
-                            System.nanoTime());
+            var fuzzer = new Fuzzer(handshakes, Corpus.open(directory.resolve("corpus")), SEED);
             var failure = fuzzer.run(NO_DEADLINE, Long.getLong("fuzz.inputs", 200));
 
             // then
