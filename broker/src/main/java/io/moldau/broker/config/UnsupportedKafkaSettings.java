@@ -44,7 +44,7 @@ final class UnsupportedKafkaSettings {
                 transaction.state.log.load.buffer.size transaction.state.log.min.isr
                 """);
         ignore(
-                "has no effect: leaders push records to their followers, so there are no replica"
+                "has no effect: followers use a streaming fetch, so there are no replica"
                         + " fetchers",
                 """
                 num.replica.fetchers replica.fetch.backoff.ms replica.fetch.max.bytes

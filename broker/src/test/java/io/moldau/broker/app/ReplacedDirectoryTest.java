@@ -67,6 +67,15 @@ class ReplacedDirectoryTest {
     }
 
     @Test
+    void doesNotTrustTheDirectoriesAfterAMachineCrash() throws IOException {
+        startAndKill();
+
+        Files.writeString(a.resolve("boot.id"), "an earlier boot\n");
+
+        assertThat(areUpToDate(a, b)).isFalse();
+    }
+
+    @Test
     void trustsACopyOfAStoppedNode() throws IOException {
         copy(a, backup.resolve("a"));
         copy(b, backup.resolve("b"));

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Classic bug 17, detected by the scrubber: three replicas have many small segments, and one
 /// segment is corrupt.
@@ -57,14 +59,18 @@ class CorruptReplicaTest {
 
     /// Flips a bit in the value of the segment's first record.
     private void flipABit(int id, long baseOffset) throws IOException {
+        flipABit(id, baseOffset, 150);
+    }
+
+    private void flipABit(int id, long baseOffset, int position) throws IOException {
         var directory = cluster.directoryOf(id).resolve(ReplicationTestCluster.TOPIC + "-0");
         var segment = directory.resolve(String.format(Locale.ROOT, "%020d.log", baseOffset));
         try (var file =
                 FileChannel.open(segment, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             var one = ByteBuffer.allocate(1);
-            file.read(one, 150);
+            file.read(one, position);
             one.put(0, (byte) (one.get(0) ^ 4));
-            file.write(one.flip(), 150);
+            file.write(one.flip(), position);
         }
     }
 
@@ -82,9 +88,11 @@ class CorruptReplicaTest {
         assertThat(cluster.node(3).values()).isEqualTo(values);
     }
 
-    @Test
-    void aCorruptLeaderResignsAndReplicatesFromItsSuccessor() throws IOException {
-        flipABit(1);
+    /// @param position a byte of the batch's base offset, or of a record value
+    @ParameterizedTest
+    @ValueSource(ints = {7, 150})
+    void aCorruptLeaderResignsAndReplicatesFromItsSuccessor(int position) throws IOException {
+        flipABit(1, 3, position);
 
         try (var _ = cluster.node(1).scrub(UNTHROTTLED)) {
             eventually(() -> assertThat(cluster.node(1).repairCount()).isEqualTo(1));

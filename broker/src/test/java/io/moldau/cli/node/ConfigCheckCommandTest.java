@@ -73,7 +73,7 @@ class ConfigCheckCommandTest {
 
         assertThat(text(out))
                 .containsPattern("node.id +honored +1\n")
-                .containsPattern("num.replica.fetchers +ignored +has no effect: leaders push")
+                .containsPattern("num.replica.fetchers +ignored +has no effect: followers use")
                 .containsPattern(
                         "CLIENT +:9092 +the network +SASL SCRAM-SHA-512; not encrypted; ACLs")
                 .containsPattern("LOCAL +127.0.0.1:9091 +this machine +anyone, as User:ANONYMOUS")

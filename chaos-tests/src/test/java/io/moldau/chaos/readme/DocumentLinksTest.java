@@ -44,7 +44,7 @@ class DocumentLinksTest {
         assertThat(CHECKOUT.resolve("README.md")).content().contains(links);
     }
 
-    private static List<Path> pagesIn(Path... directories) throws IOException {
+    static List<Path> pagesIn(Path... directories) throws IOException {
         var pages = new ArrayList<Path>();
         for (var directory : directories) {
             try (Stream<Path> files = Files.list(directory)) {

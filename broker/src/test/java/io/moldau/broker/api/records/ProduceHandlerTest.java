@@ -28,6 +28,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ProduceHandlerTest {
     private static final int BY_NAME = 12;
@@ -245,13 +247,15 @@ class ProduceHandlerTest {
                         assertThat(node.host() + ":" + node.port()).isEqualTo("host2:9093"));
     }
 
-    @Test
-    void acknowledgesAfterTheFlushIfFlushMessagesIsOne() {
+    @ParameterizedTest
+    @ValueSource(shorts = {1, -1})
+    void acknowledgesAfterTheFlushIfFlushMessagesIsOne(short acks) {
         // given
         fixture.createTopic("t", 1, LogConfig.defaults().with("flush.messages", "1"));
+        var request = request("t", Uuid.ZERO_UUID, acks, ReplicaManagerFixture.batch("a", "b"));
 
         // when
-        var response = produce("t", 0, ReplicaManagerFixture.batch("a", "b"));
+        var response = only(send(BY_NAME, request));
 
         // then
         assertThat(response.errorCode()).isZero();

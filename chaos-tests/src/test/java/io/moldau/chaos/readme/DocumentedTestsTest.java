@@ -1,0 +1,83 @@
+package io.moldau.chaos.readme;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/// The docs name a test as `SomeTest`, `SomeIT` or `SomeTest#method`.
+class DocumentedTestsTest {
+    private static final Path CHECKOUT = Path.of("..");
+    private static final Path DOCS = CHECKOUT.resolve("docs");
+    private static final Pattern MODULE = Pattern.compile("<module>(.*)</module>");
+    private static final Pattern TEST =
+            Pattern.compile("(?:`|test=)([A-Z]\\w*[a-z0-9](?:Test|IT))\\b(?:#(\\w+))?");
+
+    @Test
+    void everyNamedTestExists() throws IOException {
+        var sources = testSources();
+        var missing = new ArrayList<String>();
+
+        for (var page : DocumentLinksTest.pagesIn(CHECKOUT, DOCS, DOCS.resolve("decisions"))) {
+            for (var name : TEST.matcher(Files.readString(page)).results().toList()) {
+                var file = name.group(1) + ".java";
+                var source = sources.stream().filter(path -> path.endsWith(file)).findFirst();
+                var method = name.group(2) == null ? "\\w+" : name.group(2);
+                if (source.isEmpty() || !hasTest(source.get(), method)) {
+                    missing.add(page + ": " + name.group());
+                }
+            }
+        }
+
+        assertThat(missing).isEmpty();
+    }
+
+    @Test
+    void everyGuaranteeNamesATest() throws IOException {
+        assertThat(tableRows(DOCS.resolve("reliability.md"), "## Guarantees"))
+                .isNotEmpty()
+                .allMatch(TEST.asPredicate());
+    }
+
+    @Test
+    void everyMeasurementOfTheReadmeNamesItsWorkload() throws IOException {
+        assertThat(tableRows(CHECKOUT.resolve("README.md"), "## Performance"))
+                .isNotEmpty()
+                .allMatch(row -> row.contains("--workloads "));
+    }
+
+    private static boolean hasTest(Path source, String methodPattern) throws IOException {
+        return Pattern.compile("@(\\w*Test\\w*|Property|Example)\\b[^;]*? " + methodPattern + "\\(")
+                .matcher(Files.readString(source))
+                .find();
+    }
+
+    private static List<Path> testSources() throws IOException {
+        var sources = new ArrayList<Path>();
+        var pom = Files.readString(CHECKOUT.resolve("pom.xml"));
+        for (var module : MODULE.matcher(pom).results().toList()) {
+            var directory = CHECKOUT.resolve(module.group(1), "src/test/java");
+            if (Files.exists(directory)) {
+                try (var files = Files.walk(directory)) {
+                    files.forEach(sources::add);
+                }
+            }
+        }
+        return sources;
+    }
+
+    /// Returns the rows of the first table after the heading, without its header.
+    private static List<String> tableRows(Path page, String heading) throws IOException {
+        return Files.readAllLines(page).stream()
+                .dropWhile(line -> !line.equals(heading))
+                .dropWhile(line -> !line.startsWith("|---"))
+                .skip(1)
+                .takeWhile(line -> line.startsWith("|"))
+                .toList();
+    }
+}
