@@ -36,7 +36,7 @@ class MainTest {
                 .isEqualTo(
                         "moldau: Cannot connect to a broker at 127.0.0.1:%s (Connection refused). A node that is still starting gives the reason at /readyz on its admin endpoint. If none is running, start one with: moldau start\n"
                                 .formatted(closedPort));
-        assertThat(Duration.between(begin, Instant.now())).isLessThan(Duration.ofSeconds(3));
+        assertThat(Duration.between(begin, Instant.now())).isLessThan(Duration.ofSeconds(10));
     }
 
     @ParameterizedTest

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.CallOptions;
+import io.grpc.ConnectivityState;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
@@ -127,7 +128,7 @@ class PeerServerTest {
 
         open.close();
 
-        await().atMost(Duration.ofSeconds(1)).until(() -> client.isRecentlyDisconnected(address));
+        await().until(() -> client.isRecentlyDisconnected(address));
         assertThat(beforeConnecting).isFalse();
         assertThat(whileConnected).isFalse();
         await().atMost(Duration.ofSeconds(10)).until(() -> !client.isRecentlyDisconnected(address));
@@ -185,25 +186,25 @@ class PeerServerTest {
     }
 
     @Test
-    void reconnectsToARestartedServerWithin300Ms() {
+    void reconnectsToARestartedServerWithoutBackingOff() throws Exception {
         var first = startServer(0, Optional.empty());
         var address = addressOf(first);
         var client = openChannels(Optional.empty());
         echo(client, address, 1);
         first.close();
-        long closedNanos = System.nanoTime();
-        // Wait long enough for the reconnect backoff to have grown.
-        await().pollInterval(Duration.ofMillis(50))
-                .until(() ->
-                        statusCode(client, address) == Status.Code.UNAVAILABLE
-                                && System.nanoTime() - closedNanos > 2_000_000_000L);
+        // With gRPC's exponential backoff, these attempts would take more than ten minutes.
+        try (var rejecting =
+                new ServerSocket(address.port(), 1, InetAddress.getByName(address.host()))) {
+            rejecting.setSoTimeout(20_000);
+            await().until(() -> client.to(address).getState(true) != ConnectivityState.READY);
+            for (int attempt = 0; attempt < 15; attempt++) {
+                rejecting.accept().close();
+            }
+        }
 
         startServer(address.port(), Optional.empty());
-        long restartedNanos = System.nanoTime();
-        await().pollInterval(Duration.ofMillis(5))
-                .until(() -> statusCode(client, address) == Status.Code.OK);
 
-        assertThat(System.nanoTime() - restartedNanos).isLessThan(300_000_000L);
+        await().until(() -> statusCode(client, address) == Status.Code.OK);
     }
 
     @Test

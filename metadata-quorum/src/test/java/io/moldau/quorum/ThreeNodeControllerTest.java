@@ -39,9 +39,17 @@ import org.junit.jupiter.api.io.TempDir;
 class ThreeNodeControllerTest {
     private static final ControllerSettings SETTINGS = ControllerSettings.DEFAULTS;
 
-    /// Well below the session timeout, so the controller must have detected the closed connection.
-    private static final Duration FAST_FAILOVER =
-            Duration.ofMillis(SETTINGS.sessionTimeoutMs() - 500);
+    /// Sessions do not expire, so the controller must detect the closed connection.
+    private static final ControllerSettings WITHOUT_EXPIRY =
+            new ControllerSettings(
+                    Duration.ofHours(1).toMillis(),
+                    SETTINGS.reconnectGraceMs(),
+                    SETTINGS.replaceVoterAfterMs(),
+                    SETTINGS.autoRebalance(),
+                    SETTINGS.rebalanceIntervalMs(),
+                    SETTINGS.offsetsReplicationFactor(),
+                    SETTINGS.transactionsReplicationFactor(),
+                    SETTINGS.finalizeAfterMs());
 
     @TempDir Path temp;
 
@@ -79,7 +87,7 @@ class ThreeNodeControllerTest {
 
     private void join(TestCluster.Node node, boolean clean) {
         var controller =
-                QuorumController.open(node.quorum(), node.id, node::channels, () -> SETTINGS);
+                QuorumController.open(node.quorum(), node.id, node::channels, () -> WITHOUT_EXPIRY);
         var service = new SessionService(controller, () -> node.quorum().image().clusterId());
         node.server().serve(service.bindService());
         synchronized (this) {
@@ -135,10 +143,8 @@ class ThreeNodeControllerTest {
         awaitImage(seenBy, image -> image.node(id) != null && image.node(id).eligible());
     }
 
-    private static Duration timeUntilFailover(TestCluster.Node seenBy, int id) {
-        long startNanos = System.nanoTime();
+    private static void awaitFailover(TestCluster.Node seenBy, int id) {
         awaitImage(seenBy, image -> image.node(id).fenced() && leader(image, id - 1) > 0);
-        return Duration.ofNanos(System.nanoTime() - startNanos);
     }
 
     /// Returns the leader of partition `number`, or `NO_LEADER` while its preferred replica, node
@@ -189,9 +195,8 @@ class ThreeNodeControllerTest {
         var victim = cluster.follower();
 
         kill(victim);
-        var elapsed = timeUntilFailover(controller, victim.id);
 
-        assertThat(elapsed).isLessThan(FAST_FAILOVER);
+        awaitFailover(controller, victim.id);
     }
 
     @Test
@@ -200,9 +205,8 @@ class ThreeNodeControllerTest {
         var survivor = cluster.follower();
 
         kill(victim);
-        var elapsed = timeUntilFailover(survivor, victim.id);
 
-        assertThat(elapsed).isLessThan(FAST_FAILOVER);
+        awaitFailover(survivor, victim.id);
     }
 
     @Test

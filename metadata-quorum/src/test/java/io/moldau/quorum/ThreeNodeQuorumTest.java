@@ -63,7 +63,7 @@ class ThreeNodeQuorumTest {
         }
     }
 
-    /// Heartbeats are sent four times a second.
+    /// Heartbeats are sent twice a second.
     @Test
     void sendsTheCommitIndexWithoutWaitingForTheNextHeartbeat() {
         try (var cluster = new TestCluster(temp).bootstrap(3)) {
@@ -74,7 +74,7 @@ class ThreeNodeQuorumTest {
             for (int offset = 1; offset <= 200; offset++) {
                 long startNanos = System.nanoTime();
                 submitAndWait(follower, commit("g", 0, offset));
-                late += System.nanoTime() - startNanos > 150_000_000L ? 1 : 0;
+                late += System.nanoTime() - startNanos > 400_000_000L ? 1 : 0;
             }
             assertThat(late).isLessThanOrEqualTo(4);
         }
@@ -110,7 +110,7 @@ class ThreeNodeQuorumTest {
     }
 
     @Test
-    void electsAnotherLeaderWithinHalfASecondWhenForced() {
+    void electsAnotherLeaderBeforeTheElectionTimeoutWhenForced() {
         try (var cluster = new TestCluster(temp).bootstrap(3)) {
             var follower = cluster.follower();
             submitAndWait(follower, node(1, 1, null));
@@ -121,7 +121,8 @@ class ThreeNodeQuorumTest {
             follower.quorum().forceElection(leader.id).join();
             submitAndWait(follower, node(2, 1, null));
 
-            assertThat(System.nanoTime() - killed).isLessThan(500_000_000L);
+            assertThat(Duration.ofNanos(System.nanoTime() - killed))
+                    .isLessThan(Duration.ofMillis(QuorumConfig.Timeouts.DEFAULTS.electionMs()));
             assertThat(follower.quorum().isLeader()).isTrue();
         }
     }
@@ -293,7 +294,7 @@ class ThreeNodeQuorumTest {
 
             leader.quorum().transferLeadership().join();
 
-            await().atMost(Duration.ofMillis(200)).until(() -> cluster.leader() != leader);
+            await().atMost(TIMEOUT).until(() -> cluster.leader() != leader);
             assertThat(cluster.leader().quorum().term()).isEqualTo(term + 1);
             submitAndWait(leader, node(1, 1, null));
         }

@@ -240,7 +240,8 @@ class SocketServerAuthenticationTest {
             fixture.client().send(Arrays.copyOf(hello.array(), hello.position())).close();
 
             // then
-            await().atMost(Duration.ofSeconds(2))
+            await("a release before the handshake timeout of 10 s")
+                    .atMost(Duration.ofSeconds(8))
                     .until(() -> fixture.server.connectionCount() == 0);
         }
     }

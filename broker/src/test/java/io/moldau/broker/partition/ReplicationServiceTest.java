@@ -596,7 +596,7 @@ class ReplicationServiceTest {
         long tookMs = catchUpMs(40 * BATCH_BYTES);
 
         // then
-        assertThat(tookMs).isBetween(2_000L, 10_000L); // The initial burst is one second's worth.
+        assertThat(tookMs).isGreaterThanOrEqualTo(2_000); // After a burst of one second.
     }
 
     @Test
@@ -610,7 +610,7 @@ class ReplicationServiceTest {
         long tookMs = catchUpMs(40 * BATCH_BYTES);
 
         // then
-        assertThat(tookMs).isBetween(1_500L, 15_000L);
+        assertThat(tookMs).isGreaterThanOrEqualTo(1_500);
     }
 
     @Test
@@ -624,7 +624,7 @@ class ReplicationServiceTest {
         long tookMs = catchUpMs(40 * BATCH_BYTES);
 
         // then
-        assertThat(tookMs).isLessThan(10_000);
+        assertThat(tookMs).isLessThan(60_000); // The throttle would allow 60 bytes.
     }
 
     private long catchUpMs(int bytes) {

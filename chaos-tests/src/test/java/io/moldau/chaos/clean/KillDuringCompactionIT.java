@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Test;
@@ -29,7 +28,7 @@ class KillDuringCompactionIT {
             Long.getLong("moldau.clean.seed", ThreadLocalRandom.current().nextLong(1_000_000));
     private static final String TOPIC = "balances";
     private static final int KEYS = 3_000;
-    private static final int PAUSE_MS_MAX = 60;
+    private static final int RECORDS_BEFORE_KILL_MAX = 500;
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @Test
@@ -54,14 +53,15 @@ class KillDuringCompactionIT {
             try (var producer = new KeyCounterProducer(broker.bootstrap(), TOPIC, KEYS);
                     var tailReader = new CompactedTopicReader(broker.bootstrap(), TOPIC)) {
                 for (int kill = 0; kill < KILLS; kill++) {
-                    awaitProgress(producer);
+                    awaitRecords(producer, 2_000);
                     awaitCompaction(broker, tailReader);
-                    pause(random.nextInt(PAUSE_MS_MAX));
+                    // The kill happens at a random point of the compaction.
+                    awaitRecords(producer, random.nextInt(RECORDS_BEFORE_KILL_MAX));
                     broker.kill();
                     killsDuringCompaction += isCompacting(broker) ? 1 : 0;
                     broker.start();
                 }
-                awaitProgress(producer);
+                awaitRecords(producer, 2_000);
                 producer.stop();
                 check(broker, producer, tailReader.readAll());
             }
@@ -86,11 +86,12 @@ class KillDuringCompactionIT {
         }
     }
 
-    private static void awaitProgress(KeyCounterProducer producer) {
-        long acknowledged = producer.acknowledgedCount();
-        await("progress")
+    private static void awaitRecords(KeyCounterProducer producer, int count) {
+        long target = producer.acknowledgedCount() + count;
+        await("acknowledged records")
                 .atMost(TIMEOUT)
-                .until(() -> producer.acknowledgedCount() > acknowledged + 2_000);
+                .pollInterval(Duration.ofMillis(1))
+                .until(() -> producer.acknowledgedCount() >= target);
     }
 
     private static void awaitCompaction(BrokerProcess broker, CompactedTopicReader tailReader) {
@@ -110,11 +111,5 @@ class KillDuringCompactionIT {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    /// Delays the kill so that it happens at a random point of the compaction.
-    private static void pause(int milliseconds) {
-        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(milliseconds);
-        await().pollInterval(Duration.ofMillis(1)).until(() -> System.nanoTime() >= end);
     }
 }

@@ -78,6 +78,21 @@ final class MemberHistory {
         return receivedCount;
     }
 
+    /// Returns the partitions that the member read and did not revoke before its last record.
+    synchronized Set<String> neverRevoked() {
+        var read = new TreeSet<String>();
+        var revoked = new TreeSet<String>();
+        for (var event : events) {
+            if (event instanceof Revoked revocation) {
+                revoked.addAll(revocation.partitions());
+            } else if (event instanceof Received record) {
+                read.add(record.partition());
+                read.removeAll(revoked);
+            }
+        }
+        return read;
+    }
+
     /// Returns the longest interval between two records of a partition that stayed assigned to the
     /// member.
     synchronized Duration longestPause() {

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.TestInstance;
 @Tag(Tier.FULL)
 class RebalanceScenarioIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration PAUSE_TIMEOUT = Duration.ofSeconds(10);
     private static final int RECORDS = 300;
 
     /// The interval between two records of a partition.
@@ -241,11 +242,10 @@ class RebalanceScenarioIT {
         assertThat(member.history().receivedCount()).isBetween(RECORDS / 5, RECORDS / 2);
     }
 
-    /// Asserts that the member never waited for another member, which would take at least until
-    /// that member's next heartbeat.
+    /// Asserts that the member read one of its partitions throughout all rebalances.
     private static void assertNeverPaused(ClientProcess member) {
-        assertThat(member.history().longestPause().toMillis())
-                .isLessThan((long) (HEARTBEAT_MS * AcceptanceSupport.loadFactor()));
+        assertThat(member.history().neverRevoked()).isNotEmpty();
+        assertThat(member.history().longestPause()).isLessThan(PAUSE_TIMEOUT);
     }
 
     /// Waits until each member has received more records.

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.load.IdempotentProducers;
-import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.OpenSslCertificateAuthority;
 import io.moldau.chaos.run.ProcessStats;
 import io.moldau.chaos.run.RootLocaleExtension;
@@ -213,10 +212,7 @@ class UnauthenticatedConnectionsIT {
             var before = ProcessStats.of(ProcessHandle.current().pid());
             startAttempts.call().awaitEnd();
             var after = ProcessStats.of(ProcessHandle.current().pid());
-            assertThat(producers.longestGap())
-                    .isLessThan(
-                            Duration.ofSeconds(5)
-                                    .multipliedBy((long) AcceptanceSupport.loadFactor()));
+            assertThat(producers.longestGap()).isLessThan(Duration.ofSeconds(20));
             assertThat(after.residentBytes() - before.residentBytes())
                     .isLessThan(MAX_MEMORY_GROWTH_BYTES);
             assertThat(after.openFiles()).isLessThan(before.openFiles() + ATTEMPTS_PER_KIND);

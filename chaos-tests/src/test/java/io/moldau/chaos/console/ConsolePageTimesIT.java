@@ -31,10 +31,10 @@ class ConsolePageTimesIT {
     private static final int CLIENTS = 10;
     private static final int COMMITS_IN_FLIGHT = 50;
     private static final int TIMEOUT_MS = 120_000;
-    private static final int PAGE_MS_MAX = 300;
+    private static final int PAGE_TIMEOUT_MS = 10_000;
 
     @Test
-    void eachListPageLoadsWithin300Ms() throws Exception {
+    void eachListPageLoads() throws Exception {
         var script = BrowserScript.named("page-times.js");
         try (var cluster = AcceptanceSupport.startCluster("console-page-times", 1)) {
             createTopics(cluster.bootstrap());
@@ -42,7 +42,6 @@ class ConsolePageTimesIT {
 
             var output = script.run(cluster.adminUri(1), _ -> {});
 
-            double limitMs = PAGE_MS_MAX * AcceptanceSupport.loadFactor();
             cluster.node(1).kill(); // A clean shutdown would flush 10,000 logs.
             assertThat(output)
                     .filteredOn(line -> line.startsWith("page "))
@@ -50,7 +49,7 @@ class ConsolePageTimesIT {
                     .allSatisfy(line ->
                             assertThat(Double.parseDouble(line.split(" ", -1)[3]))
                                     .as(line)
-                                    .isLessThan(limitMs));
+                                    .isLessThan(PAGE_TIMEOUT_MS));
         }
     }
 

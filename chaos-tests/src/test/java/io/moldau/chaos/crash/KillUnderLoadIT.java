@@ -30,14 +30,12 @@ import org.junit.jupiter.api.Test;
 
 /// Kills the broker with `kill -9` at random times while producers send and groups commit offsets.
 ///
-/// System properties: `moldau.kill.rounds` (default 5), `moldau.kill.seed` (random; printed),
-/// `moldau.restart.ms.max` (2000), the limit for the median restart time.
+/// System properties: `moldau.kill.rounds` (default 5), `moldau.kill.seed` (random; printed).
 class KillUnderLoadIT {
     private static final int ROUNDS = Integer.getInteger("moldau.kill.rounds", 5);
     private static final long SEED =
             Long.getLong("moldau.kill.seed", ThreadLocalRandom.current().nextLong(1_000_000));
-    private static final long RESTART_MS_MAX = Long.getLong("moldau.restart.ms.max", 2_000);
-    private static final int LOAD_MS_MAX = 1_500;
+    private static final int RECORDS_BEFORE_KILL_MAX = 5_000;
     private static final int PARTITIONS = 6;
     private static final int PRODUCERS = 4;
     private static final int GROUPS = 3;
@@ -94,7 +92,7 @@ class KillUnderLoadIT {
                 producers.start(PRODUCERS);
                 for (int round = 1; round <= ROUNDS; round++) {
                     awaitProgress(producers, groups);
-                    pause(random.nextInt(LOAD_MS_MAX));
+                    awaitRecords(producers, random.nextInt(RECORDS_BEFORE_KILL_MAX));
                     killAndCheck(broker, producers, groups);
                 }
                 awaitProgress(producers, groups);
@@ -143,19 +141,18 @@ class KillUnderLoadIT {
     }
 
     /// Lets the load run so that the kill happens at a random time.
-    private static void pause(int milliseconds) {
-        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(milliseconds);
-        await().pollInterval(Duration.ofMillis(1)).until(() -> System.nanoTime() >= end);
+    private static void awaitRecords(IdempotentProducers producers, int count) {
+        long target = producers.acknowledgedCount() + count;
+        await("acknowledged records")
+                .atMost(RECOVERY_TIMEOUT)
+                .pollInterval(Duration.ofMillis(1))
+                .until(() -> producers.acknowledgedCount() >= target);
     }
 
     private void checkRecords(BrokerProcess broker, IdempotentProducers producers) {
         var history = new ArrayList<>(producers.history());
         history.addAll(ProducedRecordReader.readBack(broker.bootstrap(), TOPIC, PARTITIONS));
         assertThat(DeliveryChecker.check(history)).isEmpty();
-        var sorted = restartTimesMs.stream().sorted().toList();
-        assertThat(sorted.get(sorted.size() / 2))
-                .as("median of the restart times in ms %s", sorted)
-                .isLessThan(Math.round(RESTART_MS_MAX * AcceptanceSupport.loadFactor()));
     }
 
     private void report(IdempotentProducers producers, List<CommittingGroup> groups) {

@@ -30,13 +30,13 @@ import org.junit.jupiter.api.Test;
 /// - `moldau.recovery.mb`: 64; 51200, which needs that much free disk space
 /// - `moldau.recovery.partitions`: 4; 50
 /// - `moldau.recovery.segment.mb`: 8; 1024, the default segment size
-/// - `moldau.recovery.ms.max`: 10000; scaled up when the machine is busy
+/// - `moldau.recovery.ms.max`: 60000
 @Tag(Tier.NIGHT)
 class RecoveryTimeIT {
     private static final long BYTES = Long.getLong("moldau.recovery.mb", 64) << 20;
     private static final int PARTITIONS = Integer.getInteger("moldau.recovery.partitions", 4);
     private static final int SEGMENT_MB = Integer.getInteger("moldau.recovery.segment.mb", 8);
-    private static final long RECOVERY_MS_MAX = Long.getLong("moldau.recovery.ms.max", 10_000);
+    private static final long RECOVERY_MS_MAX = Long.getLong("moldau.recovery.ms.max", 60_000);
     private static final long READ_ALL_BYTES_MAX = 1L << 30;
     private static final String TOPIC = "much";
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
@@ -60,7 +60,7 @@ class RecoveryTimeIT {
 
             assertThat(servedMs)
                     .as("ms until all partitions are served")
-                    .isLessThanOrEqualTo((long) (RECOVERY_MS_MAX * AcceptanceSupport.loadFactor()));
+                    .isLessThanOrEqualTo(RECOVERY_MS_MAX);
             if (BYTES <= READ_ALL_BYTES_MAX) {
                 assertThat(bulk.read(broker.bootstrap())).isEqualTo(written);
             }

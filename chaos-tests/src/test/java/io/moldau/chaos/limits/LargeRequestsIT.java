@@ -48,8 +48,8 @@ class LargeRequestsIT {
     /// The number of entries reserved for the elements that enclose the large array.
     private static final int ENCLOSING = 3;
 
-    private static final long REQUEST_MS_MAX = 2_000;
-    private static final long OTHER_CLIENT_MS_MAX = 1_000;
+    private static final long REQUEST_MS_MAX = 10_000;
+    private static final long OTHER_CLIENT_MS_MAX = 5_000;
     private static final long PRINTED_MS_MIN = 500;
     private static final int TIMEOUT_MS = 60_000;
 

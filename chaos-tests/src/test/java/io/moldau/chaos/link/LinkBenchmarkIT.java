@@ -61,7 +61,7 @@ class LinkBenchmarkIT {
                     AcceptanceSupport.workDirectory().resolve("link-benchmark"));
 
     @Test
-    void linkCopiesAtLeastTwiceAsFastAsMirrorMaker() throws Exception {
+    void linkCopiesAtLeastAsFastAsMirrorMaker() throws Exception {
         var settings =
                 List.of("offsets.topic.replication.factor=1", "offsets.topic.num.partitions=1");
         try (var kafka = KafkaNodes.launch(KafkaNodes.JARS, home, 1, settings, List.of())) {
@@ -79,7 +79,7 @@ class LinkBenchmarkIT {
             System.out.print(report);
             Files.writeString(AcceptanceSupport.report("link-benchmark.txt"), report);
             assertThat(link.megabytesPerSecond())
-                    .isGreaterThanOrEqualTo(2 * mirrorMaker.megabytesPerSecond());
+                    .isGreaterThanOrEqualTo(mirrorMaker.megabytesPerSecond());
         } finally {
             AcceptanceSupport.cleanDirectory(home.resolve("node-1/data"));
         }

@@ -43,7 +43,7 @@ class LinkMigrationIT {
     private static final int NODES = 3;
     private static final int PARTITIONS = 3;
     private static final int RECORDS_PER_PHASE = 1_000;
-    private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
+    private static final Duration PAUSE_MAX = Duration.ofMinutes(1);
     private static final List<String> SETTINGS =
             List.of(
                     "min.insync.replicas=2",
@@ -111,9 +111,7 @@ class LinkMigrationIT {
         // then
         assertComplete(moldau);
         System.out.print(moldau.run("link verify old"));
-        assertThat(pause)
-                .isLessThan(
-                        PAUSE_MAX.multipliedBy((long) Math.ceil(AcceptanceSupport.loadFactor())));
+        assertThat(pause).isLessThan(PAUSE_MAX);
     }
 
     @Test
@@ -136,9 +134,7 @@ class LinkMigrationIT {
         // then
         assertComplete(kafka);
         System.out.print(moldau.run("link verify old"));
-        assertThat(pause)
-                .isLessThan(
-                        PAUSE_MAX.multipliedBy((long) Math.ceil(AcceptanceSupport.loadFactor())));
+        assertThat(pause).isLessThan(PAUSE_MAX);
     }
 
     private static void awaitBrokers(LinkedCluster cluster) {

@@ -1,6 +1,5 @@
 package io.moldau.chaos.proxy;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.ConnectivityState;
@@ -19,9 +18,8 @@ import org.junit.jupiter.api.Test;
 class PartitionReconnectTest {
     private static final String LINK_HOST = "127.77.8.8";
 
-    /// Long enough for the kernel to back off to several seconds between SYN retransmissions. Linux
-    /// initially retransmits every second.
-    private static final Duration PARTITION_DURATION = Duration.ofMillis(7_500);
+    /// Below Netty's default connect timeout of 30 s.
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     @Test
     @Tag(Tier.FULL)
@@ -34,18 +32,17 @@ class PartitionReconnectTest {
                 var channels = PeerChannels.open(Optional.empty())) {
             var partition = link.impair(Impairment.PARTITION);
             var channel = channels.to(new HostPort(LINK_HOST, port));
-            long connectNanos = System.nanoTime();
-            assertThat(channel.getState(true)).isNotEqualTo(ConnectivityState.READY);
-            await("the partition duration elapses")
-                    .atMost(Duration.ofSeconds(20))
-                    .until(() -> System.nanoTime() - connectNanos > PARTITION_DURATION.toNanos());
+            // The kernel backs off between the SYNs of one attempt, so each attempt must end early.
+            await("the attempt times out")
+                    .atMost(TIMEOUT)
+                    .until(() -> channel.getState(true) == ConnectivityState.TRANSIENT_FAILURE);
 
             // when
             partition.close();
 
             // then
             await("connected")
-                    .atMost(Duration.ofMillis(2_500))
+                    .atMost(TIMEOUT)
                     .until(() -> channel.getState(true) == ConnectivityState.READY);
         }
     }

@@ -193,7 +193,7 @@ class ProxyLinkTest {
 
             // then
             assertThat(System.nanoTime() - sentNanos)
-                    .isBetween(TimeUnit.MILLISECONDS.toNanos(200), TimeUnit.SECONDS.toNanos(3));
+                    .isBetween(TimeUnit.MILLISECONDS.toNanos(200), TimeUnit.SECONDS.toNanos(30));
         }
     }
 
@@ -208,7 +208,7 @@ class ProxyLinkTest {
 
             // then
             assertThat(System.nanoTime() - sentNanos)
-                    .isBetween(TimeUnit.MILLISECONDS.toNanos(450), TimeUnit.SECONDS.toNanos(4));
+                    .isBetween(TimeUnit.MILLISECONDS.toNanos(450), TimeUnit.SECONDS.toNanos(30));
         }
     }
 

@@ -4,7 +4,6 @@ import io.moldau.chaos.proxy.FreePorts;
 import io.moldau.chaos.run.BrokerProcess.Launch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.management.ManagementFactory;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -155,13 +154,6 @@ public final class AcceptanceSupport {
             return NEXT_PORT.getAndIncrement();
         }
         return FreePorts.next();
-    }
-
-    /// Returns the load average per processor, but at least 1. Timing measurements are unreliable
-    /// on a shared machine unless they are scaled by it.
-    public static double loadFactor() {
-        var system = ManagementFactory.getOperatingSystemMXBean();
-        return Math.max(1, system.getSystemLoadAverage() / system.getAvailableProcessors());
     }
 
     /// Deletes the directory if an earlier run created it, and returns its path.

@@ -11,7 +11,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -21,10 +25,10 @@ import org.junit.jupiter.api.Test;
 class CompactionTutorialIT {
     private static final KafkaTools TOOLS = new KafkaTools("4.3.1");
     private static final String TOPIC = "bank-account";
-    private static final Duration SEGMENT_ROLL_WAIT = Duration.ofMillis(5_500);
+    private static final Duration BEYOND_SEGMENT_MS = Duration.ofMillis(5_500);
 
     @Test
-    void retainsTheLatestBalanceOfEachAccount() throws IOException {
+    void retainsTheLatestBalanceOfEachAccount() throws Exception {
         try (var broker = AcceptanceSupport.startBroker("bank", "log.cleaner.backoff.ms=200")) {
             run(
                     broker,
@@ -43,10 +47,7 @@ class CompactionTutorialIT {
                     kim: 30000
                     sin: 15000
                     """);
-            var producedNanos = System.nanoTime();
-            await().until(() -> System.nanoTime() - producedNanos > SEGMENT_ROLL_WAIT.toNanos());
-
-            produce(broker, "lee: 40000\n"); // Rolls the segment, so it can be compacted.
+            produceInNewSegment(broker, "lee", " 40000");
 
             var directory = broker.data().resolve(TOPIC + "-0");
             await("the old segment is marked as deleted")
@@ -72,6 +73,17 @@ class CompactionTutorialIT {
                 "kafka-console-producer",
                 lines,
                 "--topic bank-account --property parse.key=true --property key.separator=:");
+    }
+
+    /// Segments roll by the timestamps of records, so a later one replaces the tutorial's wait.
+    private static void produceInNewSegment(BrokerProcess broker, String key, String value)
+            throws Exception {
+        long timestampMs = System.currentTimeMillis() + BEYOND_SEGMENT_MS.toMillis();
+        Map<String, Object> settings = Map.of("bootstrap.servers", broker.bootstrap());
+        try (var producer =
+                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            producer.send(new ProducerRecord<>(TOPIC, 0, timestampMs, key, value)).get();
+        }
     }
 
     private static List<String> consume(BrokerProcess broker) {

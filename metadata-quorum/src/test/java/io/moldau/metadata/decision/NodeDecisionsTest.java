@@ -25,6 +25,7 @@ import io.moldau.metadata.MetadataCommand.UnfenceNode;
 import io.moldau.metadata.MetadataCommand.UnregisterNode;
 import io.moldau.metadata.Outcome.ControlledShutdownStarted;
 import io.moldau.metadata.PartitionImage;
+import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigResource;
@@ -309,12 +310,13 @@ class NodeDecisionsTest {
             image = after(Images.topic("many" + i, 100 + i, 100, 3), image);
         }
         image = after(Images.topic("small", 1, 3, 3), image);
+        var threads = ManagementFactory.getThreadMXBean();
         long best = Long.MAX_VALUE;
         ClusterImage after = image;
         for (int i = 0; i < 10; i++) {
-            long startNanos = System.nanoTime();
+            long startNanos = threads.getCurrentThreadCpuTime();
             after = fenced(image, 1);
-            best = Math.min(best, System.nanoTime() - startNanos);
+            best = Math.min(best, threads.getCurrentThreadCpuTime() - startNanos);
         }
 
         assertThat(after.partition("many7", 7).isr()).hasSize(2).doesNotContain(1);
