@@ -1,5 +1,6 @@
 package io.moldau.chaos.proxy;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.ConnectivityState;
@@ -18,8 +19,9 @@ import org.junit.jupiter.api.Test;
 class PartitionReconnectTest {
     private static final String LINK_HOST = "127.77.8.8";
 
-    /// Below Netty's default connect timeout of 30 s.
-    private static final Duration TIMEOUT = Duration.ofSeconds(15);
+    /// Long enough for the kernel to back off to several seconds between SYN retransmissions. Linux
+    /// initially retransmits every second.
+    private static final Duration PARTITION_DURATION = Duration.ofMillis(7_500);
 
     @Test
     @Tag(Tier.FULL)
@@ -32,17 +34,18 @@ class PartitionReconnectTest {
                 var channels = PeerChannels.open(Optional.empty())) {
             var partition = link.impair(Impairment.PARTITION);
             var channel = channels.to(new HostPort(LINK_HOST, port));
-            // The kernel backs off between the SYNs of one attempt, so each attempt must end early.
-            await("the attempt times out")
-                    .atMost(TIMEOUT)
-                    .until(() -> channel.getState(true) == ConnectivityState.TRANSIENT_FAILURE);
+            long connectNanos = System.nanoTime();
+            assertThat(channel.getState(true)).isNotEqualTo(ConnectivityState.READY);
+            await("the partition duration elapses")
+                    .atMost(Duration.ofSeconds(20))
+                    .until(() -> System.nanoTime() - connectNanos > PARTITION_DURATION.toNanos());
 
             // when
             partition.close();
 
             // then
             await("connected")
-                    .atMost(TIMEOUT)
+                    .atMost(Duration.ofMillis(2_500))
                     .until(() -> channel.getState(true) == ConnectivityState.READY);
         }
     }
