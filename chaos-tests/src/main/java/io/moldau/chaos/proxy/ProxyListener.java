@@ -129,7 +129,11 @@ final class ProxyListener {
     }
 
     private void fillBacklog() {
-        connectFiller();
+        // On a busy machine, an attempt can time out although the backlog has space.
+        boolean isConnected = false;
+        for (int i = 0; i < FILLERS_MAX && !isConnected; i++) {
+            isConnected = connectFiller();
+        }
         // Wait until the acceptor thread holds one connection. If it accepted one later, that would
         // free a slot in the backlog.
         while (!isAcceptorParked) {
