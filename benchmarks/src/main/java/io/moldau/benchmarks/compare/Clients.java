@@ -28,6 +28,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /// Creates the clients and topics of one workload, and closes the clients afterwards.
 final class Clients implements AutoCloseable {
+    static final String TOPIC_PREFIX = "bench-";
     static final int TIMEOUT_S = 300;
     static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
 
@@ -56,6 +57,7 @@ final class Clients implements AutoCloseable {
     private Map<String, Object> settings(Map<String, ?> specific) {
         var settings = new HashMap<String, Object>(specific);
         settings.put("bootstrap.servers", bootstrapServers);
+        options.certificate.ifPresent(certificate -> settings.putAll(certificate.clientSettings()));
         settings.putAll(options.clientSettings);
         return settings;
     }
@@ -98,7 +100,7 @@ final class Clients implements AutoCloseable {
     }
 
     static String newTopicName() {
-        return "bench-" + Long.toHexString(ThreadLocalRandom.current().nextLong());
+        return TOPIC_PREFIX + Long.toHexString(ThreadLocalRandom.current().nextLong());
     }
 
     static List<TopicPartition> partitions(String topic, int count) {

@@ -87,8 +87,7 @@ final class Cluster implements AutoCloseable {
                         .directory(home.toFile())
                         .redirectErrorStream(true)
                         .redirectOutput(ProcessBuilder.Redirect.appendTo(log(id).toFile()));
-        // Both systems run on the same JDK.
-        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        commands.configureEnvironment(builder.environment());
         var process = builder.start();
         launched.add(process);
         return process;
@@ -147,6 +146,29 @@ final class Cluster implements AutoCloseable {
                                 process.info().totalCpuDuration().orElseThrow().toMillis())
                         .sum()
                 / 1e3;
+    }
+
+    /// Returns the part of [#cpuSeconds()] that the JIT compilers have used.
+    synchronized double jitSeconds() {
+        return running.values().stream()
+                .map(process -> Path.of("/proc/" + process.pid() + "/task"))
+                .mapToDouble(CompilerThreads::cpuSeconds)
+                .sum();
+    }
+
+    /// Returns whether a node still has files of a workload's topic.
+    boolean hasTopicFiles() throws IOException {
+        for (int id = 1; id <= size; id++) {
+            try (var partitions =
+                    Files.newDirectoryStream(
+                            commands.dataDirectory(id),
+                            "{" + Clients.TOPIC_PREFIX + "*,*-delete,*.trash}")) {
+                if (partitions.iterator().hasNext()) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /// Returns the resident memory of all running nodes.

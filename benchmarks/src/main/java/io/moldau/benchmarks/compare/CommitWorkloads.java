@@ -34,7 +34,7 @@ record CommitWorkloads(Options options, Clients clients, Measurement metrics) {
                                                 "enable.auto.commit",
                                                 false)))
                         .toList();
-        commitOffsets(options.warmupSeconds, members, threads, new Latencies());
+        commitOffsets(options.loadBeforeRoundSeconds(), members, threads, new Latencies());
 
         var latencies = new Latencies();
         metrics.begin();
@@ -105,7 +105,9 @@ record CommitWorkloads(Options options, Clients clients, Measurement metrics) {
         var values = RecordSender.values(1000);
         var producer = clients.producer(Map.of("transactional.id", topic));
         producer.initTransactions();
-        long warmup = transact(options.warmupSeconds, producer, topic, values, new Latencies());
+        long warmup =
+                transact(
+                        options.loadBeforeRoundSeconds(), producer, topic, values, new Latencies());
 
         var latencies = new Latencies();
         metrics.begin();

@@ -3,10 +3,16 @@ package io.moldau.benchmarks.compare;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
 
 /// The entry point of `benchmarks/compare`.
 @Command(
@@ -15,11 +21,12 @@ import picocli.CommandLine.Mixin;
         showDefaultValues = true,
         usageHelpWidth = 100,
         description = {
-            "Starts Apache Kafka and Moldau on 127.0.0.1, one after the other, runs the same workloads against each and prints the results.",
+            "Starts Apache Kafka and Moldau on 127.0.0.1, runs the same workloads against each and prints the results.",
             "Pass --build as the first argument to rebuild Moldau first. See docs/benchmarks.md."
         })
 public final class Compare implements Callable<Integer> {
     @Mixin private final Options options = new Options();
+    @Spec private CommandSpec spec;
 
     private Compare() {}
 
@@ -48,12 +55,62 @@ public final class Compare implements Callable<Integer> {
             return CommandLine.ExitCode.USAGE;
         }
         System.err.println("Logs are in " + directory);
-        var results = new WorkloadRunner(options, directory).runAll();
+        var parameters = options.describe();
+        System.err.println("Commit " + parameters.get("commit"));
+        if (options.tls) {
+            options.certificate = Optional.of(TlsCertificate.create(directory));
+        }
+        if (options.steady) {
+            return runSteady(directory, parameters);
+        }
+        var results = new WorkloadRunner(options, directory, options.selectedWorkloads()).runAll();
         System.out.print(
                 switch (options.format) {
                     case TABLE -> Report.table(results);
-                    case JSON -> Report.json(options.describe(), results);
+                    case JSON -> Report.json(parameters, results, List.of());
                 });
         return results.stream().anyMatch(Result::failed) ? 1 : 0;
+    }
+
+    /// Reports each workload when it ends, so that an interrupted run keeps the earlier ones.
+    private int runSteady(Path directory, Map<String, Object> parameters)
+            throws IOException, InterruptedException {
+        var results = new ArrayList<Result>();
+        var warmups = new ArrayList<Warmup>();
+        boolean failed = false;
+        for (var workload : options.selectedWorkloads()) {
+            var comparison = compare(workload, directory.resolve(workload.toString()));
+            results.addAll(comparison.results());
+            warmups.addAll(comparison.warmups());
+            failed |= comparison.failed();
+            var command = RepeatCommand.of(spec.commandLine().getParseResult(), workload);
+            var report = SteadyReport.render(comparison, command, parameters);
+            (options.format == Options.Format.TABLE ? System.out : System.err).println(report);
+            if (options.page.isPresent()) {
+                try {
+                    ResultsPage.write(options.page.get(), options, comparison, report);
+                } catch (IOException e) {
+                    System.err.println("compare: cannot update " + options.page.get() + ": " + e);
+                    failed = true;
+                }
+            }
+        }
+        if (options.format == Options.Format.JSON) {
+            System.out.print(Report.json(parameters, results, warmups));
+        }
+        return failed ? 1 : 0;
+    }
+
+    private Comparison compare(Workload workload, Path directory)
+            throws IOException, InterruptedException {
+        if (!workload.hasSteadyState()) {
+            return new Comparison(
+                    workload,
+                    List.of(),
+                    new WorkloadRunner(options, directory, List.of(workload)).runAll());
+        }
+        try (var clusters = new SteadyClusters(options, workload, directory)) {
+            return SteadySchedule.run(options, workload, clusters);
+        }
     }
 }

@@ -5,17 +5,28 @@ import java.util.Map;
 
 /// The metrics of one run of a workload, and the interval in which they are measured.
 final class Measurement {
+    /// The JIT compilers' part of the brokers' CPU time in the measured intervals.
+    static final String JIT_PERCENT = "jit_cpu_percent";
+
     private final Cluster cluster;
+    private final boolean measuresJit;
     private final Map<String, Double> values = new LinkedHashMap<>();
     private long startNs;
     private double startCpuSeconds;
+    private double startJitSeconds;
+    private double totalCpuSeconds;
+    private double totalJitSeconds;
 
-    Measurement(Cluster cluster) {
+    Measurement(Cluster cluster, boolean measuresJit) {
         this.cluster = cluster;
+        this.measuresJit = measuresJit;
     }
 
     /// Starts the measured interval.
     void begin() {
+        if (measuresJit) {
+            startJitSeconds = cluster.jitSeconds();
+        }
         startCpuSeconds = cluster.cpuSeconds();
         startNs = System.nanoTime();
     }
@@ -31,7 +42,12 @@ final class Measurement {
 
     /// Records the brokers' CPU time since [#begin()], divided by the amount of work.
     void putCpuPer(String unit, double amount) {
-        put("broker_cpu_s_per_" + unit, (cluster.cpuSeconds() - startCpuSeconds) / amount);
+        double cpuSeconds = cluster.cpuSeconds() - startCpuSeconds;
+        put("broker_cpu_s_per_" + unit, cpuSeconds / amount);
+        if (measuresJit) {
+            totalCpuSeconds += cpuSeconds;
+            totalJitSeconds += cluster.jitSeconds() - startJitSeconds;
+        }
     }
 
     void putPercentiles(String name, Latencies latencies) {
@@ -45,7 +61,11 @@ final class Measurement {
     }
 
     Map<String, Double> values() {
-        return values;
+        var all = new LinkedHashMap<>(values);
+        if (totalCpuSeconds > 0) {
+            all.put(JIT_PERCENT, 100 * totalJitSeconds / totalCpuSeconds);
+        }
+        return all;
     }
 
     static double secondsSince(long startNs) {

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -31,7 +32,9 @@ final class NodeCommands {
     private enum Listener {
         CLIENT,
         QUORUM,
-        ADMIN
+        ADMIN,
+        /// Kafka's plaintext listener for replication, if the client listener uses TLS.
+        REPLICATION
     }
 
     private final BrokerType type;
@@ -108,10 +111,22 @@ final class NodeCommands {
         };
     }
 
+    void configureEnvironment(Map<String, String> environment) {
+        // Both systems run on the same JDK.
+        environment.put("JAVA_HOME", System.getProperty("java.home"));
+        if (options.steady) {
+            environment.merge(
+                    "MOLDAU_JVM_OPTS", CompilerThreads.JVM_OPTION, (user, own) -> user + " " + own);
+        }
+    }
+
     private List<String> kafkaJava(List<String> jvmOptions, String... arguments) {
         var command = new ArrayList<String>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(jvmOptions);
+        if (options.steady) {
+            command.add(CompilerThreads.JVM_OPTION);
+        }
         command.addAll(List.of("-cp", options.kafkaLibs.toAbsolutePath() + "/*"));
         command.addAll(List.of(arguments));
         return command;
@@ -129,15 +144,34 @@ final class NodeCommands {
         settings.put("transaction.state.log.min.isr", minIsr);
         settings.put("share.coordinator.state.topic.replication.factor", options.nodes);
         settings.put("share.coordinator.state.topic.min.isr", minIsr);
-        var clientListener = "PLAINTEXT://" + address(id, Listener.CLIENT);
+        if (options.steady) {
+            // Each round waits until the files of its topics are removed.
+            settings.put("log.segment.delete.delay.ms", 1000);
+            if (type == BrokerType.KAFKA) {
+                settings.put("log.initial.task.delay.ms", 1000);
+            }
+        }
+        options.certificate.ifPresent(certificate -> settings.putAll(certificate.brokerSettings()));
+        var clientListener =
+                (options.tls ? "SSL://" : "PLAINTEXT://") + address(id, Listener.CLIENT);
         var quorum = joinNodes(node -> address(node, Listener.QUORUM));
         switch (type) {
             case KAFKA -> {
+                var replication =
+                        options.tls ? ",PLAINTEXT://" + address(id, Listener.REPLICATION) : "";
                 settings.put("process.roles", "broker,controller");
                 settings.put(
                         "listeners",
-                        clientListener + ",CONTROLLER://" + address(id, Listener.QUORUM));
+                        clientListener
+                                + replication
+                                + ",CONTROLLER://"
+                                + address(id, Listener.QUORUM));
                 settings.put("controller.listener.names", "CONTROLLER");
+                if (options.tls) {
+                    settings.put(
+                            "listener.security.protocol.map",
+                            "SSL:SSL,PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT");
+                }
                 settings.put("controller.quorum.bootstrap.servers", quorum);
             }
             case MOLDAU -> {
@@ -163,6 +197,7 @@ final class NodeCommands {
                     case CLIENT -> 0;
                     case QUORUM -> 1;
                     case ADMIN -> 2;
+                    case REPLICATION -> 3;
                 };
         return "127.0.0.1:" + ports.get((id - 1) * Listener.values().length + offset);
     }

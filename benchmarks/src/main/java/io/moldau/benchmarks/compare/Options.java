@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
@@ -20,6 +22,12 @@ final class Options {
 
     /// The number of topics in the `partitions` workload.
     static final int TOPICS = 10;
+
+    private static final int STEADY_ROUNDS = 5;
+    private static final int STEADY_LOAD_BEFORE_ROUND_S = 2;
+
+    /// Bounds the heap that the latencies of one interval need.
+    private static final int FIXED_RATE_RECORDS_MAX = 20_000_000;
 
     @Option(
             names = "--nodes",
@@ -45,6 +53,40 @@ final class Options {
     List<BrokerType> systems = new ArrayList<>();
 
     @Option(
+            names = "--steady",
+            description =
+                    "Warms up each system until it is steady, then measures the systems in turns.")
+    boolean steady;
+
+    @Option(
+            names = "--warmup-limit",
+            paramLabel = "SECONDS",
+            description = "With --steady, the time after which no further warm-up round starts.")
+    int warmupLimitSeconds = 900;
+
+    @Option(
+            names = "--write-docs",
+            showDefaultValue = CommandLine.Help.Visibility.NEVER,
+            paramLabel = "FILE",
+            description =
+                    "With --steady, writes the workloads' tables and charts to this page, such as docs/benchmarks.md.")
+    Optional<Path> page = Optional.empty();
+
+    @Option(names = "--tls", description = "Uses TLS between the clients and the brokers.")
+    boolean tls;
+
+    /// Created for `--tls` before the first cluster starts.
+    Optional<TlsCertificate> certificate = Optional.empty();
+
+    @Option(
+            names = "--rates",
+            split = ",",
+            paramLabel = "N",
+            defaultValue = "2000,10000",
+            description = "Records per second in pubsub-latency.")
+    List<Integer> rates = new ArrayList<>();
+
+    @Option(
             names = "--warmup",
             paramLabel = "SECONDS",
             description = "Load before each measurement.")
@@ -61,7 +103,7 @@ final class Options {
             names = "--records",
             paramLabel = "N",
             description =
-                    "Records in produce and consume; four times as many in produce-small, half as many in startup, five times as many in scale-out.")
+                    "Records in produce, consume and pubsub; four times as many in produce-small, half as many in startup, five times as many in scale-out.")
     int records = 400_000;
 
     @Option(
@@ -73,8 +115,10 @@ final class Options {
     @Option(
             names = "--rounds",
             paramLabel = "N",
-            description = "Runs of each workload. The table shows the median.")
-    int rounds = 1;
+            showDefaultValue = CommandLine.Help.Visibility.NEVER,
+            description =
+                    "Measured runs of each workload: 1 by default, 5 with --steady. The table shows the median.")
+    Optional<Integer> rounds = Optional.empty();
 
     @Option(
             names = "--broker",
@@ -91,7 +135,7 @@ final class Options {
     Map<String, String> clientSettings = new LinkedHashMap<>();
 
     @Option(names = "--moldau", paramLabel = "FILE", description = "The Moldau executable.")
-    Path moldau = inCheckout("deploy/target/moldau");
+    Path moldau = inCheckout(Commit.EXECUTABLE);
 
     @Option(
             names = "--kafka-libs",
@@ -122,6 +166,16 @@ final class Options {
         return Path.of(System.getProperty("compare.checkout", "."), path);
     }
 
+    int measuredRounds() {
+        return rounds.orElse(steady ? STEADY_ROUNDS : 1);
+    }
+
+    /// Returns the time of unmeasured load in each round of a workload that has a steady state.
+    /// With `--steady`, it only has to connect the round's new clients.
+    int loadBeforeRoundSeconds() {
+        return steady ? Math.min(warmupSeconds, STEADY_LOAD_BEFORE_ROUND_S) : warmupSeconds;
+    }
+
     List<Workload> selectedWorkloads() {
         return workloads.isEmpty()
                 ? Stream.of(Workload.values()).filter(workload -> workload.supports(nodes)).toList()
@@ -134,7 +188,20 @@ final class Options {
         requireRange("--warmup", warmupSeconds, 0, 3600);
         requireRange("--duration", durationSeconds, 1, 3600);
         requireRange("--records", records, 1, 100_000_000);
-        requireRange("--rounds", rounds, 1, 1000);
+        requireRange("--rounds", measuredRounds(), 1, 1000);
+        requireRange("--warmup-limit", warmupLimitSeconds, 1, 86_400);
+        if (workloads.contains(Workload.PUBSUB_LATENCY)) {
+            int seconds = Math.max(durationSeconds, loadBeforeRoundSeconds());
+            rates.forEach(
+                    rate -> requireRange("--rates", rate, 1, FIXED_RATE_RECORDS_MAX / seconds));
+        }
+        require(!rates.isEmpty() && Collections.min(rates) > 0, "--rates must be positive");
+        require(
+                !steady || systems.stream().distinct().count() == systems.size(),
+                "with --steady, --systems must name a system only once");
+        require(
+                page.isEmpty() || (steady && systems.size() == 2),
+                "--write-docs needs --steady and both systems");
         require(
                 partitions > 0 && partitions % TOPICS == 0,
                 "--partitions must be a positive multiple of " + TOPICS);
@@ -145,6 +212,10 @@ final class Options {
 
     /// @throws IllegalArgumentException if a file that the selected systems need is missing
     void requireFiles() throws IOException {
+        page.ifPresent(file ->
+                require(
+                        Files.isRegularFile(file) && Files.isWritable(file),
+                        "no writable page at " + file + "; set --write-docs to an existing file"));
         if (systems.contains(BrokerType.MOLDAU)) {
             require(
                     Files.isRegularFile(moldau) && Files.isExecutable(moldau),
@@ -179,7 +250,7 @@ final class Options {
 
     /// Returns the parameters of the run. Values of settings are omitted, since they can be
     /// secrets.
-    Map<String, Object> describe() throws IOException {
+    Map<String, Object> describe() throws IOException, InterruptedException {
         var parameters = new LinkedHashMap<String, Object>();
         parameters.put("nodes", nodes);
         parameters.put("warmupSeconds", warmupSeconds);
@@ -191,6 +262,12 @@ final class Options {
         parameters.put("kafkaJar", kafkaJar());
         parameters.put("java", Runtime.version().toString());
         parameters.put("cores", Runtime.getRuntime().availableProcessors());
+        parameters.put("commit", Commit.describe(inCheckout(""), moldau));
+        parameters.put("rounds", measuredRounds());
+        parameters.put("steady", steady);
+        parameters.put("warmupLimitSeconds", warmupLimitSeconds);
+        parameters.put("tls", tls);
+        parameters.put("rates", rates);
         return parameters;
     }
 

@@ -28,7 +28,7 @@ record RecordWorkloads(Options options, Clients clients, Measurement metrics) {
         int step = Math.ceilDiv(records, 5);
         long warmupRecords = 0;
         long warmupNs = System.nanoTime();
-        while (Measurement.secondsSince(warmupNs) < options.warmupSeconds
+        while (Measurement.secondsSince(warmupNs) < options.loadBeforeRoundSeconds()
                 && warmupRecords < (long) records * WARMUP_FACTOR_MAX) {
             sender.send(topic, step);
             warmupRecords += step;
@@ -55,7 +55,7 @@ record RecordWorkloads(Options options, Clients clients, Measurement metrics) {
         // Each pass has a new consumer, because one that has reached the end has a fetch waiting
         // there.
         long warmupNs = System.nanoTime();
-        while (Measurement.secondsSince(warmupNs) < options.warmupSeconds) {
+        while (Measurement.secondsSince(warmupNs) < options.loadBeforeRoundSeconds()) {
             var consumer = clients.consumer(partitions, Map.of());
             readTopic(consumer);
             consumer.close(CloseOptions.timeout(Duration.ZERO));
@@ -81,7 +81,7 @@ record RecordWorkloads(Options options, Clients clients, Measurement metrics) {
 
     void latency(Map<String, ?> producerSettings) throws Exception {
         var topic = clients.createTopic(PARTITIONS);
-        int seconds = options.warmupSeconds + options.durationSeconds;
+        int seconds = options.loadBeforeRoundSeconds() + options.durationSeconds;
         try (var load =
                 new FixedRateLoad(
                         clients,
@@ -90,12 +90,12 @@ record RecordWorkloads(Options options, Clients clients, Measurement metrics) {
                         seconds,
                         RECORD_BYTES,
                         producerSettings)) {
-            TimeUnit.SECONDS.sleep(options.warmupSeconds);
+            TimeUnit.SECONDS.sleep(options.loadBeforeRoundSeconds());
             metrics.begin();
             TimeUnit.SECONDS.sleep(options.durationSeconds);
             metrics.putCpuPer("million_records", LATENCY_RATE / 1e6 * options.durationSeconds);
             load.finish();
-            int firstMeasured = options.warmupSeconds * LATENCY_RATE;
+            int firstMeasured = options.loadBeforeRoundSeconds() * LATENCY_RATE;
             metrics.putPercentiles("end_to_end", load.endToEndLatencies(firstMeasured));
             metrics.putPercentiles("ack", load.acknowledgementLatencies(firstMeasured));
         }

@@ -62,33 +62,24 @@ final class Report {
         return table.toString();
     }
 
-    static String json(Map<String, Object> parameters, List<Result> results)
+    static String json(Map<String, Object> parameters, List<Result> results, List<Warmup> warmups)
             throws JsonProcessingException {
-        record Document(Map<String, Object> parameters, List<Result> results) {}
+        record Document(
+                Map<String, Object> parameters, List<Result> results, List<Warmup> warmups) {}
         return new ObjectMapper()
                         .writerWithDefaultPrettyPrinter()
-                        .writeValueAsString(new Document(parameters, results))
+                        .writeValueAsString(new Document(parameters, results, warmups))
                 + "\n";
     }
 
     /// Returns NaN if the system has no successful run of the workload.
     private static double median(
             List<Result> results, BrokerType system, String workload, String metric) {
-        var values =
-                results.stream()
-                        .filter(result ->
-                                result.system().equals(system.toString())
-                                        && result.workload().equals(workload))
-                        .filter(result -> result.metrics().containsKey(metric))
-                        .mapToDouble(result -> result.metrics().get(metric))
-                        .sorted()
-                        .toArray();
-        return values.length == 0
-                ? Double.NaN
-                : (values[(values.length - 1) / 2] + values[values.length / 2]) / 2;
+        var rounds = results.stream().filter(result -> result.workload().equals(workload)).toList();
+        return Spread.of(rounds, system, metric).median();
     }
 
-    private static String number(double value) {
+    static String number(double value) {
         if (!Double.isFinite(value)) {
             return "-";
         }

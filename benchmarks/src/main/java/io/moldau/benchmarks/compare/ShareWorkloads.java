@@ -49,7 +49,7 @@ record ShareWorkloads(Options options, Clients clients, Measurement metrics) {
                         Clients.partitions(topic, 1),
                         Map.of("group.id", topic, "enable.auto.commit", false));
 
-        for (double remaining = options.warmupSeconds; remaining > 0; ) {
+        for (double remaining = options.loadBeforeRoundSeconds(); remaining > 0; ) {
             try (var group = new Group(clients, topic, recordsPerFetch)) {
                 long startNs = group.start();
                 double limit = remaining;

@@ -19,7 +19,29 @@ enum Workload {
     FAILOVER,
     FAILOVER_CONTROLLER,
     STARTUP,
-    SCALE_OUT;
+    SCALE_OUT,
+    PUBSUB,
+    PUBSUB_LATENCY;
+
+    /// Returns false if the workload measures a single event instead of a continuous load.
+    boolean hasSteadyState() {
+        return switch (this) {
+            case PRODUCE,
+                    PRODUCE_SMALL,
+                    CONSUME,
+                    LATENCY,
+                    LATENCY_UNBATCHED,
+                    COMMITS,
+                    COMMITS_SMALL,
+                    TRANSACTIONS,
+                    SHARE,
+                    SHARE_SINGLE,
+                    PUBSUB,
+                    PUBSUB_LATENCY ->
+                    true;
+            case COLD_READ, PARTITIONS, FAILOVER, FAILOVER_CONTROLLER, STARTUP, SCALE_OUT -> false;
+        };
+    }
 
     boolean supports(int nodes) {
         return nodes >= 3 || (this != FAILOVER && this != FAILOVER_CONTROLLER && this != SCALE_OUT);

@@ -9,7 +9,7 @@ final class WorkloadDispatcher {
     /// Runs the workload and returns its metrics. On success, all nodes are running afterwards.
     static Map<String, Double> run(Workload workload, Options options, Cluster cluster)
             throws Exception {
-        var metrics = new Measurement(cluster);
+        var metrics = new Measurement(cluster, options.steady && workload.hasSteadyState());
         try (var clients = new Clients(cluster.bootstrapServers(), options)) {
             var records = new RecordWorkloads(options, clients, metrics);
             var commits = new CommitWorkloads(options, clients, metrics);
@@ -42,6 +42,8 @@ final class WorkloadDispatcher {
                 case FAILOVER_CONTROLLER -> availability.failover(/* killController= */ true);
                 case STARTUP -> availability.startup();
                 case SCALE_OUT -> new ScaleOutWorkload(options, cluster, clients, metrics).run();
+                case PUBSUB -> new PubSubWorkloads(options, clients, metrics).throughput();
+                case PUBSUB_LATENCY -> new PubSubWorkloads(options, clients, metrics).latency();
             }
         }
         return metrics.values();

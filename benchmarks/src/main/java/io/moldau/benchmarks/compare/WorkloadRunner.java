@@ -20,11 +20,11 @@ final class WorkloadRunner {
     private final List<Result> results = new ArrayList<>();
     private final List<Workload> schedule = new ArrayList<>();
 
-    WorkloadRunner(Options options, Path directory) {
+    WorkloadRunner(Options options, Path directory, List<Workload> workloads) {
         this.options = options;
         this.directory = directory;
-        for (int round = 0; round < options.rounds; round++) {
-            schedule.addAll(options.selectedWorkloads());
+        for (int round = 0; round < options.measuredRounds(); round++) {
+            schedule.addAll(workloads);
         }
     }
 
@@ -46,7 +46,7 @@ final class WorkloadRunner {
         try (var cluster = new Cluster(system, options, home)) {
             System.err.println("Starting " + system + " on " + cluster.bootstrapServers());
             try {
-                supervise(cluster, () -> start(cluster));
+                supervise(cluster, () -> start(cluster, options));
             } catch (ExecutionException e) {
                 var error = "the cluster did not start: " + saveError(home, e.getCause());
                 schedule.subList(first, schedule.size())
@@ -81,7 +81,7 @@ final class WorkloadRunner {
         }
     }
 
-    private Void start(Cluster cluster) throws Exception {
+    static Void start(Cluster cluster, Options options) throws Exception {
         cluster.format();
         cluster.start();
         try (var clients = new Clients(cluster.bootstrapServers(), options)) {
@@ -91,7 +91,7 @@ final class WorkloadRunner {
     }
 
     /// Runs a task and interrupts it when a node exits, so that no client timeout has to expire.
-    private static <T> T supervise(Cluster cluster, Callable<T> work)
+    static <T> T supervise(Cluster cluster, Callable<T> work)
             throws ExecutionException, InterruptedException {
         var task = new FutureTask<>(work);
         var thread = Thread.ofPlatform().name("workload").daemon().start(task);
@@ -106,7 +106,7 @@ final class WorkloadRunner {
         return task.get();
     }
 
-    private static String saveError(Path home, Throwable error) throws IOException {
+    static String saveError(Path home, Throwable error) throws IOException {
         var trace = new StringWriter();
         error.printStackTrace(new PrintWriter(trace));
         var file = Files.writeString(home.resolve("error.txt"), trace.toString());

@@ -34,7 +34,17 @@ class OptionsTest {
     }
 
     @Test
+    void onlySteadyChangesTheWarmupAndTheRounds() {
+        assertThat(parse("--warmup=175").loadBeforeRoundSeconds()).isEqualTo(175);
+        assertThat(parse().measuredRounds()).isEqualTo(1);
+        assertThat(parse("--steady").loadBeforeRoundSeconds()).isEqualTo(2);
+        assertThat(parse("--steady").measuredRounds()).isEqualTo(5);
+    }
+
+    @Test
     void invalidValuesAreRejected() {
+        assertThatThrownBy(() -> parse("--write-docs=page.md")).hasMessageContaining("--steady");
+        assertThatThrownBy(() -> parse("--rates=0")).hasMessageContaining("--rates");
         assertThatThrownBy(() -> parse("--nodes=2")).hasMessage("--nodes must be 1 or 3");
         assertThatThrownBy(() -> parse("--duration=0")).hasMessageContaining("--duration");
         assertThatThrownBy(() -> parse("--partitions=15")).hasMessageContaining("multiple of 10");

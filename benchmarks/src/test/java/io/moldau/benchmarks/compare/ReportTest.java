@@ -46,10 +46,20 @@ class ReportTest {
                         produce(BrokerType.KAFKA, 12.5),
                         Result.failure(BrokerType.MOLDAU, Workload.PRODUCE, "disk full"));
 
-        var json = new ObjectMapper().readTree(Report.json(Map.of("nodes", 3), results));
+        var json =
+                new ObjectMapper()
+                        .readTree(
+                                Report.json(
+                                        Map.of("nodes", 3),
+                                        results,
+                                        List.of(
+                                                new Warmup(
+                                                        "kafka", "produce", false, 70, 1,
+                                                        results))));
 
         assertThat(json.at("/parameters/nodes").asInt()).isEqualTo(3);
         assertThat(json.at("/results/0/metrics/records_per_s").asDouble()).isEqualTo(12.5);
+        assertThat(json.at("/warmups/0/firstMinuteRounds").asInt()).isEqualTo(1);
         assertThat(json.at("/results/1/error").asText()).isEqualTo("disk full");
     }
 }

@@ -1,0 +1,28 @@
+package io.moldau.benchmarks.compare;
+
+import java.util.List;
+
+/// The values of one metric in several rounds. All are NaN if no round has the metric.
+record Spread(double min, double median, double max) {
+    static Spread of(List<Result> rounds, BrokerType system, String metric) {
+        var values =
+                rounds.stream()
+                        .filter(round -> round.system().equals(system.toString()))
+                        .filter(round -> round.metrics().containsKey(metric))
+                        .mapToDouble(round -> round.metrics().get(metric))
+                        .sorted()
+                        .toArray();
+        int count = values.length;
+        return count == 0
+                ? new Spread(Double.NaN, Double.NaN, Double.NaN)
+                : new Spread(
+                        values[0],
+                        (values[(count - 1) / 2] + values[count / 2]) / 2,
+                        values[count - 1]);
+    }
+
+    String format() {
+        return Report.number(median)
+                + (min < max ? " (" + Report.number(min) + " to " + Report.number(max) + ")" : "");
+    }
+}

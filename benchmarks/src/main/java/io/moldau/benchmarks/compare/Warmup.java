@@ -1,0 +1,72 @@
+package io.moldau.benchmarks.compare;
+
+import java.util.List;
+import java.util.Optional;
+
+/// The rounds of a workload on a new cluster before the measurement.
+///
+/// @param steady false if the time limit or a failure ended the warm-up
+/// @param firstMinuteRounds how many of the rounds started in the first minute
+record Warmup(
+        String system,
+        String workload,
+        boolean steady,
+        double seconds,
+        int firstMinuteRounds,
+        List<Result> rounds) {
+    static final int FIRST_MINUTE_S = 60;
+
+    private static final double JIT_PERCENT_MAX = 3;
+    private static final double RATIO_MAX = 1.1;
+
+    /// Rates, broker CPU and median end-to-end latencies. Tail latencies vary on a warm system too.
+    static final String COMPARED_METRICS = ".*_per_s|broker_cpu_.*|end_to_end.*_p50_ms";
+
+    List<Result> firstMinute() {
+        return rounds.subList(0, firstMinuteRounds);
+    }
+
+    /// Returns why the last two rounds do not show a steady state; empty if they do.
+    static Optional<String> whyNotSteady(List<Result> rounds) {
+        if (rounds.getLast().failed()) {
+            return Optional.of("a round failed");
+        }
+        if (rounds.size() < 2) {
+            return Optional.of("only one round ran");
+        }
+        var previous = rounds.get(rounds.size() - 2).metrics();
+        var last = rounds.getLast().metrics();
+        double jit =
+                Math.max(
+                        previous.getOrDefault(Measurement.JIT_PERCENT, Double.NaN),
+                        last.getOrDefault(Measurement.JIT_PERCENT, Double.NaN));
+        if (Double.isNaN(jit)) {
+            return Optional.of("a round was too short to measure its CPU time");
+        }
+        if (jit >= JIT_PERCENT_MAX) {
+            return Optional.of(
+                    "the JIT compilers used " + Report.number(jit) + "% of the CPU time");
+        }
+        for (var metric : last.keySet()) {
+            double before = previous.get(metric);
+            double after = last.get(metric);
+            if (metric.matches(COMPARED_METRICS)
+                    && Math.max(before, after) > RATIO_MAX * Math.min(before, after)) {
+                return Optional.of(
+                        metric
+                                + " changed from "
+                                + Report.number(before)
+                                + " to "
+                                + Report.number(after));
+            }
+        }
+        return Optional.empty();
+    }
+
+    String summary() {
+        var time = Math.round(seconds) + " s";
+        return whyNotSteady(rounds)
+                .map(reason -> system + " did NOT reach a steady state in " + time + ": " + reason)
+                .orElse(system + " was steady after " + time);
+    }
+}

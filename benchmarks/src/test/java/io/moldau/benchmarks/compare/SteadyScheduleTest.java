@@ -1,0 +1,119 @@
+package io.moldau.benchmarks.compare;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+
+class SteadyScheduleTest {
+    private static final int ROUND_SECONDS = 25;
+
+    private final Options options = new Options();
+    private final List<BrokerType> order = new ArrayList<>();
+
+    private static Map<String, Double> round(double rate, double jitPercent) {
+        return Map.of("records_per_s", rate, Measurement.JIT_PERCENT, jitPercent);
+    }
+
+    /// Each system returns the rounds in order and then repeats the last. An empty one fails.
+    private Comparison run(List<Map<String, Double>> rounds) throws Exception {
+        new CommandLine(options)
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .parseArgs("--steady", "--rounds=2", "--warmup-limit=200");
+        return SteadySchedule.run(
+                options,
+                Workload.PRODUCE,
+                system -> {
+                    var metrics =
+                            rounds.get(
+                                    Math.min(
+                                            Collections.frequency(order, system),
+                                            rounds.size() - 1));
+                    order.add(system);
+                    return new SteadySchedule.Round(
+                            metrics.isEmpty()
+                                    ? Result.failure(system, Workload.PRODUCE, "disk full")
+                                    : Result.success(system, Workload.PRODUCE, metrics),
+                            ROUND_SECONDS);
+                });
+    }
+
+    @Test
+    void systemsAlternateAfterEachHasRunForAMinute() throws Exception {
+        var comparison = run(List.of(round(100, 1)));
+
+        assertThat(
+                        order.stream()
+                                .map(system -> system.name().substring(0, 1))
+                                .collect(Collectors.joining()))
+                .isEqualTo("KKKMMMKMKM");
+        assertThat(comparison.results()).hasSize(4);
+    }
+
+    @Test
+    void warmupNeedsTwoRoundsUnderThreePercentOfCompilation() throws Exception {
+        var comparison =
+                run(List.of(round(100, 40), round(100, 1), round(100, 3), round(100, 2.9)));
+
+        assertThat(comparison.warmups().getFirst().summary())
+                .isEqualTo("kafka was steady after 125 s");
+    }
+
+    @Test
+    void warmupNeedsTwoRoundsWithinTenPercent() throws Exception {
+        var comparison =
+                run(
+                        List.of(
+                                round(50, 1),
+                                round(100, 1),
+                                round(111, 1),
+                                round(100, 1),
+                                round(109, 1)));
+
+        assertThat(comparison.warmups().getFirst().rounds()).hasSize(5);
+    }
+
+    @Test
+    void firstMinuteIsReportedSeparately() throws Exception {
+        var comparison = run(List.of(round(100, 50), round(300, 30), round(200, 9), round(900, 1)));
+
+        assertThat(
+                        SteadyReport.render(comparison, "command", Map.of("commit", "abc123"))
+                                .replaceAll(" +", " "))
+                .contains(
+                        "Commit abc123",
+                        "| Steady state | `records_per_s` | 900 | 900 | 1.00 |",
+                        "| First minute | `records_per_s` | 200 (100 to 300) |");
+    }
+
+    @Test
+    void resultAfterTheTimeLimitIsNotCalledSteady() throws Exception {
+        var comparison = run(List.of(round(100, 8)));
+
+        assertThat(SteadyReport.render(comparison, "command", Map.of()))
+                .contains(
+                        "moldau did NOT reach a steady state in 200 s: the JIT compilers used 8.00%",
+                        "| Not steady")
+                .doesNotContain("Steady state");
+    }
+
+    @Test
+    void roundsWithoutCompilerTimeAreNotSteady() throws Exception {
+        assertThat(run(List.of(Map.of("records_per_s", 100.0))).warmups())
+                .noneMatch(Warmup::steady);
+    }
+
+    @Test
+    void failedRoundEndsTheWorkload() throws Exception {
+        var comparison = run(List.of(round(100, 1), Map.of()));
+
+        assertThat(order).hasSize(2);
+        assertThat(SteadyReport.render(comparison, "command", Map.of()))
+                .contains("FAILED kafka produce: disk full");
+    }
+}
