@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -95,6 +96,13 @@ public final class RouteDispatcher {
     }
 
     private AdminResponse dispatch(Caller caller, String target) {
+        if (caller.principal().equals(KafkaPrincipal.ANONYMOUS)
+                && !security.checksPermissions()
+                && !caller.address().getAddress().isLoopbackAddress()) {
+            return AdminResponse.line(
+                    403,
+                    "This node has no authorizer, so it serves no pages to anonymous clients on other machines. Use a listener with authentication.");
+        }
         URI uri;
         try {
             uri = new URI(target);

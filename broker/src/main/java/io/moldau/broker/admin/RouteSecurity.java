@@ -11,6 +11,9 @@ public interface RouteSecurity {
 
     boolean protectsMetrics();
 
+    /// Whether this node has an authorizer. Without one, every caller has every permission.
+    boolean checksPermissions();
+
     /// @throws io.moldau.broker.admin.route.ApiException if the admin API would reject the client
     Caller authenticate(HttpExchange exchange);
 

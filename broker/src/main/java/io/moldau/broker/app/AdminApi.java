@@ -107,6 +107,11 @@ final class AdminApi implements RouteSecurity {
     }
 
     @Override
+    public boolean checksPermissions() {
+        return node.config().find(Authorizers.SETTING).filter(name -> !name.isBlank()).isPresent();
+    }
+
+    @Override
     public boolean protectsMetrics() {
         return node.config().getBoolean("admin.metrics.login.required");
     }

@@ -10,6 +10,11 @@ record NoLogin(boolean protectsDiagnostics, boolean protectsMetrics) implements 
     static final NoLogin UNPROTECTED = new NoLogin(false, false);
 
     @Override
+    public boolean checksPermissions() {
+        return false;
+    }
+
+    @Override
     public Caller authenticate(HttpExchange exchange) {
         throw new ApiException(401, "AUTHENTICATION_REQUIRED", "Authentication is required.");
     }
