@@ -12,6 +12,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.protocol.Errors;
 
 /// Finds the topic settings on which the source's brokers disagree. Each broker describes a topic
 /// with its own defaults, so the link may have copied a value that no replica of the topic has.
@@ -29,7 +30,7 @@ final class BrokerDefaults {
 
     void report(Findings findings) {
         try (var client = scope.source().config().newClient()) {
-            readAll(client);
+            readAll(client, findings);
         } catch (IOException e) {
             findings.unchecked(
                     "brokers",
@@ -50,7 +51,7 @@ final class BrokerDefaults {
                 }));
     }
 
-    private void readAll(ClusterClient client) throws IOException {
+    private void readAll(ClusterClient client, Findings findings) throws IOException {
         var brokers = client.metadata(List.of()).brokers();
         if (brokers.size() < 2) {
             return;
@@ -65,12 +66,22 @@ final class BrokerDefaults {
                                     .setConfigurationKeys(List.copyOf(TopicConfigs.INHERITED)));
         }
         for (var broker : brokers) {
-            add(client.send(broker, request, VERSION_MAX, DescribeConfigsResponseData.class));
+            add(
+                    client.send(broker, request, VERSION_MAX, DescribeConfigsResponseData.class),
+                    findings);
         }
     }
 
-    private void add(DescribeConfigsResponseData response) {
+    private void add(DescribeConfigsResponseData response, Findings findings) {
         for (var topic : response.results()) {
+            if (topic.errorCode() != Errors.NONE.code()) {
+                findings.unchecked(
+                        topic.resourceName(),
+                        "a broker of the source does not describe the settings of %s: %s"
+                                .formatted(
+                                        topic.resourceName(),
+                                        ClusterClient.describe(topic.errorCode())));
+            }
             var settings = values.computeIfAbsent(topic.resourceName(), _ -> new TreeMap<>());
             for (var config : topic.configs()) {
                 if (config.value() != null) {

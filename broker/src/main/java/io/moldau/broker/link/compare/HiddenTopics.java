@@ -10,6 +10,7 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
 
@@ -20,6 +21,12 @@ import org.apache.kafka.common.resource.ResourceType;
 record HiddenTopics(Scope scope, Predicate<String> isLeftOut) {
     /// Represents the names that no ACL mentions.
     private static final String PROBE = "moldau-link-access-probe";
+
+    private static final Set<Errors> ANSWERS =
+            Set.of(
+                    Errors.TOPIC_AUTHORIZATION_FAILED,
+                    Errors.UNKNOWN_TOPIC_OR_PARTITION,
+                    Errors.INVALID_TOPIC_EXCEPTION);
 
     void report(Findings findings) {
         var patternsByProbe = new TreeMap<String, String>();
@@ -50,6 +57,17 @@ record HiddenTopics(Scope scope, Predicate<String> isLeftOut) {
                         .map(patternsByProbe::get)
                         .distinct()
                         .toList();
+        described.values().stream()
+                .map(each -> SourceCluster.attempt(each).failure())
+                .filter(failure ->
+                        failure != null && !ANSWERS.contains(Errors.forException(failure)))
+                .findAny()
+                .ifPresent(failure ->
+                        findings.unchecked(
+                                "hidden",
+                                scope.source()
+                                        .failure("look for hidden topics", failure)
+                                        .getMessage()));
         if (denied.contains(PROBE)) {
             findings.unchecked(
                     "permission",
