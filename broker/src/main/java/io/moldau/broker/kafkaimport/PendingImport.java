@@ -100,7 +100,7 @@ public final class PendingImport {
             return Optional.empty();
         } catch (ImportException _) {
             return Optional.of(
-                    "Kafka has run on %s since this node was imported, and its later changes are missing here: import it again into a new directory, or delete %s to end this warning"
+                    "Kafka has run on %s since this node was imported, so anything that clients wrote to it is missing here. If this directory is from a rehearsal, import into a new one; if it holds your current data, delete %s to end this warning"
                             .formatted(Path.of(source.metadataLog()).getParent(), file));
         }
     }

@@ -53,6 +53,7 @@ final class TransactionResolver {
             List<ImportEntry> entries,
             Map<ProducerEpoch, List<Open>> open,
             UncertainOutcomes uncertain) {
+        uncertain.checkKnown(open.values().stream().flatMap(List::stream).toList());
         var resolver = new TransactionResolver(entries, uncertain);
         open.forEach(resolver::addMarkers);
         var resolved = new ArrayList<ImportEntry>();

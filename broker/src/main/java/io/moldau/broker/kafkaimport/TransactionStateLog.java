@@ -35,6 +35,9 @@ final class TransactionStateLog extends CoordinatorLog {
     /// The timeout that Kafka stores for a participant of a two-phase commit (KIP-939).
     private static final int NO_TIMEOUT = Integer.MAX_VALUE;
 
+    /// The time of a commit that may not exist. No records are likely to belong to it.
+    private static final long BEFORE_ALL_MARKERS_MS = -1;
+
     private final Map<String, TransactionLogValue> states = new TreeMap<>();
     private final ProducerHistories histories = new ProducerHistories();
 
@@ -60,6 +63,12 @@ final class TransactionStateLog extends CoordinatorLog {
     /// @param isFirst whether the log has no earlier record of the transactional ID
     private void addToHistory(String id, TransactionLogValue state, boolean isFirst) {
         byte status = state.transactionStatus();
+        boolean isUncommitted =
+                status == ONGOING || status == PREPARE_ABORT || status == COMPLETE_ABORT;
+        if (isFirst && isUncommitted && state.clientTransactionVersion() < EPOCH_PER_TRANSACTION) {
+            // Compaction may have removed a commit of the same epoch.
+            histories.addCommit(id, writerOf(state), BEFORE_ALL_MARKERS_MS, List.of());
+        }
         if (status == ONGOING) {
             histories.addUncommitted(
                     id,

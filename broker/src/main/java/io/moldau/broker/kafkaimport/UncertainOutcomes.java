@@ -24,6 +24,23 @@ final class UncertainOutcomes {
         this.decisions = decisions;
     }
 
+    /// Rejects a mistyped decision, in whose place the likely outcome could apply.
+    ///
+    /// @param all the records without a marker in the whole cluster
+    void checkKnown(List<Open> all) {
+        var unknown = new TreeSet<>(decisions);
+        unknown.remove(LIKELY);
+        for (var open : all) {
+            unknown.remove(entry(open, true));
+            unknown.remove(entry(open, false));
+        }
+        if (!unknown.isEmpty()) {
+            throw new ImportException(
+                    "%s names %s, but there are no such records without a marker: correct the partition or the producer id"
+                            .formatted(IMPORT_OUTCOMES, String.join(",", unknown)));
+        }
+    }
+
     /// Returns true to commit the records. The result is valid only if [#checkDecided()] passes.
     boolean decide(String transactionalId, Open open, boolean isLikelyCommit, String reason) {
         boolean isOverruled = decisions.contains(entry(open, !isLikelyCommit));

@@ -363,7 +363,13 @@ class ImportedClusterTest {
         nodes.configure(1, "broker,controller", nodes.voters(1));
         assertThatThrownBy(() -> nodes.start(1))
                 .hasMessageContaining(
-                        "are orders-0:10:commit,orders-0:3:commit,orders-0:5:commit,orders-0:6:abort,orders-0:8:commit,orders-0:9:abort;");
+                        "are orders-0:10:commit,orders-0:3:commit,orders-0:4:abort,orders-0:5:commit,orders-0:6:abort,orders-0:8:commit,orders-0:9:abort;");
+        nodes.configure(
+                1,
+                "broker,controller",
+                nodes.voters(1),
+                "import.transaction.outcomes=likely,order-0:8:abort");
+        assertThatThrownBy(() -> nodes.start(1)).hasMessageContaining("names order-0:8:abort");
         nodes.configure(
                 1,
                 "broker,controller",
