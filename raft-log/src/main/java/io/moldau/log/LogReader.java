@@ -200,6 +200,28 @@ final class LogReader {
         }
     }
 
+    /// Returns the end offset of the last batch below `offset`, 0 if there is none, or `offset` if
+    /// corruption hides it.
+    long previousBatchEnd(long offset) {
+        long end = 0;
+        try {
+            for (int i = segments.floor(offset - 1); i >= 0 && end == 0; i--) {
+                var segment = segments.get(i);
+                long from = segment.search().batchBoundaryBefore(offset - 1);
+                var batches = segment.batchesFrom(segment.positionOf(from));
+                while (batches.next() && batches.lastOffset() < offset) {
+                    end = batches.lastOffset() + 1;
+                }
+                if (batches.error() != null) {
+                    return offset;
+                }
+            }
+        } catch (CorruptLogException _) {
+            return offset;
+        }
+        return end;
+    }
+
     /// Returns as many whole batches as fit in `maxBytes`, and at least one.
     private WholeBatches readUpTo(Segment segment, long offset, int position, int maxBytes) {
         var batches = segment.batchesFrom(position);

@@ -199,6 +199,16 @@ public final class PartitionLog {
         return offset >= bounds.endOffset() ? offset : reader.batchStart(offset);
     }
 
+    /// Returns the highest offset up to `offset` at which the log may end: not inside a batch, and
+    /// not after a gap of compaction, where no follower could reach it.
+    public long truncationPoint(long offset) {
+        long start = batchStart(offset);
+        if (!cleaning.mayHaveGaps() || start <= logStartOffset() || start >= logEndOffset()) {
+            return start;
+        }
+        return Math.max(logStartOffset(), reader.previousBatchEnd(start));
+    }
+
     /// Returns the last recorded high watermark, which may come from the checkpoint, capped at the
     /// log end offset. Thread-safe.
     public long highWatermark() {

@@ -80,6 +80,17 @@ class LogCleaningTest {
     }
 
     @Test
+    void aLogIsNotTruncatedToTheEndOfAGap() {
+        for (long base : new long[] {3, 10, 20}) {
+            appendAsFollower(BatchLayout.withoutRecords(base, base + 1, LogFixture.EPOCH));
+        }
+
+        assertThat(List.of(2L, 4L, 5L, 7L, 10L, 11L, 12L, 21L, 22L))
+                .map(fixture.log::truncationPoint)
+                .containsExactly(0L, 0L, 5L, 5L, 5L, 5L, 12L, 12L, 22L);
+    }
+
+    @Test
     void timestampLookupUsesRemainingRecords() {
         for (int i = 0; i < 20; i++) {
             put("a", "b");

@@ -22,6 +22,11 @@ record ReplicaLogView(ReplicaLogHandle logHandle) implements ReplicaLog {
     }
 
     @Override
+    public long truncationPoint(long offset) {
+        return logHandle.log().truncationPoint(offset);
+    }
+
+    @Override
     public long ackableEndOffset() {
         return logHandle.ackableEndOffset();
     }

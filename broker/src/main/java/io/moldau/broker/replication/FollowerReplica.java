@@ -171,7 +171,8 @@ public class FollowerReplica {
         // Truncate whole batches only. An epoch can end inside a batch if the log start offset was
         // there.
         long target =
-                log.batchStart(Math.min(truncationOffset(event.epoch(), event.endOffset()), end));
+                log.truncationPoint(
+                        Math.min(truncationOffset(event.epoch(), event.endOffset()), end));
         if (target >= end) {
             transitionTo(State.REJECTED, nowMs); // The leader may respond differently to a retry.
             return NO_EFFECTS;
