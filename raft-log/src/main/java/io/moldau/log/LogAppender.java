@@ -145,6 +145,7 @@ final class LogAppender {
             return rejection;
         }
         var batch = marker.toBatch(nowMs);
+        BatchEditor.setTimestamp(batch, nowMs, rules.usesLogAppendTime());
         long offset = bounds.endOffset();
         BatchLayout.putOffsetAndEpoch(batch, batch.position(), offset, leaderEpoch);
         write(batch, leaderEpoch, nowMs, nowMs);

@@ -2,6 +2,8 @@ package io.moldau.broker.api;
 
 import java.util.List;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -12,8 +14,13 @@ import org.apache.kafka.common.protocol.Errors;
 ///
 /// It covers the APIs whose errors come from many places, including [RequestFailure]. The handlers
 /// of the other APIs choose their version-dependent codes themselves.
+///
+/// [RequestHandler#errorResponse] does not know the version, so this class also removes the fields
+/// that it sets only for old versions.
 public final class VersionedErrors {
     private static final int NEVER = Integer.MAX_VALUE;
+    private static final int JOIN_NULL_PROTOCOL_VERSION = 7;
+    private static final int OFFSET_FETCH_GROUP_ERROR_VERSION = 2;
 
     /// @param since the first version that may receive `error`
     private record Rule(Errors error, int since, Errors replacement) {}
@@ -66,6 +73,13 @@ public final class VersionedErrors {
                     }
                 }
             }
+            case JoinGroupResponseData join
+                    when version >= JOIN_NULL_PROTOCOL_VERSION && "".equals(join.protocolName()) ->
+                    join.setProtocolName(null);
+            case OffsetFetchResponseData offsets
+                    when version >= OFFSET_FETCH_GROUP_ERROR_VERSION
+                            && offsets.errorCode() != Errors.NONE.code() ->
+                    offsets.setTopics(List.of());
             default -> {}
         }
     }

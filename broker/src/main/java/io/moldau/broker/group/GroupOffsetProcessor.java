@@ -6,6 +6,7 @@ import io.moldau.broker.coordinator.CoordinatorRuntime;
 import io.moldau.broker.group.common.Group;
 import io.moldau.broker.group.common.GroupContext;
 import io.moldau.broker.group.common.GroupEntry;
+import io.moldau.broker.group.common.HeartbeatGroup;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.MetadataCommand.DeleteOffsets;
@@ -83,7 +84,10 @@ final class GroupOffsetProcessor {
             int generation,
             Function<CommitOffsets, MetadataCommand> toCommand) {
         var entry = runtime.get(commit.group());
-        boolean hasNoMember = generation < 0 && memberId.isEmpty() && instanceId.isEmpty();
+        // In a classic group, every negative generation means that there is none.
+        boolean hasNoGeneration =
+                entry.group() instanceof HeartbeatGroup ? generation == -1 : generation < 0;
+        boolean hasNoMember = hasNoGeneration && memberId.isEmpty() && instanceId.isEmpty();
         var error = Errors.NONE;
         if (!hasNoMember) {
             error =

@@ -154,7 +154,7 @@ public final class FetchItem {
         releaseSlice();
         this.error = Errors.NONE;
         this.highWatermark = highWatermark;
-        this.lastStableOffset = highWatermark;
+        this.lastStableOffset = log.lastStableOffset(highWatermark);
         this.aborted = List.of();
         this.logStartOffset = log.logStartOffset();
         this.leaderId = leadership.leader();
@@ -174,13 +174,13 @@ public final class FetchItem {
             preferredReplica = nearestReplica;
             return;
         }
-        lastStableOffset = readCommitted ? log.lastStableOffset(highWatermark) : highWatermark;
+        long endOffset = readCommitted ? lastStableOffset : highWatermark;
         try {
             // With a negative limit, not even the one batch that may exceed the limit is returned.
             var read =
                     log.read(
                             fetchOffset,
-                            postponed ? fetchOffset : lastStableOffset,
+                            postponed ? fetchOffset : endOffset,
                             Math.max(0, bytesMax),
                             bytesMax >= 0);
             aborted =
@@ -197,6 +197,7 @@ public final class FetchItem {
     private void outOfRange() {
         error = Errors.OFFSET_OUT_OF_RANGE;
         highWatermark = -1;
+        logStartOffset = -1;
         lastStableOffset = -1;
     }
 
@@ -306,8 +307,6 @@ public final class FetchItem {
         return highWatermark;
     }
 
-    /// Returns the last stable offset. For `read_uncommitted` it returns the high watermark
-    /// instead, which avoids a lookup in the producer state.
     public long lastStableOffset() {
         return lastStableOffset;
     }

@@ -121,13 +121,33 @@ public final class SaslAuthenticator {
 
     /// Returns true if a request with this API key is accepted in the current state.
     public boolean accepts(ApiKeys key) {
-        return key == ApiKeys.API_VERSIONS || state.accepts(key, clock.monotonicNanos());
+        return (key == ApiKeys.API_VERSIONS && !(state instanceof State.Failed))
+                || state.accepts(key, clock.monotonicNanos());
     }
 
     /// Returns true if the next frame is a raw SASL token without a request header, as older
     /// clients send it.
     public boolean expectsRawToken() {
         return state instanceof State.Authenticating authenticating && authenticating.rawTokens();
+    }
+
+    /// Returns true if the client has a session that never expires, and therefore cannot
+    /// re-authenticate.
+    public boolean hasPermanentSession() {
+        return state instanceof State.Authenticated authenticated
+                && authenticated.expiryNanos().isEmpty();
+    }
+
+    /// Fails the exchange in progress, because the client has sent a request that is not part of
+    /// it.
+    ///
+    /// @return true if there was one; the connection must then be closed
+    public boolean abortExchange() {
+        if (!(state instanceof State.Authenticating)) {
+            return false;
+        }
+        state = new State.Failed();
+        return true;
     }
 
     public List<String> mechanisms() {

@@ -236,7 +236,7 @@ public final class ShareJob {
                 item,
                 memberId(),
                 (int) (limits.maxRecords() - acquiredRecords),
-                limits.isExact(),
+                limits,
                 (int) (limits.maxBytes() - acquiredBytes),
                 acquiredRecords == 0);
         var acquired = item.acquired();

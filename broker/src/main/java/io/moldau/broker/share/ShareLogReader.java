@@ -1,6 +1,7 @@
 package io.moldau.broker.share;
 
 import io.moldau.broker.partition.Partition;
+import io.moldau.broker.share.core.AcquiredRange;
 import io.moldau.broker.share.core.OffsetRange;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.ScannedBatches;
@@ -27,7 +28,26 @@ final class ShareLogReader {
     record Bounds(long logStartOffset, long readableEnd, long highWatermark) {}
 
     /// @param records the offsets of the batches that may be delivered
-    record Scan(ScannedBatches batches, List<OffsetRange> records) {}
+    record Scan(ScannedBatches batches, List<OffsetRange> records) {
+        /// Ends each range at the first batch boundary at which it has `batchSize` records.
+        List<AcquiredRange> split(List<AcquiredRange> acquired, int batchSize) {
+            var parts = new ArrayList<AcquiredRange>(acquired.size());
+            var all = batches.batches();
+            int next = 0;
+            for (var range : acquired) {
+                long first = range.first();
+                for (; next < all.size() && all.get(next).baseOffset() <= range.last(); next++) {
+                    long boundary = all.get(next).baseOffset();
+                    if (boundary - first >= Math.max(1, batchSize)) {
+                        parts.add(new AcquiredRange(first, boundary - 1, range.deliveryCount()));
+                        first = boundary;
+                    }
+                }
+                parts.add(new AcquiredRange(first, range.last(), range.deliveryCount()));
+            }
+            return parts;
+        }
+    }
 
     private final Partition partition;
 

@@ -139,7 +139,7 @@ final class SharePartitionDriver {
             ShareItem item,
             String memberId,
             int maxRecords,
-            boolean isExact,
+            ShareFetchLimits limits,
             int maxBytes,
             boolean isFirst) {
         if (closeReason != null) {
@@ -147,10 +147,12 @@ final class SharePartitionDriver {
             return;
         }
         lastUsedMs = context.nowMs();
-        var demand = new AcquisitionPlan.Demand(memberId, maxRecords, isExact, waiters::members);
+        var demand =
+                new AcquisitionPlan.Demand(
+                        memberId, maxRecords, limits.isExact(), waiters::members);
         boolean hasSkipped = true;
         for (int i = 0; i < SCANS_MAX && hasSkipped; i++) {
-            hasSkipped = scanOnce(item, demand, maxBytes, isFirst);
+            hasSkipped = scanOnce(item, demand, limits.batchSize(), maxBytes, isFirst);
         }
         if (hasSkipped) {
             queueServe();
@@ -160,7 +162,11 @@ final class SharePartitionDriver {
 
     /// Returns true if the scanned offsets had no records, so that the next ones should be tried.
     private boolean scanOnce(
-            ShareItem item, AcquisitionPlan.Demand demand, int maxBytes, boolean isFirst) {
+            ShareItem item,
+            AcquisitionPlan.Demand demand,
+            int batchSize,
+            int maxBytes,
+            boolean isFirst) {
         var bounds = bounds();
         var plan = bounds == null ? null : state.plan(demand, bounds.readableEnd());
         if (plan != null && awaitsDisk(plan)) {
@@ -192,7 +198,7 @@ final class SharePartitionDriver {
             state.revert(demand.memberId(), acquired);
             item.failFetch(STORAGE_ERROR);
         } else {
-            item.onAcquired(acquired, slice);
+            item.onAcquired(demand.isExact() ? acquired : scan.split(acquired, batchSize), slice);
             context.stats().onDelivered(item.acquiredRecords());
             partition.traffic().sent(slice.length());
         }

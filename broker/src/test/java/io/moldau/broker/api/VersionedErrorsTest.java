@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -76,5 +78,28 @@ class VersionedErrorsTest {
         VersionedErrors.replaceIn(response, version);
 
         assertThat(Errors.forCode(partition.errorCode())).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"6, ''", "7,"})
+    void anAbsentProtocolNameIsNullWhereTheVersionAllowsIt(short version, String expected) {
+        var response = new JoinGroupResponseData().setProtocolName("");
+
+        VersionedErrors.replaceIn(response, version);
+
+        assertThat(response.protocolName()).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1", "2, 0"})
+    void onlyTheFirstOffsetFetchVersionRepeatsAGroupErrorInItsTopics(short version, int topics) {
+        var response =
+                new OffsetFetchResponseData()
+                        .setErrorCode(Errors.NOT_COORDINATOR.code())
+                        .setTopics(List.of(new OffsetFetchResponseData.OffsetFetchResponseTopic()));
+
+        VersionedErrors.replaceIn(response, version);
+
+        assertThat(response.topics()).hasSize(topics);
     }
 }

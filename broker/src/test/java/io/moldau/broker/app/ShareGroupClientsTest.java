@@ -441,4 +441,11 @@ class ShareGroupClientsTest {
             member.close(Duration.ZERO);
         }
     }
+
+    @Test
+    void consumingToTheEndOfAnEmptyTopicEnds() throws Exception {
+        create("idle");
+
+        assertThat(node.run("consume", "idle", "--share", "idle", "-e")).isEmpty();
+    }
 }

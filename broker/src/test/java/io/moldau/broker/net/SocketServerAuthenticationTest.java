@@ -3,6 +3,8 @@ package io.moldau.broker.net;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.broker.api.cluster.ApiVersionsHandler;
+import io.moldau.broker.api.cluster.ClusterFeatures;
 import io.moldau.broker.api.security.SaslAuthenticateHandler;
 import io.moldau.broker.api.security.SaslHandshakeHandler;
 import io.moldau.broker.config.BrokerConfig;
@@ -11,6 +13,7 @@ import io.moldau.broker.security.DelegationTokens;
 import io.moldau.broker.security.ListenerSecurity;
 import io.moldau.broker.security.TestCertificateAuthority;
 import io.moldau.env.Clock;
+import io.moldau.metadata.ClusterImage;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -30,6 +33,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
@@ -72,6 +77,8 @@ class SocketServerAuthenticationTest {
                 _ -> NetConfig.of(List.of(listener)),
                 new SaslHandshakeHandler(),
                 new SaslAuthenticateHandler(),
+                new ApiVersionsHandler(
+                        List.of(), () -> ClusterFeatures.of(ClusterImage.empty()), () -> "", 1),
                 new StubRequestHandler<MetadataRequestData, MetadataResponseData>(
                         ApiKeys.METADATA,
                         (context, _) -> {
@@ -81,6 +88,10 @@ class SocketServerAuthenticationTest {
     }
 
     private SocketServerFixture startWithSaslPlain() {
+        return startWithSaslPlain(SESSION_MS);
+    }
+
+    private SocketServerFixture startWithSaslPlain(long sessionMs) {
         return start(
                 Map.of(
                         "listeners",
@@ -88,7 +99,7 @@ class SocketServerAuthenticationTest {
                         "sasl.enabled.mechanisms",
                         "PLAIN",
                         "connections.max.reauth.ms",
-                        Long.toString(SESSION_MS),
+                        Long.toString(sessionMs),
                         "listener.name.sasl_plaintext.plain.sasl.jaas.config",
                         "org.apache.kafka.common.security.plain.PlainLoginModule required"
                                 + " user_shop=\"s\" user_bank=\"b\";"));
@@ -176,6 +187,39 @@ class SocketServerAuthenticationTest {
             assertThat(reauthenticated.receiveCorrelationId()).isEqualTo(3);
             expired.send(Frames.metadata(3));
             assertThat(expired.isClosedByBroker()).isTrue();
+        }
+    }
+
+    @Test
+    void apiVersionsDuringTheExchangeFailsTheAuthentication() {
+        try (var fixture = startWithSaslPlain()) {
+            var client = fixture.client();
+            client.send(handshake(1));
+            client.receiveCorrelationId();
+
+            client.send(Frames.frame(ApiKeys.API_VERSIONS, 0, 2, new ApiVersionsRequestData()));
+
+            var response =
+                    Frames.parseResponse(new ApiVersionsResponseData(), 0, client.receive().get());
+            assertThat(response.errorCode()).isEqualTo(Errors.ILLEGAL_SASL_STATE.code());
+            assertThat(client.isClosedByBroker()).isTrue();
+        }
+    }
+
+    @Test
+    void aSessionThatDoesNotExpireRejectsAHandshakeAndContinues() {
+        try (var fixture = startWithSaslPlain(0)) {
+            var client = fixture.client();
+            authenticate(client, "shop", "s");
+
+            client.send(handshake(1));
+
+            var response =
+                    Frames.parseResponse(
+                            new SaslHandshakeResponseData(), 1, client.receive().get());
+            assertThat(response.errorCode()).isEqualTo(Errors.ILLEGAL_SASL_STATE.code());
+            client.send(Frames.metadata(3));
+            assertThat(client.receiveCorrelationId()).isEqualTo(3);
         }
     }
 

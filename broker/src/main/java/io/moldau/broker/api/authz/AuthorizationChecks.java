@@ -47,6 +47,16 @@ final class AuthorizationChecks {
         };
     }
 
+    /// Resolves a topic that has only an id from `idVersion` on. The zero id is then an unknown id,
+    /// not a reference to the name.
+    static <I> ResourceResolver<I> topic(
+            Function<I, String> name, Function<I, Uuid> id, int idVersion) {
+        ResourceResolver<I> byName = topic(name);
+        ResourceResolver<I> byId = topic(_ -> null, id);
+        return (context, part) ->
+                (context.client().apiVersion() < idVersion ? byName : byId).resolve(context, part);
+    }
+
     static <I> ResourceResolver<I> group(Function<I, String> id) {
         return (_, part) -> Resource.group(id.apply(part));
     }

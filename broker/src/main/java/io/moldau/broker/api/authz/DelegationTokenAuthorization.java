@@ -32,7 +32,9 @@ final class DelegationTokenAuthorization {
                                     || !DelegationTokenOperations.allowsTokenRequests(requester)
                             ? null
                             : user(owner);
-                });
+                },
+                (context, request, error) ->
+                        CreateDelegationTokenHandler.rejection(context.client(), request, error));
     }
 
     private static Resource user(KafkaPrincipal principal) {

@@ -21,12 +21,22 @@ final class OffsetDeleteAuthorization {
     static AuthorizationCheck<OffsetDeleteRequestData, OffsetDeleteResponseData> check() {
         return all(
                 require(DELETE, group(OffsetDeleteRequestData::groupId)),
+                (_, request, next) ->
+                        next.apply(request)
+                                .thenApply(OffsetDeleteAuthorization::withoutTopicsIfFailed),
                 requireForEach(
                         READ,
                         OffsetDeleteRequestData::topics,
                         topic(each -> each.name()),
                         OffsetDeleteResponseData::topics,
                         (_, deniedRequest, error) -> errorResponse(deniedRequest, error)));
+    }
+
+    private static OffsetDeleteResponseData withoutTopicsIfFailed(
+            OffsetDeleteResponseData response) {
+        return response.errorCode() == Errors.NONE.code()
+                ? response
+                : new OffsetDeleteResponseData().setErrorCode(response.errorCode());
     }
 
     /// Builds partition-level errors. The handler's own error response has only a group-level error

@@ -15,6 +15,8 @@ import org.apache.kafka.common.message.ProduceResponseData;
 /// A request with `acks=0` has no response, so the broker signals a denial by closing the
 /// connection.
 final class ProduceAuthorization {
+    private static final int TOPIC_ID_VERSION = 13;
+
     private ProduceAuthorization() {}
 
     private static final AuthorizationCheck<ProduceRequestData, ProduceResponseData> WRITES =
@@ -23,7 +25,7 @@ final class ProduceAuthorization {
                     requireForEach(
                             WRITE,
                             ProduceRequestData::topicData,
-                            topic(each -> each.name(), each -> each.topicId()),
+                            topic(each -> each.name(), each -> each.topicId(), TOPIC_ID_VERSION),
                             ProduceResponseData::responses));
 
     static AuthorizationCheck<ProduceRequestData, ProduceResponseData> check() {

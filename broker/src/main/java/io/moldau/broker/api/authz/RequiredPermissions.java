@@ -71,6 +71,9 @@ import org.apache.kafka.common.protocol.ApiMessage;
 /// authorizes each part of a request, and [AuthorizationChecks#filterResponse] filters a response.
 /// APIs with more complex requirements have their own classes.
 final class RequiredPermissions {
+    private static final int OFFSET_COMMIT_ID_VERSION = 10;
+    private static final int TXN_OFFSET_COMMIT_ID_VERSION = 6;
+
     private final Map<ApiKeys, AuthorizationCheck<?, ?>> checks = new EnumMap<>(ApiKeys.class);
 
     /// @param autoCreateTopics whether topics are created automatically
@@ -149,7 +152,10 @@ final class RequiredPermissions {
                         requireForEach(
                                 READ,
                                 OffsetCommitRequestData::topics,
-                                topic(each -> each.name(), each -> each.topicId()),
+                                topic(
+                                        each -> each.name(),
+                                        each -> each.topicId(),
+                                        OFFSET_COMMIT_ID_VERSION),
                                 OffsetCommitResponseData::topics)));
         register(ApiKeys.OFFSET_FETCH, OffsetFetchAuthorization.check());
         register(ApiKeys.OFFSET_DELETE, OffsetDeleteAuthorization.check());
@@ -213,7 +219,10 @@ final class RequiredPermissions {
                         requireForEach(
                                 READ,
                                 TxnOffsetCommitRequestData::topics,
-                                topic(each -> each.name(), each -> each.topicId()),
+                                topic(
+                                        each -> each.name(),
+                                        each -> each.topicId(),
+                                        TXN_OFFSET_COMMIT_ID_VERSION),
                                 TxnOffsetCommitResponseData::topics)));
         register(
                 ApiKeys.END_TXN,

@@ -2,6 +2,7 @@ package io.moldau.broker.api.cluster;
 
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.api.security.DelayedAuthenticationFailure;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -80,6 +81,13 @@ public final class ApiVersionsHandler
     @Override
     public CompletableFuture<ApiVersionsResponseData> handle(
             RequestContext context, ApiVersionsRequestData request) {
+        var authenticator = context.connection().saslAuthenticator();
+        if (authenticator.isPresent() && authenticator.get().abortExchange()) {
+            return DelayedAuthenticationFailure.respondAndClose(
+                    context.connection(),
+                    authenticator.get(),
+                    errorResponse(request, Errors.ILLEGAL_SASL_STATE, ""));
+        }
         var error = validate(context.apiVersion(), request);
         if (error.isPresent()) {
             return CompletableFuture.completedFuture(
@@ -96,18 +104,18 @@ public final class ApiVersionsHandler
         if (version < FEATURES_SINCE) {
             return Optional.empty();
         }
-        if (!SOFTWARE_NAME_OR_VERSION.matcher(request.clientSoftwareName()).matches()
+        boolean hasOnlyOneId = (request.clusterId() == null) != (request.nodeId() == -1);
+        if (hasOnlyOneId
+                || !SOFTWARE_NAME_OR_VERSION.matcher(request.clientSoftwareName()).matches()
                 || !SOFTWARE_NAME_OR_VERSION.matcher(request.clientSoftwareVersion()).matches()) {
             return Optional.of(Errors.INVALID_REQUEST);
         }
         return isMisrouted(request) ? Optional.of(Errors.REBOOTSTRAP_REQUIRED) : Optional.empty();
     }
 
-    /// Clients send both ids or neither; a node id without a cluster id is ignored.
     private boolean isMisrouted(ApiVersionsRequestData request) {
         return request.clusterId() != null
-                && (!request.clusterId().equals(clusterId.get())
-                        || (request.nodeId() >= 0 && request.nodeId() != nodeId));
+                && (!request.clusterId().equals(clusterId.get()) || request.nodeId() != nodeId);
     }
 
     private ApiVersionCollection advertised() {

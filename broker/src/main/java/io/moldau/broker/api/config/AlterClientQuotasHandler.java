@@ -14,6 +14,7 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -54,6 +55,7 @@ public final class AlterClientQuotasHandler
     @Override
     public CompletableFuture<AlterClientQuotasResponseData> handle(
             RequestContext context, AlterClientQuotasRequestData request) {
+        request.entries().forEach(AlterClientQuotasHandler::keepLastNameOfEachType);
         var occurrences =
                 request.entries().stream()
                         .collect(
@@ -70,6 +72,12 @@ public final class AlterClientQuotasHandler
         }
         return Futures.inOrder(results)
                 .thenApply(entries -> new AlterClientQuotasResponseData().setEntries(entries));
+    }
+
+    private static void keepLastNameOfEachType(AlterClientQuotasRequestData.EntryData entry) {
+        var byType = new LinkedHashMap<String, AlterClientQuotasRequestData.EntityData>();
+        entry.entity().forEach(part -> byType.put(part.entityType(), part));
+        entry.setEntity(List.copyOf(byType.values()));
     }
 
     private CompletableFuture<Outcome> alter(

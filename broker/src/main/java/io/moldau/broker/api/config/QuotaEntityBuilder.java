@@ -13,7 +13,7 @@ final class QuotaEntityBuilder {
     private final Map<String, Name> names = new HashMap<>();
 
     /// @param name null for the default entity
-    /// @throws InvalidRequestException if the type is unknown or repeated, or the name is empty
+    /// @throws InvalidRequestException if the type is unknown, or the name is empty
     void add(String type, @Nullable String name) {
         if (!ClientQuotaEntity.isValidEntityType(type)) {
             throw new InvalidRequestException(
@@ -23,10 +23,7 @@ final class QuotaEntityBuilder {
         if (name != null && name.isEmpty()) {
             throw new InvalidRequestException("The %s name must not be empty.".formatted(type));
         }
-        if (names.put(type, name == null ? Name.DEFAULT : new Name(name)) != null) {
-            throw new InvalidRequestException(
-                    "The quota entity contains the type %s more than once.".formatted(type));
-        }
+        names.put(type, name == null ? Name.DEFAULT : new Name(name));
     }
 
     /// @throws InvalidRequestException if no type was added

@@ -107,11 +107,10 @@ public final class DescribeGroupsHandler
                         .setMemberId(member.memberId())
                         .setGroupInstanceId(member.instanceId())
                         .setClientId(member.clientId())
-                        .setClientHost(member.clientHost());
+                        .setClientHost(member.clientHost())
+                        .setMemberAssignment(member.assignment().toByteArray());
         return stable
-                ? described
-                        .setMemberMetadata(member.subscription().toByteArray())
-                        .setMemberAssignment(member.assignment().toByteArray())
+                ? described.setMemberMetadata(member.subscription().toByteArray())
                 : described;
     }
 

@@ -365,10 +365,7 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
                             .setLastStableOffset(item.lastStableOffset())
                             .setLogStartOffset(item.logStartOffset())
                             .setPreferredReadReplica(item.preferredReplica())
-                            .setAbortedTransactions(
-                                    request.isolationLevel() == READ_COMMITTED
-                                            ? aborted(item)
-                                            : null)
+                            .setAbortedTransactions(listsAborted(item) ? aborted(item) : null)
                             .setRecords(records);
             if (item.divergingEpoch() >= 0 && context.apiVersion() >= 12) {
                 data.setDivergingEpoch(
@@ -384,6 +381,20 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
                 hints.add(item.leaderId());
             }
             return data;
+        }
+
+        /// As in Kafka, a partition that is unknown or denied has an empty list. Otherwise only a
+        /// `read_committed` read of the log has one.
+        private boolean listsAborted(FetchItem item) {
+            var error = item.error();
+            if (error == Errors.NONE) {
+                return request.isolationLevel() == READ_COMMITTED
+                        && item.divergingEpoch() < 0
+                        && item.preferredReplica() < 0;
+            }
+            return error == Errors.UNKNOWN_TOPIC_ID
+                    || error == Errors.UNKNOWN_TOPIC_OR_PARTITION
+                    || error == Errors.TOPIC_AUTHORIZATION_FAILED;
         }
 
         private static List<AbortedTransaction> aborted(FetchItem item) {

@@ -322,7 +322,11 @@ public final class ProduceHandler
                     setCurrentLeader(
                             response, leadership.leader(), leadership.leaderEpoch(), hints);
                 }
-                if (ERRORS_WITH_LOG_START_OFFSET.contains(rejection.error())) {
+                // Kafka fences a transactional producer before it reads the log's offsets.
+                boolean isFenced =
+                        item.isTransactional()
+                                && rejection.error() == Errors.INVALID_PRODUCER_EPOCH;
+                if (!isFenced && ERRORS_WITH_LOG_START_OFFSET.contains(rejection.error())) {
                     response.setLogStartOffset(item.logStartOffset());
                 }
                 setRejection(response, rejection);

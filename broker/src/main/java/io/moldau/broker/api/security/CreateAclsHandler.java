@@ -46,7 +46,7 @@ public final class CreateAclsHandler
         for (var creation : request.creations()) {
             try {
                 valid.add(validated(AclMessages.binding(creation)));
-                pending.add(result(ItemResult.OK));
+                pending.add(new AclCreationResult());
                 results.add(pending.getLast());
             } catch (IllegalArgumentException invalid) {
                 results.add(result(new ItemResult(Errors.INVALID_REQUEST, invalid.getMessage())));
@@ -56,9 +56,11 @@ public final class CreateAclsHandler
                 .thenApply(created -> {
                     for (int i = 0; i < created.size(); i++) {
                         var itemResult = ItemResult.of(created.get(i).exception());
-                        pending.get(i)
-                                .setErrorCode(itemResult.error().code())
-                                .setErrorMessage(itemResult.message());
+                        if (itemResult.isError()) {
+                            pending.get(i)
+                                    .setErrorCode(itemResult.error().code())
+                                    .setErrorMessage(itemResult.message());
+                        }
                     }
                     return new CreateAclsResponseData().setResults(results);
                 });

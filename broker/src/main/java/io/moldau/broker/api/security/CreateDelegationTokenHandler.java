@@ -55,14 +55,23 @@ public final class CreateDelegationTokenHandler
             rejection = Errors.INVALID_PRINCIPAL_TYPE;
         }
         if (rejection != Errors.NONE) {
-            return CompletableFuture.completedFuture(errorResponse(request, rejection, ""));
+            return CompletableFuture.completedFuture(rejection(context, request, rejection));
         }
         var token = token(context.basePrincipal(), request);
         return tokens.submit(new IssueToken(token))
                 .thenApply(error ->
                         error == Errors.NONE
                                 ? response(context, token)
-                                : errorResponse(request, error, ""));
+                                : rejection(context, request, error));
+    }
+
+    /// Returns an error response that names the owner and the requester.
+    public static CreateDelegationTokenResponseData rejection(
+            RequestContext context, CreateDelegationTokenRequestData request, Errors error) {
+        var requester = context.basePrincipal();
+        return CreateDelegationTokenResponse.prepareResponse(
+                        context.apiVersion(), 0, error, owner(request, requester), requester)
+                .data();
     }
 
     private TokenImage token(KafkaPrincipal requester, CreateDelegationTokenRequestData request) {

@@ -6,10 +6,10 @@ import java.util.concurrent.CompletableFuture;
 
 /// Sends the response to a failed authentication after a delay, which slows down password guessing,
 /// and then closes the connection.
-final class DelayedAuthenticationFailure {
+public final class DelayedAuthenticationFailure {
     private DelayedAuthenticationFailure() {}
 
-    static <S> CompletableFuture<S> respondAndClose(
+    public static <S> CompletableFuture<S> respondAndClose(
             ClientConnection connection, SaslAuthenticator authenticator, S response) {
         var future = new CompletableFuture<S>();
         connection.schedule(

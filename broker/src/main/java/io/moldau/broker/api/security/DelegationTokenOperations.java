@@ -67,7 +67,9 @@ public record DelegationTokenOperations(
     /// @param timestampMs the token's expiry time, if there is no error
     record Expiry(Errors error, long timestampMs) {
         static CompletableFuture<Expiry> rejected(Errors error) {
-            return CompletableFuture.completedFuture(new Expiry(error, 0));
+            // Kafka's broker and controller use different placeholders.
+            long timestampMs = error == Errors.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED ? -1 : 0;
+            return CompletableFuture.completedFuture(new Expiry(error, timestampMs));
         }
     }
 

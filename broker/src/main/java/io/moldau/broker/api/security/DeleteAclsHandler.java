@@ -62,6 +62,7 @@ public final class DeleteAclsHandler
         return itemResult.isError()
                 ? filterError(itemResult.error(), itemResult.message())
                 : new DeleteAclsFilterResult()
+                        .setErrorMessage(null)
                         .setMatchingAcls(
                                 deleted.aclBindingDeleteResults().stream()
                                         .map(DeleteAclsHandler::matching)

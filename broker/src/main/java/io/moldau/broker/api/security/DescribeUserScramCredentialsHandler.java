@@ -96,8 +96,14 @@ public final class DescribeUserScramCredentialsHandler
     @Override
     public DescribeUserScramCredentialsResponseData errorResponse(
             DescribeUserScramCredentialsRequestData request, Errors error, String message) {
-        return new DescribeUserScramCredentialsResponseData()
-                .setErrorCode(error.code())
-                .setErrorMessage(message);
+        var response =
+                new DescribeUserScramCredentialsResponseData()
+                        .setErrorCode(error.code())
+                        .setErrorMessage(message);
+        if (request.users() != null) {
+            // As in Kafka, these results do not name their users.
+            request.users().forEach(_ -> response.results().add(userError("", error, message)));
+        }
+        return response;
     }
 }

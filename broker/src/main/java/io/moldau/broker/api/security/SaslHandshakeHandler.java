@@ -15,7 +15,8 @@ import org.apache.kafka.common.protocol.Errors;
 /// - v1: the tokens follow in SaslAuthenticate requests
 ///
 /// Like Kafka, a listener without SASL responds with ILLEGAL_SASL_STATE and no mechanisms, so that
-/// a misconfigured client reports the problem instead of reconnecting forever.
+/// a misconfigured client reports the problem instead of reconnecting forever. A client whose
+/// session does not expire gets the same response.
 public final class SaslHandshakeHandler
         implements RequestHandler<SaslHandshakeRequestData, SaslHandshakeResponseData> {
     @Override
@@ -27,7 +28,7 @@ public final class SaslHandshakeHandler
     public CompletableFuture<SaslHandshakeResponseData> handle(
             RequestContext context, SaslHandshakeRequestData request) {
         var authenticator = context.connection().saslAuthenticator();
-        if (authenticator.isEmpty()) {
+        if (authenticator.isEmpty() || authenticator.get().hasPermanentSession()) {
             return CompletableFuture.completedFuture(
                     response(Errors.ILLEGAL_SASL_STATE, List.of()));
         }

@@ -134,15 +134,24 @@ final class DescribeShareGroupOffsetsHandler
                     new DescribeShareGroupOffsetsResponsePartition()
                             .setPartitionIndex(index)
                             .setStartOffset(SharePartitionImage.NO_START_OFFSET);
-            if (saved != null) {
+            long lag = lags.getOrDefault(new TopicPartition(name, index), -1L);
+            if (saved != null && !isUnused(saved, lag)) {
                 partition
                         .setStartOffset(saved.startOffset())
                         .setLeaderEpoch(Math.max(0, saved.leaderEpoch()))
-                        .setLag(lags.getOrDefault(new TopicPartition(name, index), -1L));
+                        .setLag(lag);
             }
             response.partitions().add(partition);
         }
         return response;
+    }
+
+    /// Returns true if members have only polled a partition that never had a record. Kafka has no
+    /// start offset then. Once records wait, the offset is returned, so that their lag is visible.
+    private static boolean isUnused(SharePartitionImage saved, long lag) {
+        return saved.startOffset() == 0
+                && lag == 0
+                && saved.leaderEpoch() != SharePartitionImage.NO_LEADER_EPOCH;
     }
 
     private static DescribeShareGroupOffsetsResponseGroup groupError(

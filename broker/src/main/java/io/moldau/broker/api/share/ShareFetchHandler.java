@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A response has whole batches, and lists the offsets in them that the member has acquired. It
 /// includes the partitions that the request adds to the session or acknowledges, and those that
-/// have records or an error.
+/// have records or an error. A request that asks for no records does not list the added ones.
 public final class ShareFetchHandler
         implements RequestHandler<ShareFetchRequestData, ShareFetchResponseData> {
     private static final byte RECORD_LIMIT_MODE = 1;
@@ -148,7 +148,8 @@ public final class ShareFetchHandler
             ShareFetchRequestData request,
             ShareSession session,
             Map<PartitionId, RequestedAcknowledgements> acknowledged) {
-        var added = session.lastAdded();
+        boolean wantsRecords = request.maxRecords() != 0 && request.maxBytes() != 0;
+        var added = wantsRecords ? session.lastAdded() : Set.<PartitionId>of();
         boolean isClosing = request.shareSessionEpoch() == ShareSessions.CLOSE_EPOCH;
         var quota = context.connection().fetchQuota();
         // A client that is over its quota acquires nothing, so that no lock expires while it waits.
@@ -158,6 +159,7 @@ public final class ShareFetchHandler
                 new ShareFetchLimits(
                         request.maxRecords(),
                         request.shareAcquireMode() == RECORD_LIMIT_MODE,
+                        request.batchSize(),
                         Math.min(request.minBytes(), bytesMax),
                         bytesMax,
                         request.maxWaitMs());

@@ -107,11 +107,7 @@ public final class DescribeTransactionsHandler
     private static TransactionState transactionError(String transactionalId, Errors error) {
         return new TransactionState()
                 .setTransactionalId(transactionalId)
-                .setErrorCode(error.code())
-                .setTransactionState("")
-                .setTransactionStartTimeMs(NONE)
-                .setProducerId(NONE)
-                .setProducerEpoch((short) NONE);
+                .setErrorCode(error.code());
     }
 
     @Override

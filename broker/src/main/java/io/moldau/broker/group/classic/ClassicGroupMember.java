@@ -16,8 +16,8 @@ public final class ClassicGroupMember {
 
     private final String id;
     private final Optional<String> instanceId;
-    private String clientId;
-    private String clientHost;
+    private final String clientId;
+    private final String clientHost;
     private int sessionTimeoutMs;
     private int rebalanceTimeoutMs;
     private List<Protocol> protocols;
@@ -66,10 +66,9 @@ public final class ClassicGroupMember {
         isNew = old.isNew;
     }
 
-    /// Updates the fields that every JoinGroup request contains.
+    /// Applies a later JoinGroup request. As in Kafka, the client id and host stay those of the
+    /// first.
     void update(GroupEvent.Join join) {
-        clientId = join.clientId();
-        clientHost = join.clientHost();
         sessionTimeoutMs = join.sessionTimeoutMs();
         rebalanceTimeoutMs = join.rebalanceTimeoutMs();
         protocols = join.protocols();

@@ -70,8 +70,7 @@ final class ClassicMemberProcessor {
                         : ClassicSubscriptions.read(join.protocols().getFirst().metadata());
         var error = validateJoin(join, subscription);
         if (error != Errors.NONE) {
-            responder.respond(
-                    join.caller(), Set.of(), JoinGroupResult.rejected(error, join.memberId()));
+            responder.respond(join.caller(), Set.of(), rejected(join, error));
             return;
         }
         boolean isNew = join.memberId().isEmpty();
@@ -93,7 +92,13 @@ final class ClassicMemberProcessor {
                 Set.of(memberId),
                 result.error() == Errors.NONE
                         ? joinResult(join, memberId, result.memberEpoch())
-                        : JoinGroupResult.rejected(result.error(), join.memberId()));
+                        : rejected(join, result.error()));
+    }
+
+    /// Kafka returns the member id only with an error that does not depend on the group.
+    private static JoinGroupResult rejected(GroupEvent.Join join, Errors error) {
+        return JoinGroupResult.rejected(
+                error, error == Errors.INVALID_SESSION_TIMEOUT ? join.memberId() : "");
     }
 
     private Errors validateJoin(

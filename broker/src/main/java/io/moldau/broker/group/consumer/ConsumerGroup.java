@@ -9,6 +9,7 @@ import io.moldau.metadata.ConsumerGroupImage;
 import io.moldau.metadata.MetadataCommand.ChangeConsumerGroup;
 import io.moldau.metadata.PartitionId;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -193,25 +194,27 @@ public final class ConsumerGroup {
             List<LeavingMember> leaving, TopicsSnapshot topics, long nowMs) {
         try {
             var results = new ArrayList<MemberLeaveResult>();
+            // All entries are validated first, so a member that is named twice succeeds twice.
+            var removed = new LinkedHashMap<ConsumerMember, LeavingMember>();
             for (var each : leaving) {
-                var error = remove(each, topics, nowMs);
-                results.add(new MemberLeaveResult(each.memberId(), each.instanceId(), error));
+                var id = each.memberId(); // May be empty for a static member.
+                var member =
+                        id.isEmpty() ? members.byInstanceId(each.instanceId()) : members.get(id);
+                var error =
+                        members.validateMember(member == null ? id : member.id, each.instanceId());
+                if (error == Errors.NONE) {
+                    removed.putIfAbsent(member, each);
+                }
+                results.add(new MemberLeaveResult(id, each.instanceId(), error));
             }
+            removed.forEach((member, each) -> {
+                state.refreshTopics(topics);
+                state.remove(member, member.rebalanceReason(each.kind(), each.action()), nowMs);
+            });
             return results;
         } finally {
             target.endRequest();
         }
-    }
-
-    private Errors remove(LeavingMember leaving, TopicsSnapshot topics, long nowMs) {
-        var id = leaving.memberId(); // May be empty for a static member.
-        var member = id.isEmpty() ? members.byInstanceId(leaving.instanceId()) : members.get(id);
-        var error = members.validateMember(member == null ? id : member.id, leaving.instanceId());
-        if (error == Errors.NONE) {
-            state.refreshTopics(topics);
-            state.remove(member, member.rebalanceReason(leaving.kind(), leaving.action()), nowMs);
-        }
-        return error;
     }
 
     /// Returns the rebalances since the last call.

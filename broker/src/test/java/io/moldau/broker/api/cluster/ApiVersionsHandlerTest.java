@@ -159,8 +159,8 @@ final class ApiVersionsHandlerTest {
             value = {
                 "-, -1, NONE",
                 "Uc1GSDZhTL-2Gnwcwx1w2g, 3, NONE",
-                "Uc1GSDZhTL-2Gnwcwx1w2g, -1, NONE",
-                "-, 4, NONE",
+                "Uc1GSDZhTL-2Gnwcwx1w2g, -1, INVALID_REQUEST",
+                "-, 4, INVALID_REQUEST",
                 "another, 3, REBOOTSTRAP_REQUIRED",
                 "Uc1GSDZhTL-2Gnwcwx1w2g, 4, REBOOTSTRAP_REQUIRED"
             })

@@ -140,4 +140,11 @@ class ClientQuotasHandlersTest {
 
         assertThat(describe(false)).hasSize(4);
     }
+
+    @Test
+    void theLastNameOfARepeatedTypeApplies() {
+        alter(entry(7, "user", "ada", "user", "eva"));
+
+        assertThat(describe(false)).containsEntry("user=eva", 7.0).doesNotContainKey("user=ada");
+    }
 }

@@ -85,7 +85,12 @@ class DescribeConfigsHandlerTest extends ConfigHandlersTestBase {
                         "group.consumer.session.timeout.ms=45000");
     }
 
-    @Test
+    @Test void aGroupConfigWithoutABrokerConfigListsItsDefaultAsASynonym() {
+var described = describe(new ConfigResource(ConfigResource.Type.GROUP, "g"));
+
+assertThat(entry(described, "share.auto.offset.reset").synonyms()).extracting(DescribeConfigsSynonym::name, DescribeConfigsSynonym::value).containsExactly(tuple("share.auto.offset.reset", "latest")); }
+
+@Test
     void everySettingIsDocumented() {
         // given
         fixture.store.withTopic("t", 1);

@@ -77,6 +77,7 @@ class ReadCommittedTest {
                 .isEqualTo(ReplicaManagerFixture.batch("a").remaining());
         assertThat(all.records().sizeInBytes()).isGreaterThan(committed.records().sizeInBytes());
         assertThat(all.abortedTransactions()).isNull();
+        assertThat(all.lastStableOffset()).isEqualTo(1);
         release(committed);
         release(all);
     }
@@ -121,6 +122,14 @@ class ReadCommittedTest {
     void theLatestOffsetIsTheLastStableOffset() {
         assertThat(latest(COMMITTED)).isEqualTo(1);
         assertThat(latest(UNCOMMITTED)).isEqualTo(4);
+    }
+
+    @Test
+    void anOffsetOutOfRangeGetsNoOffsetsAndNoAbortedTransactions() {
+        var fetched = fetch(COMMITTED, 99);
+
+        assertThat(fetched.logStartOffset()).isEqualTo(-1);
+        assertThat(fetched.abortedTransactions()).isNull();
     }
 
     private void appendNonTransactional(String value) {

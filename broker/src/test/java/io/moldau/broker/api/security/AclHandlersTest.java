@@ -91,6 +91,8 @@ class AclHandlersTest {
 
         assertThat(created.results().stream().map(result -> error(result.errorCode())))
                 .containsExactly(Errors.NONE, Errors.INVALID_REQUEST, Errors.NONE);
+        assertThat(created.results().getFirst().errorMessage()).isEmpty();
+        assertThat(deleted.filterResults().getFirst().errorMessage()).isNull();
         assertThat(deleted.filterResults().getFirst().matchingAcls())
                 .singleElement()
                 .matches(acl -> acl.principal().equals("User:a") && acl.errorCode() == 0);

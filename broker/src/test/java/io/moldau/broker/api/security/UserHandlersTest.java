@@ -156,4 +156,17 @@ class UserHandlersTest {
             throw new AssertionError(impossible);
         }
     }
+
+    @Test
+    void aDeniedDescriptionHasAnErrorForEachUser() {
+        var request =
+                new DescribeUserScramCredentialsRequestData()
+                        .setUsers(List.of(new UserName().setName("edu")));
+
+        var response = describe.errorResponse(request, Errors.CLUSTER_AUTHORIZATION_FAILED, "");
+
+        assertThat(response.results())
+                .extracting(result -> result.errorCode())
+                .containsExactly(response.errorCode());
+    }
 }

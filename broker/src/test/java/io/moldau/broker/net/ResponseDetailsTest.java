@@ -1,0 +1,481 @@
+package io.moldau.broker.net;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.moldau.cli.MonitoredNodeFixture;
+import io.moldau.env.Clock;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.CreateDelegationTokenRequestData;
+import org.apache.kafka.common.message.CreateDelegationTokenResponseData;
+import org.apache.kafka.common.message.DescribeGroupsRequestData;
+import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.DescribeTransactionsRequestData;
+import org.apache.kafka.common.message.DescribeTransactionsResponseData;
+import org.apache.kafka.common.message.DescribeTransactionsResponseData.TransactionState;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.JoinGroupRequestData.JoinGroupRequestProtocol;
+import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.message.LeaveGroupRequestData;
+import org.apache.kafka.common.message.LeaveGroupRequestData.MemberIdentity;
+import org.apache.kafka.common.message.LeaveGroupResponseData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.OffsetDeleteRequestData;
+import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopic;
+import org.apache.kafka.common.message.OffsetDeleteResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.RenewDelegationTokenRequestData;
+import org.apache.kafka.common.message.RenewDelegationTokenResponseData;
+import org.apache.kafka.common.message.ShareFetchRequestData;
+import org.apache.kafka.common.message.ShareFetchResponseData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.SyncGroupRequestData;
+import org.apache.kafka.common.message.SyncGroupRequestData.SyncGroupRequestAssignment;
+import org.apache.kafka.common.message.SyncGroupResponseData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
+import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.requests.JoinGroupRequest;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.utils.Utils;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Checks details in which a node's responses agree with Kafka's, and which the Java clients hide.
+class ResponseDetailsTest {
+    @TempDir static Path directory;
+    private static MonitoredNodeFixture node;
+    private static Admin admin;
+    private static RawFrameClient client;
+
+    @BeforeAll
+    static void start() throws Exception {
+        node =
+                new MonitoredNodeFixture(
+                        directory,
+                        Clock.system(),
+                        Map.of(
+                                "authorizer.class.name",
+                                "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                                "allow.everyone.if.no.acl.found",
+                                "true",
+                                "group.initial.rebalance.delay.ms",
+                                "0",
+                                "offsets.topic.num.partitions",
+                                "1"));
+        admin = node.admin();
+        client = RawFrameClient.connect(Utils.getPort(node.broker()));
+        create("t", Map.of());
+        node.commit("first", "t", 0);
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        admin.close(Duration.ZERO);
+        node.close();
+    }
+
+    @Test
+    void acquiredRangesEndAtTheFirstBatchBoundaryAfterTheBatchSize() throws Exception {
+        var topic = pollEmptyTopic("ranges");
+        produce("ranges", 2, 2, 3, 1);
+
+        var response = shareFetch("ranges", topic, 500);
+
+        assertThat(response.responses().find(topic).partitions().getFirst().acquiredRecords())
+                .extracting(range -> range.firstOffset() + "-" + range.lastOffset())
+                .containsExactly("0-3", "4-6", "7-7");
+    }
+
+    @Test
+    void aShareFetchForNoRecordsListsNoPartitions() throws Exception {
+        var topic = pollEmptyTopic("none");
+
+        assertThat(shareFetch("none", topic, 0).responses()).isEmpty();
+    }
+
+    @Test
+    void aSharePartitionHasNoStartOffsetUntilItHasARecord() throws Exception {
+        pollEmptyTopic("idle");
+        assertThat(shareStartOffset("idle")).isEqualTo(-1);
+
+        produce("idle", 1);
+
+        await().untilAsserted(() -> assertThat(shareStartOffset("idle")).isZero());
+    }
+
+    @Test
+    void aMarkerHasTheTimestampTypeOfItsTopic() throws Exception {
+        create("stamped", Map.of("message.timestamp.type", "LogAppendTime"));
+        produce("stamped", "stamper", transactionalRecord(initProducer("stamper")));
+
+        initProducer("stamper");
+
+        var partition = new FetchPartition().setFetchOffset(1).setPartitionMaxBytes(1000);
+        var request =
+                new FetchRequestData()
+                        .setTopics(
+                                List.of(
+                                        new FetchTopic()
+                                                .setTopic("stamped")
+                                                .setPartitions(List.of(partition))));
+        var records =
+                (MemoryRecords)
+                        send(12, request, new FetchResponseData())
+                                .responses()
+                                .getFirst()
+                                .partitions()
+                                .getFirst()
+                                .records();
+        assertThat(records.batches())
+                .singleElement()
+                .matches(batch -> batch.isControlBatch() && batch.isValid())
+                .matches(batch -> batch.timestampType() == TimestampType.LOG_APPEND_TIME);
+    }
+
+    @Test
+    void aRebalancingMemberKeepsItsFirstClientIdAndItsAssignment() {
+        var joined = send(3, join("classic", ""), new JoinGroupResponseData());
+        var assignment =
+                new SyncGroupRequestAssignment()
+                        .setMemberId(joined.memberId())
+                        .setAssignment(new byte[] {7});
+        send(
+                3,
+                new SyncGroupRequestData()
+                        .setGroupId("classic")
+                        .setMemberId(joined.memberId())
+                        .setGenerationId(joined.generationId())
+                        .setAssignments(List.of(assignment)),
+                new SyncGroupResponseData());
+
+        var header = new RequestHeader(ApiKeys.JOIN_GROUP, (short) 3, "renamed", 1);
+        client.send(
+                Frames.withLength(
+                        Utils.toArray(
+                                new JoinGroupRequest(join("classic", joined.memberId()), (short) 3)
+                                        .serializeWithHeader(header))));
+        client.receiveCorrelationId();
+
+        var group =
+                send(
+                                5,
+                                new DescribeGroupsRequestData().setGroups(List.of("classic")),
+                                new DescribeGroupsResponseData())
+                        .groups()
+                        .getFirst();
+        assertThat(group.groupState()).isEqualTo("CompletingRebalance");
+        assertThat(group.members().getFirst().clientId()).isNotEqualTo("renamed");
+        assertThat(group.members().getFirst().memberAssignment()).containsExactly(7);
+    }
+
+    @Test
+    void aConsumerThatIsNamedTwiceLeavesTwice() {
+        joinAsConsumer("twice");
+        var member = new MemberIdentity().setMemberId("m");
+
+        var response =
+                send(
+                        5,
+                        new LeaveGroupRequestData()
+                                .setGroupId("twice")
+                                .setMembers(List.of(member, member)),
+                        new LeaveGroupResponseData());
+
+        assertThat(response.members()).hasSize(2).allMatch(each -> each.errorCode() == 0);
+    }
+
+    @Test
+    void aJoinThatAConsumerGroupRejectsGetsNoMemberId() {
+        joinAsConsumer("mixed");
+
+        var response = send(9, join("mixed", "other"), new JoinGroupResponseData());
+
+        assertThat(response.errorCode()).isEqualTo(Errors.INCONSISTENT_GROUP_PROTOCOL.code());
+        assertThat(response.memberId()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-1, NONE", "-2, UNKNOWN_MEMBER_ID"})
+    void onlyGenerationMinusOneCommitsToAConsumerGroupWithoutAMember(
+            int generation, Errors expected) {
+        joinAsConsumer("commits");
+        var producer = initProducer("committer");
+        var topic =
+                new TxnOffsetCommitRequestTopic()
+                        .setName("t")
+                        .setPartitions(List.of(new TxnOffsetCommitRequestPartition()));
+        var request =
+                new TxnOffsetCommitRequestData()
+                        .setTransactionalId("committer")
+                        .setProducerId(producer.producerId())
+                        .setProducerEpoch(producer.producerEpoch())
+                        .setGroupId("commits")
+                        .setGenerationIdOrMemberEpoch(generation)
+                        .setTopics(List.of(topic));
+
+        var response = send(5, request, new TxnOffsetCommitResponseData());
+
+        assertThat(response.topics().getFirst().partitions().getFirst().errorCode())
+                .isEqualTo(expected.code());
+    }
+
+    @Test
+    void anUnknownTransactionalIdHasOnlyAnError() {
+        var response =
+                send(
+                        0,
+                        new DescribeTransactionsRequestData().setTransactionalIds(List.of("none")),
+                        new DescribeTransactionsResponseData());
+
+        assertThat(response.transactionStates())
+                .containsExactly(
+                        new TransactionState()
+                                .setTransactionalId("none")
+                                .setErrorCode(Errors.TRANSACTIONAL_ID_NOT_FOUND.code()));
+    }
+
+    @Test
+    void rejectedTokenRequestsNameThePrincipalAndHaveNoTimestamps() {
+        var created =
+                send(
+                        3,
+                        new CreateDelegationTokenRequestData(),
+                        new CreateDelegationTokenResponseData());
+        var renewed =
+                send(
+                        2,
+                        new RenewDelegationTokenRequestData(),
+                        new RenewDelegationTokenResponseData());
+
+        assertThat(created.principalName()).isEqualTo("ANONYMOUS");
+        assertThat(created.expiryTimestampMs()).isEqualTo(-1);
+        assertThat(renewed.expiryTimestampMs()).isEqualTo(-1);
+    }
+
+    @Test
+    void aZeroTopicIdIsUnknownToAClientThatMayReadNoTopic() throws Exception {
+        var topic =
+                new OffsetCommitRequestTopic()
+                        .setPartitions(List.of(new OffsetCommitRequestPartition()));
+
+        var response =
+                sendWithoutRead(
+                        10,
+                        new OffsetCommitRequestData().setGroupId("zero").setTopics(List.of(topic)),
+                        new OffsetCommitResponseData());
+
+        assertThat(response.topics().getFirst().partitions().getFirst().errorCode())
+                .isEqualTo(Errors.UNKNOWN_TOPIC_ID.code());
+    }
+
+    @Test
+    void anOffsetDeleteThatFailsAsAWholeListsNoDeniedTopics() throws Exception {
+        var request = new OffsetDeleteRequestData().setGroupId("missing");
+        request.topics().add(new OffsetDeleteRequestTopic().setName("t"));
+
+        var response = sendWithoutRead(0, request, new OffsetDeleteResponseData());
+
+        assertThat(response)
+                .isEqualTo(
+                        new OffsetDeleteResponseData()
+                                .setErrorCode(Errors.GROUP_ID_NOT_FOUND.code()));
+    }
+
+    private static <S extends ApiMessage> S send(int version, ApiMessage request, S response) {
+        client.send(Frames.frame(ApiKeys.forId(request.apiKey()), version, 1, request));
+        return Frames.parseResponse(response, version, client.receive().orElseThrow());
+    }
+
+    private static <S extends ApiMessage> S sendWithoutRead(
+            int version, ApiMessage request, S response) throws Exception {
+        var acl =
+                new AclBinding(
+                        new ResourcePattern(ResourceType.TOPIC, "*", PatternType.LITERAL),
+                        new AccessControlEntry(
+                                "User:*", "*", AclOperation.READ, AclPermissionType.DENY));
+        admin.createAcls(List.of(acl)).all().get();
+        try {
+            return send(version, request, response);
+        } finally {
+            admin.deleteAcls(List.of(acl.toFilter())).all().get();
+        }
+    }
+
+    private static Uuid create(String topic, Map<String, String> configs) throws Exception {
+        return admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1).configs(configs)))
+                .topicId(topic)
+                .get();
+    }
+
+    private static void produce(String topic, int... batchSizes) {
+        for (int size : batchSizes) {
+            var records = Collections.nCopies(size, new SimpleRecord(new byte[1]));
+            produce(
+                    topic,
+                    null,
+                    MemoryRecords.withRecords(
+                            Compression.NONE, records.toArray(SimpleRecord[]::new)));
+        }
+    }
+
+    private static void produce(String topic, String transactionalId, MemoryRecords records) {
+        var request =
+                new ProduceRequestData()
+                        .setTransactionalId(transactionalId)
+                        .setAcks((short) -1)
+                        .setTimeoutMs(10_000);
+        request.topicData()
+                .add(
+                        new TopicProduceData()
+                                .setName(topic)
+                                .setPartitionData(
+                                        List.of(new PartitionProduceData().setRecords(records))));
+        assertThat(send(12, request, new ProduceResponseData()).responses())
+                .allMatch(each -> each.partitionResponses().getFirst().errorCode() == 0);
+    }
+
+    private static MemoryRecords transactionalRecord(InitProducerIdResponseData producer) {
+        return MemoryRecords.withTransactionalRecords(
+                Compression.NONE,
+                producer.producerId(),
+                producer.producerEpoch(),
+                0,
+                new SimpleRecord(new byte[1]));
+    }
+
+    private static InitProducerIdResponseData initProducer(String id) {
+        var request =
+                new InitProducerIdRequestData()
+                        .setTransactionalId(id)
+                        .setTransactionTimeoutMs(60_000);
+        return await().until(
+                        () -> send(5, request, new InitProducerIdResponseData()),
+                        response -> response.errorCode() == 0);
+    }
+
+    private static JoinGroupRequestData join(String group, String memberId) {
+        var request =
+                new JoinGroupRequestData()
+                        .setGroupId(group)
+                        .setMemberId(memberId)
+                        .setProtocolType("custom")
+                        .setSessionTimeoutMs(60_000)
+                        .setRebalanceTimeoutMs(60_000);
+        request.protocols().add(new JoinGroupRequestProtocol().setName("p"));
+        return request;
+    }
+
+    private static void joinAsConsumer(String group) {
+        var request =
+                new ConsumerGroupHeartbeatRequestData()
+                        .setGroupId(group)
+                        .setMemberId("m")
+                        .setRebalanceTimeoutMs(60_000)
+                        .setSubscribedTopicNames(List.of("t"))
+                        .setTopicPartitions(List.of());
+        assertThat(send(1, request, new ConsumerGroupHeartbeatResponseData()).errorCode()).isZero();
+    }
+
+    /// Creates a topic and a share group with this name, and waits until the group's start is
+    /// saved.
+    private static Uuid pollEmptyTopic(String name) throws Exception {
+        var topic = create(name, Map.of());
+        send(
+                1,
+                new ShareGroupHeartbeatRequestData()
+                        .setGroupId(name)
+                        .setMemberId("m")
+                        .setSubscribedTopicNames(List.of(name)),
+                new ShareGroupHeartbeatResponseData());
+        await().until(() ->
+                shareFetch(name, topic, 1)
+                                .responses()
+                                .find(topic)
+                                .partitions()
+                                .getFirst()
+                                .errorCode()
+                        == 0);
+        // Commands are applied in order.
+        node.commit("first", "t", 0);
+        return topic;
+    }
+
+    private static ShareFetchResponseData shareFetch(String group, Uuid topicId, int maxRecords) {
+        var request =
+                new ShareFetchRequestData()
+                        .setGroupId(group)
+                        .setMemberId("m")
+                        .setMaxRecords(maxRecords)
+                        .setBatchSize(3)
+                        .setMinBytes(1)
+                        .setMaxWaitMs(maxRecords > 1 ? 5_000 : 0);
+        var topic = new ShareFetchRequestData.FetchTopic().setTopicId(topicId);
+        topic.partitions().add(new ShareFetchRequestData.FetchPartition());
+        request.topics().add(topic);
+        return send(1, request, new ShareFetchResponseData());
+    }
+
+    private static long shareStartOffset(String group) {
+        var request =
+                new DescribeShareGroupOffsetsRequestData()
+                        .setGroups(
+                                List.of(
+                                        new DescribeShareGroupOffsetsRequestGroup()
+                                                .setGroupId(group)
+                                                .setTopics(null)));
+        return send(1, request, new DescribeShareGroupOffsetsResponseData())
+                .groups()
+                .getFirst()
+                .topics()
+                .getFirst()
+                .partitions()
+                .getFirst()
+                .startOffset();
+    }
+}
