@@ -151,7 +151,11 @@ public final class ResourceSettings {
             var synonyms = new ArrayList<ConfigEntry.Synonym>();
             override.ifPresent(
                     _ -> synonyms.add(new ConfigEntry.Synonym(setting.name(), override, source)));
-            synonyms.addAll(brokerEntry.apply(setting.name()).map(ConfigEntry::synonyms).orElseGet(() -> ownDefault(setting)));
+            synonyms.addAll(
+                    brokerEntry
+                            .apply(setting.name())
+                            .map(ConfigEntry::synonyms)
+                            .orElseGet(() -> ownDefault(setting)));
             var effective = synonyms.stream().findFirst();
             entries.add(
                     new ConfigEntry(
@@ -169,7 +173,14 @@ public final class ResourceSettings {
         return List.copyOf(entries);
     }
 
-/// As in Kafka, a group setting without a broker setting lists its own default as a synonym.
-private List<ConfigEntry.Synonym> ownDefault(Setting setting) {
-return source == ConfigSource.GROUP_CONFIG ? List.of(new ConfigEntry.Synonym(setting.name(), setting.defaultValue(), ConfigSource.DEFAULT_CONFIG)) : List.of(); }
+    /// As in Kafka, a group setting without a broker setting lists its own default as a synonym.
+    private List<ConfigEntry.Synonym> ownDefault(Setting setting) {
+        return source == ConfigSource.GROUP_CONFIG
+                ? List.of(
+                        new ConfigEntry.Synonym(
+                                setting.name(),
+                                setting.defaultValue(),
+                                ConfigSource.DEFAULT_CONFIG))
+                : List.of();
+    }
 }

@@ -124,6 +124,12 @@ final class AdminPermissionCases {
                         .onlyDenied()
                         .onlyDenied(),
                 needs(
+                        5,
+                        new DeleteTopicsRequestData()
+                                .setTopicNames(List.of("none"))
+                                .setTimeoutMs(5_000),
+                        cluster(DELETE)),
+                needs(
                                 6,
                                 ApiKeys.DELETE_TOPICS,
                                 ids ->

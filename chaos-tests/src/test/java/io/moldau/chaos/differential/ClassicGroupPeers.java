@@ -92,9 +92,11 @@ final class ClassicGroupPeers {
                             && describeGroup().groupState().equals("CompletingRebalance");
             return waitsForLeader ? 0 : INDEPENDENT_WAIT_MS;
         }
-        return describeGroup().groupState().equals("PreparingRebalance")
-                ? AMBIGUOUS_WAIT_MS
-                : SHORT_WAIT_MS;
+        return switch (describeGroup().groupState()) {
+            case "Empty" -> INDEPENDENT_WAIT_MS;
+            case "PreparingRebalance" -> AMBIGUOUS_WAIT_MS;
+            default -> SHORT_WAIT_MS;
+        };
     }
 
     /// Sends the requests that the group's state requires of the other members, at most once each.

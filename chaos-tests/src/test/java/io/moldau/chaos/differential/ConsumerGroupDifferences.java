@@ -1,5 +1,6 @@
 package io.moldau.chaos.differential;
 
+import static io.moldau.chaos.differential.DifferenceConditions.fact;
 import static io.moldau.chaos.differential.IntendedDifferences.ANY;
 import static io.moldau.chaos.differential.IntendedDifferences.EMPTY_GROUP;
 import static io.moldau.chaos.differential.IntendedDifferences.ERROR;
@@ -18,26 +19,27 @@ final class ConsumerGroupDifferences {
     static List<IntendedDifferences.Entry> all() {
         return List.of(
                 because(
-                                "OffsetFetch sent to a node that is not the coordinator returns"
-                                        + " the error for each partition as well.")
-                        .rule("OffsetFetch", "topics\\[.*", NOTHING, SOMETHING),
-                because(
-                                "A group that has neither members nor offsets is deleted"
-                                        + " immediately. Kafka keeps it for several minutes.")
+                                "A group that has neither members nor offsets is deleted immediately. Kafka keeps it for several minutes.")
                         .rule("DescribeGroups", ERROR, "NONE", "GROUP_ID_NOT_FOUND")
+                        .when(DifferenceConditions::concernsUnusedGroup)
                         .rule("DescribeGroups", ".*group_state", "Empty", "Dead")
+                        .when(DifferenceConditions::concernsUnusedGroup)
                         .rule("DescribeGroups", ".*operations", NUMBER, "-2147483648")
+                        .when(DifferenceConditions::concernsUnusedGroup)
                         .rule(
                                 "OffsetCommit",
                                 ERROR,
                                 "UNKNOWN_MEMBER_ID",
                                 "(ILLEGAL_GENERATION|GROUP_ID_NOT_FOUND)")
+                        .when(DifferenceConditions::concernsUnusedGroup)
                         .rule("ListGroups", "groups\\[.*", EMPTY_GROUP, NOTHING)
+                        .when(DifferenceConditions::concernsUnusedGroup)
                         .rule("DeleteGroups|OffsetDelete", ERROR, "NONE", "GROUP_ID_NOT_FOUND")
-                        .rule("OffsetDelete", "topics\\[.*", SOMETHING, NOTHING),
+                        .when(DifferenceConditions::concernsUnusedGroup)
+                        .rule("OffsetDelete", "topics\\[.*", SOMETHING, NOTHING)
+                        .when(DifferenceConditions::concernsUnusedGroup),
                 because(
-                                "After the leader of a classic group has left, Moldau and Kafka"
-                                        + " may choose different members as the new leader.")
+                                "After the leader of a classic group has left, Moldau and Kafka may choose different members as the new leader.")
                         .rule("JoinGroup", "leader", MEMBER, MEMBER)
                         .thenDiverges()
                         .rule(
@@ -45,22 +47,13 @@ final class ConsumerGroupDifferences {
                                 "members\\[.*",
                                 NOTHING + "|" + SOMETHING,
                                 NOTHING + "|" + SOMETHING)
-                        .thenDiverges(),
+                        .thenDiverges()
+                        .when(each ->
+                                !each.expectedResponse()
+                                        .get("leader")
+                                        .equals(each.actualResponse().get("leader"))),
                 because(
-                                "A member of a classic group is described with the client id of"
-                                        + " its latest JoinGroup request. Kafka keeps the client id"
-                                        + " of the first.")
-                        .rule("DescribeGroups", ".*members.*client_id", ".+", ".+"),
-                because(
-                                "While a classic group rebalances, its members are described"
-                                        + " with empty assignments. Kafka may return their previous"
-                                        + " assignments.")
-                        .rule("DescribeGroups", ".*member_assignment", "[0-9a-f]+", ""),
-                because(
-                                "A classic member of a consumer group must rejoin only if its"
-                                        + " partitions change, and its heartbeat computes a pending"
-                                        + " target assignment. In Kafka it rejoins for every group"
-                                        + " epoch.")
+                                "A classic member of a consumer group must rejoin only if its partitions change, and its heartbeat computes a pending target assignment. In Kafka it rejoins for every group epoch.")
                         .rule(
                                 "ConsumerGroupDescribe",
                                 "member_id=\\(id of [mno]\\)",
@@ -73,33 +66,10 @@ final class ConsumerGroupDifferences {
                         .rule("Heartbeat", "\\(target assignment\\)", ANY, ANY)
                         .thenDiverges(),
                 because(
-                                "Converting a classic group always starts a new epoch. In Kafka"
-                                        + " it does not if the joining member subscribes to"
-                                        + " nothing, or replaces a static member with the same subscription.")
-                        .rule(
-                                "ConsumerGroupHeartbeat",
-                                "\\(replaces a member of the other protocol\\)",
-                                "member_epoch|assignment.*|\\(target assignment\\)",
-                                ANY,
-                                ANY)
-                        .thenDiverges()
-                        .rule(
-                                "ConsumerGroupHeartbeat",
-                                "member_epoch=0, [^>]*subscribed_topic_names=\\[\\]",
-                                "member_epoch|\\(target assignment\\)",
-                                ANY,
-                                ANY)
-                        .thenDiverges(),
+                                "A member that subscribes to nothing has no target assignment. Kafka's uniform assignor may give it partitions.")
+                        .withoutRule("ConsumerGroupHeartbeat"),
                 because(
-                                "A member that subscribes to nothing has no target assignment."
-                                        + " Kafka's uniform assignor may give it partitions.")
-                        .endsSequence("ConsumerGroupHeartbeat"),
-                because(
-                                "A heartbeat with the member's previous epoch means that the"
-                                        + " member missed a response. It is accepted regardless of"
-                                        + " the partitions that it reports, and the assignment is"
-                                        + " sent again. The previous epoch is the one that the"
-                                        + " member reported when it received its current one.")
+                                "A heartbeat with the member's previous epoch means that the member missed a response. It is accepted regardless of the partitions that it reports, and the assignment is sent again. The previous epoch is the one that the member reported when it received its current one.")
                         .rule(
                                 "ConsumerGroupHeartbeat",
                                 "\\(epoch\\)=previous",
@@ -121,31 +91,23 @@ final class ConsumerGroupDifferences {
                                 "null|" + NOTHING,
                                 ANY),
                 because(
-                                "A heartbeat to a group that has become a classic group gets"
-                                        + " UNKNOWN_MEMBER_ID, so that the consumer rejoins. Kafka"
-                                        + " returns GROUP_ID_NOT_FOUND, which is fatal for the"
-                                        + " consumer.")
+                                "A heartbeat to a group that has become a classic group gets UNKNOWN_MEMBER_ID, so that the consumer rejoins. Kafka returns GROUP_ID_NOT_FOUND, which is fatal for the consumer.")
                         .rule(
                                 "ConsumerGroupHeartbeat",
                                 "member_epoch=(?!0)[^>]* => ",
                                 ERROR,
                                 "GROUP_ID_NOT_FOUND",
-                                "UNKNOWN_MEMBER_ID"),
+                                "UNKNOWN_MEMBER_ID")
+                        .when(fact("(classic group)")),
                 because(
-                                "If LeaveGroup names a member twice, the second entry gets"
-                                        + " UNKNOWN_MEMBER_ID. Kafka reports success for both.")
-                        .rule("LeaveGroup", ".*#2\\]\\.error_code", "NONE", "UNKNOWN_MEMBER_ID"),
-                because(
-                                "The generation or epoch is higher than in Kafka after a"
-                                        + " group has changed its protocol. Kafka resets"
-                                        + " it in an empty group, and does not increment it when"
-                                        + " the last consumer leaves or is replaced by a classic member.")
+                                "Every change of a group's protocol starts a higher generation or epoch, with a new assignment. Kafka resets it in an empty group, and keeps it if the last consumer leaves, a static member is replaced, or the joining consumer subscribes to nothing.")
                         .rule(
                                 "JoinGroup",
                                 "\\(replaces a member of the other protocol\\)",
                                 "generation_id",
                                 "\\d+",
                                 "\\d+")
+                        .when(DifferenceConditions::isHigher)
                         .thenDiverges()
                         .rule(
                                 "JoinGroup",
@@ -153,6 +115,7 @@ final class ConsumerGroupDifferences {
                                 "generation_id",
                                 "\\d+",
                                 "\\d+")
+                        .when(DifferenceConditions::isHigher)
                         .thenDiverges()
                         .rule(
                                 "ConsumerGroupHeartbeat",
@@ -160,40 +123,58 @@ final class ConsumerGroupDifferences {
                                 "member_epoch",
                                 "\\d+",
                                 "\\d+")
+                        .when(DifferenceConditions::isHigher)
+                        .thenDiverges()
+                        .rule(
+                                "ConsumerGroupHeartbeat",
+                                "\\(replaces a member of the other protocol\\)",
+                                "member_epoch|assignment.*|\\(target assignment\\)",
+                                ANY,
+                                ANY)
+                        .when(each ->
+                                !each.field().equals("member_epoch")
+                                        || DifferenceConditions.isHigher(each))
+                        .thenDiverges()
+                        .rule(
+                                "ConsumerGroupHeartbeat",
+                                "member_epoch=0, [^>]*subscribed_topic_names=\\[\\]",
+                                "member_epoch|\\(target assignment\\)",
+                                ANY,
+                                ANY)
+                        .when(each ->
+                                !each.field().equals("member_epoch")
+                                        || DifferenceConditions.isHigher(each))
                         .thenDiverges(),
                 because(
-                                "A rejected JoinGroup leaves an empty consumer group unchanged."
-                                        + " Kafka deletes the group.")
-                        .endsSequence("JoinGroup"),
+                                "A rejected JoinGroup leaves an empty consumer group unchanged. Kafka deletes the group.")
+                        .withoutRule("JoinGroup"),
                 because(
-                                "The server-side assignor may choose a different assignment,"
-                                        + " which is at least as balanced as Kafka's.")
-                        .endsSequence("ConsumerGroupHeartbeat"),
+                                "The server-side assignor may choose a different assignment, which is at least as balanced as Kafka's.")
+                        .withoutRule("ConsumerGroupHeartbeat"),
                 because(
-                                "A static member may join again with its current member id, as"
-                                        + " it does after it was fenced. Kafka returns"
-                                        + " UNRELEASED_INSTANCE_ID.")
+                                "A static member may join again with its current member id, as it does after it was fenced. Kafka returns UNRELEASED_INSTANCE_ID.")
                         .rule(
                                 "ConsumerGroupHeartbeat",
                                 "member_epoch=0, instance_id=(?!null)",
                                 ERROR,
                                 "UNRELEASED_INSTANCE_ID",
                                 "NONE")
-                        .thenDiverges(),
+                        .thenDiverges()
+                        .when(fact("(own instance id)")),
                 because(
-                                "A member that waits for a new target assignment, or for"
-                                        + " another member to revoke partitions, gets a heartbeat"
-                                        + " interval of 500 ms. Kafka returns the configured"
-                                        + " interval.")
-                        .rule("ConsumerGroupHeartbeat", "heartbeat_interval_ms", "5000", "500"),
+                                "A member that waits for an assignment, a revocation, internal topics or a warm-up gets a heartbeat interval of 500 ms. Kafka returns the configured interval.")
+                        .rule("ConsumerGroupHeartbeat", "heartbeat_interval_ms", "5000", "500")
+                        .when(fact("(rebalancing)"))
+                        .rule("StreamsGroupHeartbeat", "heartbeat_interval_ms", "[56]000", "500")
+                        .when(fact("(rebalancing)")),
                 because(
-                                "A regex subscription is resolved during the heartbeat. Kafka"
-                                        + " resolves it asynchronously, in a later group epoch.")
+                                "A regex subscription is resolved during the heartbeat. Kafka resolves it asynchronously, in a later group epoch.")
                         .rule(
                                 "ConsumerGroupHeartbeat|ConsumerGroupDescribe",
                                 "group_ids?=\\[?r\\b",
                                 ".*(member|group|assignment)_epoch",
                                 "[1-9]\\d*",
-                                "[1-9]\\d*"));
+                                "[1-9]\\d*")
+                        .when(DifferenceConditions::isLower));
     }
 }

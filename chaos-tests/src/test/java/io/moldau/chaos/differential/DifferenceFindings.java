@@ -22,15 +22,14 @@ final class DifferenceFindings {
     private final Map<String, Integer> notReproduced = new TreeMap<>();
 
     private final Set<String> seen = new HashSet<>();
-    private final Set<String> inProgress = new HashSet<>();
 
     /// @param output receives the reports
     DifferenceFindings(Consumer<String> output) {
         this.output = output;
     }
 
-    /// Replays and shrinks a difference, unless one of its kind is already confirmed or being
-    /// replayed.
+    /// Replays and shrinks the first difference of a kind. A second one confirms the kind, whatever
+    /// the replays show.
     ///
     /// @param report the report of the difference with all steps before it
     /// @param reproduces replays the steps and returns whether the difference recurs
@@ -42,7 +41,6 @@ final class DifferenceFindings {
         }
         var result = reproduces.getAsBoolean() ? shrunkReport.get() : null;
         synchronized (this) {
-            inProgress.remove(kind);
             if (result == null) {
                 notReproduced.merge(kind, 1, Integer::sum);
             } else {
@@ -53,13 +51,14 @@ final class DifferenceFindings {
     }
 
     private synchronized boolean tryStartInvestigation(String kind, String report) {
-        if (confirmed.containsKey(kind) || !inProgress.add(kind)) {
-            return false;
-        }
         if (seen.add(kind)) {
             output.accept("seen: " + report);
+            return true;
         }
-        return true;
+        if (confirmed.putIfAbsent(kind, report) == null) {
+            output.accept("seen again: " + report);
+        }
+        return false;
     }
 
     synchronized int count() {

@@ -47,4 +47,12 @@ class DifferenceFindingsTest {
         assertThat(findings.all()).containsExactly("few");
         assertThat(output).containsExactly("seen: steps", "found: few");
     }
+
+    @Test
+    void differenceThatRecursInAnotherSequenceIsCounted() {
+        findings.add("kind", "steps", () -> false, () -> "few");
+        findings.add("kind", "others", () -> false, () -> "fewer");
+
+        assertThat(findings.all()).containsExactly("others");
+    }
 }

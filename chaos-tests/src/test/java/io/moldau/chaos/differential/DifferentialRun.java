@@ -25,7 +25,7 @@ final class DifferentialRun {
     private static final int FINDINGS_MAX = 30;
     private static final int PROGRESS_OPERATIONS = 20 * RequestSequence.LENGTH;
 
-    /// The number of replays in which a difference must recur to count as reproducible.
+    /// A difference fails the run if it recurs in any of this many replays.
     private static final int REPLAYS = 3;
 
     /// The age of the record timestamps: old enough never to be in the future, and recent enough
@@ -173,7 +173,7 @@ final class DifferentialRun {
 
     private boolean reproduces(
             SequenceComparison comparison, List<RequestStep> steps, String kind) {
-        return IntStream.range(0, REPLAYS).allMatch(_ -> showsDifference(comparison, steps, kind));
+        return IntStream.range(0, REPLAYS).anyMatch(_ -> showsDifference(comparison, steps, kind));
     }
 
     private boolean showsDifference(

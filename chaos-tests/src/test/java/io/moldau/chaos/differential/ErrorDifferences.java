@@ -14,11 +14,10 @@ final class ErrorDifferences {
     static List<IntendedDifferences.Entry> all() {
         return List.of(
                 because("Moldau returns an error message where Kafka returns none.")
-                        .rule(ANY, ".*error_message", "null|", SENTENCE),
+                        .rule(ANY, ".*error_message", "null|", SENTENCE)
+                        .when(DifferenceConditions::isMessageOfError),
                 because(
-                                "Where Kafka fails with UNKNOWN_SERVER_ERROR, Moldau either"
-                                        + " handles the request successfully or returns a specific"
-                                        + " error code.")
+                                "Where Kafka fails with UNKNOWN_SERVER_ERROR, Moldau either handles the request successfully or returns a specific error code.")
                         .rule(ANY, ERROR, "UNKNOWN_SERVER_ERROR", "(?!UNKNOWN_SERVER_ERROR|NONE).*")
                         .rule(ANY, ERROR, "UNKNOWN_SERVER_ERROR", "NONE")
                         .thenDiverges()
@@ -35,13 +34,11 @@ final class ErrorDifferences {
                                 ANY,
                                 ANY),
                 because(
-                                "If a request is invalid for several reasons, Moldau and Kafka"
-                                        + " may return the error codes of different reasons.")
+                                "If a request is invalid for several reasons, Moldau and Kafka may return the error codes of different reasons.")
                         .rule(
                                 "OffsetCommit",
                                 ERROR,
-                                "GROUP_ID_NOT_FOUND|ILLEGAL_GENERATION|NOT_COORDINATOR"
-                                        + "|REBALANCE_IN_PROGRESS|UNKNOWN_MEMBER_ID",
+                                "GROUP_ID_NOT_FOUND|ILLEGAL_GENERATION|NOT_COORDINATOR|REBALANCE_IN_PROGRESS|UNKNOWN_MEMBER_ID",
                                 "OFFSET_METADATA_TOO_LARGE|UNKNOWN_TOPIC_.*")
                         .rule("OffsetCommit", ERROR, "UNKNOWN_TOPIC_.*", "NOT_COORDINATOR")
                         .rule(
@@ -144,8 +141,7 @@ final class ErrorDifferences {
                         .rule(
                                 "CreateTopics",
                                 ERROR,
-                                "INVALID_REPLICATION_FACTOR|TOPIC_ALREADY_EXISTS"
-                                        + "|INVALID_TOPIC_EXCEPTION",
+                                "INVALID_REPLICATION_FACTOR|TOPIC_ALREADY_EXISTS|INVALID_TOPIC_EXCEPTION",
                                 "INVALID_(PARTITIONS|CONFIG|REPLICA_ASSIGNMENT)")
                         .rule(
                                 "CreateTopics",

@@ -1,7 +1,10 @@
 package io.moldau.chaos.differential;
 
+import static io.moldau.chaos.differential.DifferenceConditions.fact;
+
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -21,6 +24,10 @@ final class IntendedDifferences {
             difference is a bug.
             [apis.md](apis.md#unsupported-apis) lists the unsupported APIs.
 
+            Where Kafka's result depends on chance, Moldau always returns one of the possible results: it names a
+            broker as the controller, a share fetch can acquire the records that it releases, and the records of a
+            closed share session are available when the response is sent.
+
             | difference | responses to |
             |---|---|
             """;
@@ -33,12 +40,10 @@ final class IntendedDifferences {
     static final String MEMBER = "\\(id of .*";
     static final String NOTHING = "\\(nothing\\)";
     static final String SOMETHING = "\\(there\\).*";
+    static final String LIST_WITH_DUPLICATE = "\\[(.*, )?([^,]+), (.*, )?\\2(, .*)?\\]";
     static final String SENTENCE = "\\(a sentence\\)";
 
-    /// Kafka's response has a top-level error.
-    private static final String FAILED = "=> \\{(throttle_time_ms=0, )?error_code=(?!NONE)";
-
-    private static final String EMPTY = "null|\\[\\]";
+    private static final String TWO_MECHANISMS = "mechanism=(-?\\d+)\\b.*mechanism=(?!\\1\\b)";
 
     /// Matches a listed group that has no members. Older versions of the response omit the state.
     static final String EMPTY_GROUP =
@@ -63,13 +68,20 @@ final class IntendedDifferences {
                             pattern(field),
                             pattern(expected),
                             pattern(actual),
+                            _ -> true,
                             false));
             return this;
         }
 
-        /// Documents a difference that [SequenceComparison] detects from the clusters' states, not
-        /// from a field.
-        Entry endsSequence(String api) {
+        /// Restricts the last rule.
+        Entry when(Predicate<ResponseDifference> condition) {
+            rules.add(rules.removeLast().withCondition(condition));
+            return this;
+        }
+
+        /// Documents a difference that accepts no field: the sequences avoid it or detect it from
+        /// the clusters' states, or [PermissionsIT] asserts it.
+        Entry withoutRule(String api) {
             return rule(api, "(?!)", "", "");
         }
 
@@ -91,9 +103,15 @@ final class IntendedDifferences {
             Pattern field,
             Pattern expected,
             Pattern actual,
+            Predicate<ResponseDifference> condition,
             boolean causesDivergence) {
         Rule withDivergence() {
-            return new Rule(api, context, field, expected, actual, true);
+            return new Rule(api, context, field, expected, actual, condition, true);
+        }
+
+        Rule withCondition(Predicate<ResponseDifference> added) {
+            return new Rule(
+                    api, context, field, expected, actual, condition.and(added), causesDivergence);
         }
 
         boolean covers(ResponseDifference difference) {
@@ -107,270 +125,160 @@ final class IntendedDifferences {
                                                     difference.version(),
                                                     difference.request(),
                                                     difference.expectedResponse()))
-                            .find();
+                            .find()
+                    && condition.test(difference);
         }
     }
 
     private static final List<Entry> GENERAL =
             List.of(
                     because(
-                                    "If a request names a topic or partition twice, the response"
-                                            + " may have two entries for it where Kafka's has one, or"
-                                            + " the reverse.")
+                                    "If a request names a topic or partition twice, the response may have two entries for it where Kafka's has one, or the reverse.")
                             .rule(
                                     "AddPartitionsToTxn|CreatePartitions|CreateTopics|DeleteTopics|DeleteRecords|ElectLeaders|ListOffsets|Metadata|OffsetCommit|OffsetDelete|Produce|TxnOffsetCommit",
                                     ".*#2\\]",
                                     NOTHING + "|" + SOMETHING,
-                                    NOTHING + "|" + SOMETHING),
+                                    NOTHING + "|" + SOMETHING)
+                            .when(DifferenceConditions::requestHasDuplicate),
                     because(
-                                    "A fetch from an offset that is out of range returns the log"
-                                            + " start offset with the error. Kafka returns -1.")
-                            .rule("Fetch", ".*log_start_offset", "-1", "\\d+"),
-                    because(
-                                    "An absent `aborted_transactions`, `protocol_name` or"
-                                            + " `error_message` may be empty where Kafka returns null,"
-                                            + " or the reverse.")
-                            .rule("Fetch", ".*aborted_transactions", EMPTY, EMPTY)
-                            .rule("JoinGroup", "protocol_name", "null", "")
-                            .rule("CreateAcls|DeleteAcls", ".*error_message", "null|", "null|"),
-                    because(
-                                    "A follower redirects a fetch outside its own offset range to"
-                                            + " the leader, with OFFSET_NOT_AVAILABLE or"
-                                            + " NOT_LEADER_OR_FOLLOWER. Kafka returns"
-                                            + " OFFSET_OUT_OF_RANGE.")
+                                    "A follower returns OFFSET_NOT_AVAILABLE, with its offsets, for a fetch outside its own range, so that the consumer asks the leader. Kafka returns OFFSET_OUT_OF_RANGE, which resets the consumer's position.")
+                            .rule("Fetch", ERROR, "OFFSET_OUT_OF_RANGE", "OFFSET_NOT_AVAILABLE")
+                            .when(DifferenceConditions::isRedirectedByFollower)
                             .rule(
                                     "Fetch",
-                                    ERROR,
-                                    "OFFSET_OUT_OF_RANGE",
-                                    "NOT_LEADER_OR_FOLLOWER|OFFSET_NOT_AVAILABLE")
-                            .rule("Fetch", ".*(high_watermark|stable_offset)", "-1", NUMBER)
-                            .rule("Fetch", ".*current_leader\\..*", NOTHING, NUMBER)
-                            .rule("Fetch", "node_endpoints\\[.*", NOTHING, SOMETHING),
+                                    ".*(high_watermark|stable_offset|log_start_offset)",
+                                    "-1",
+                                    NUMBER)
+                            .when(DifferenceConditions::isRedirectedByFollower),
                     because(
-                                    "A lookup of the maximum timestamp (-3) ignores deleted"
-                                            + " records. Kafka may return an offset below the log start"
-                                            + " offset.")
+                                    "A lookup of the maximum timestamp (-3) ignores deleted records. Kafka may return an offset below the log start offset.")
                             .rule(
                                     "ListOffsets",
                                     "timestamp=-3",
                                     ".*(timestamp|offset|leader_epoch)",
                                     ANY,
-                                    ANY),
+                                    ANY)
+                            .when(DifferenceConditions::onlyKafkaFoundDeletedRecord),
                     because(
-                                    "Offsets and transactions are stored in the metadata quorum, so"
-                                            + " the internal topics are empty.")
+                                    "The coordinators store their state in the metadata quorum, so `__consumer_offsets` and `__transaction_state` are empty, and `__share_group_state` does not exist.")
                             .rule(
                                     "DescribeLogDirs",
                                     ".*(__consumer_offsets|__transaction_state).*partition_size",
                                     NUMBER,
-                                    "0"),
-                    because(
-                                    "In an error response, fields that have no meaning may hold"
-                                            + " different placeholder values than in Kafka.")
-                            .rule(
-                                    "CreateDelegationToken",
-                                    FAILED,
-                                    ".*principal_(type|name)",
-                                    ".+",
-                                    "")
-                            .rule(
-                                    "CreateDelegationToken|RenewDelegationToken|ExpireDelegationToken",
-                                    FAILED,
-                                    ".*timestamp_ms",
-                                    "-1",
                                     "0")
                             .rule(
-                                    "DescribeTransactions",
-                                    "error_code=(?!NONE)",
-                                    ".*(start_time_ms|producer_epoch)",
-                                    "0",
-                                    "-1")
-                            .rule(
-                                    "DescribeTransactions",
-                                    "error_code=(?!NONE)",
-                                    ".*producer_id",
-                                    "\\(some id\\)|[pqtuv]",
-                                    "-1")
-                            .rule(
-                                    "DescribeUserScramCredentials",
-                                    FAILED,
-                                    "results\\[(#2)?\\]",
+                                    "Metadata|DescribeTopicPartitions|DescribeLogDirs|ListConfigResources|ElectLeaders",
+                                    ".*__share_group_state[^]]*\\]",
                                     SOMETHING,
-                                    NOTHING)
-                            .rule(
-                                    "Produce",
-                                    "INVALID_PRODUCER_EPOCH",
-                                    ".*log_start_offset",
-                                    "-1",
-                                    "\\d+")
-                            .rule("JoinGroup", FAILED, "member_id", "", MEMBER)
-                            .rule("OffsetDelete", FAILED, "topics\\[.*", NOTHING, SOMETHING),
+                                    NOTHING),
                     because(
-                                    "An expired delegation token fails authentication. Kafka"
-                                            + " accepts it and closes the connection at the first"
-                                            + " request.")
+                                    "An expired delegation token fails authentication. Kafka accepts it and closes the connection at the first request.")
                             .rule(
                                     ANY,
                                     "",
                                     Pattern.quote(RecordedExchange.CLOSED),
-                                    "\\(authentication failed: SASL_AUTHENTICATION_FAILED\\)"),
+                                    "\\(authentication failed: SASL_AUTHENTICATION_FAILED\\)")
+                            .when(fact("(token)")),
                     because(
-                                    "A SASL handshake on an authenticated connection starts a"
-                                            + " re-authentication even if sessions do not expire. An unknown mechanism gets an error; Kafka may close the connection instead.")
+                                    "A re-authentication with an unknown mechanism gets an error before the connection is closed. Kafka sends no response.")
                             .rule(
                                     "SaslHandshake",
                                     "mechanism=(?!SCRAM-SHA-(256|512)).* => .*"
                                             + Pattern.quote(RecordedExchange.CLOSED),
-                                    "|mechanisms",
+                                    "|mechanisms|error_code",
                                     ANY,
                                     ANY)
-                            .rule(
-                                    "SaslHandshake",
-                                    Pattern.quote(RecordedExchange.CLOSED),
-                                    ERROR,
-                                    NOTHING,
-                                    "UNSUPPORTED_SASL_MECHANISM")
-                            .rule(
-                                    "SaslHandshake",
-                                    ERROR,
-                                    "ILLEGAL_SASL_STATE",
-                                    "UNSUPPORTED_SASL_MECHANISM")
-                            .rule("SaslHandshake", "mechanisms", "\\[\\]", "\\[SCRAM.*"),
+                            .when(each ->
+                                    each.actualResponse()
+                                            .containsValue("UNSUPPORTED_SASL_MECHANISM")),
                     because(
-                                    "One request may change a user's credentials for both SCRAM"
-                                            + " mechanisms; Kafka rejects that as a duplicate.")
+                                    "Deleting a topic needs DELETE on that topic. Kafka also accepts DELETE on the cluster, which with `allow.everyone.if.no.acl.found` lets every client delete a topic whose ACLs deny it.")
+                            .withoutRule("DeleteTopics"),
+                    because(
+                                    "One request may change a user's credentials for both SCRAM mechanisms, so that a password changes atomically. Kafka rejects that as a duplicate.")
                             .rule(
                                     "AlterUserScramCredentials",
-                                    "mechanism=1.*mechanism=2|mechanism=2.*mechanism=1",
+                                    TWO_MECHANISMS,
                                     ERROR,
                                     "DUPLICATE_RESOURCE",
                                     "NONE")
                             .thenDiverges()
                             .rule(
                                     "AlterUserScramCredentials",
-                                    "DUPLICATE_RESOURCE",
-                                    ".*error_message",
-                                    SENTENCE,
-                                    "null")
-                            .rule(
-                                    "AlterUserScramCredentials",
+                                    TWO_MECHANISMS,
                                     ERROR,
                                     "DUPLICATE_RESOURCE",
                                     "RESOURCE_NOT_FOUND|UNACCEPTABLE_CREDENTIAL|UNSUPPORTED_SASL_MECHANISM"),
                     because(
-                                    "A zero topic id is authorized as the empty topic name, so the"
-                                            + " error may be TOPIC_AUTHORIZATION_FAILED where Kafka"
-                                            + " returns UNKNOWN_TOPIC_ID.")
-                            .rule(
-                                    "Produce|OffsetCommit|TxnOffsetCommit",
-                                    ".*\\[none\\].*error_code",
-                                    "UNKNOWN_TOPIC_ID",
-                                    "TOPIC_AUTHORIZATION_FAILED"),
-                    because(
-                                    "A `read_uncommitted` fetch returns the high watermark as the"
-                                            + " last stable offset, which avoids loading the producer"
-                                            + " state.")
-                            .rule(
-                                    "Fetch",
-                                    "isolation_level=0",
-                                    ".*last_stable_offset",
-                                    "\\d+",
-                                    "\\d+"),
-                    because(
-                                    "The fetch that exceeds a quota still returns its first batch."
-                                            + " Kafka returns no partitions.")
+                                    "The fetch that exceeds a quota still returns its first batch. Kafka returns no partitions.")
                             .rule(
                                     "Fetch",
                                     "=> \\{throttle_time_ms=\\(throttled",
                                     "responses\\[[^]]*\\]",
                                     NOTHING,
-                                    SOMETHING),
+                                    SOMETHING)
+                            .when(DifferenceConditions::hasOneBatchAtMost),
                     because(
-                                    "ApiVersions with a node id but no cluster id is served without"
-                                            + " the check of KIP-1242.")
-                            .rule(
-                                    "ApiVersions",
-                                    "cluster_id=null, node_id=(?!-1\\})",
-                                    ERROR,
-                                    "INVALID_REQUEST",
-                                    "NONE")
-                            .thenDiverges(),
-                    because(
-                                    "A duplicate batch has no log append time in a topic with"
-                                            + " `CreateTime`. Kafka returns the timestamp of the first"
-                                            + " copy.")
+                                    "A duplicate batch has no log append time in a topic with `CreateTime`, as the protocol specifies. Kafka returns the timestamp of the first copy.")
                             .rule("Produce", ".*log_append_time_ms", "T\\+\\d+", "-1"),
                     because(
-                                    "A quota entity that names a type twice is rejected. Kafka uses"
-                                            + " the last name.")
-                            .rule(
-                                    "AlterClientQuotas",
-                                    "user=cid",
-                                    "entries\\[.*",
-                                    NOTHING + "|" + SOMETHING,
-                                    NOTHING + "|" + SOMETHING),
-                    because(
-                                    "Any node may be reported as the controller or quorum leader,"
-                                            + " so the id may differ from Kafka's.")
-                            .rule("Metadata|DescribeCluster", "controller_id", NODE, NODE)
-                            .rule("DescribeQuorum", ".*leader_id", NODE, NODE),
-                    because(
-                                    "Removing an unknown voter returns VOTER_NOT_FOUND. Kafka may"
-                                            + " return NOT_LEADER_OR_FOLLOWER.")
+                                    "Removing an unknown voter returns VOTER_NOT_FOUND. Kafka may return NOT_LEADER_OR_FOLLOWER.")
                             .rule(
                                     "RemoveRaftVoter",
                                     ERROR,
                                     "NOT_LEADER_OR_FOLLOWER",
                                     "VOTER_NOT_FOUND"),
                     because(
-                                    "Groups lack the settings of features that Moldau does not"
-                                            + " have: background"
-                                            + " assignors.")
+                                    "Groups lack the settings of background assignors, which Moldau does not have.")
                             .rule(
                                     "DescribeConfigs",
                                     "results\\[32/.*configs\\[(share|consumer)\\.assignor\\.offload\\.enable\\]",
                                     SOMETHING,
                                     NOTHING),
                     because("The documentation of a setting is Moldau's own text.")
-                            .rule("DescribeConfigs", ".*documentation", ANY, ANY),
+                            .rule(
+                                    "DescribeConfigs",
+                                    "include_documentation=true",
+                                    ".*documentation",
+                                    ANY,
+                                    "(?!null$).+"),
                     because(
-                                    "The SUBTRACT operation of IncrementalAlterConfigs ignores"
-                                            + " whitespace around list elements. Kafka does not remove"
-                                            + " an element that has surrounding whitespace.")
+                                    "The SUBTRACT operation of IncrementalAlterConfigs ignores whitespace around list elements. Kafka does not remove an element that has surrounding whitespace.")
                             .rule(
                                     "DescribeConfigs",
                                     ".*cleanup\\.policy.*value",
                                     "(delete,compact|compact,delete)",
                                     "delete|compact|"),
                     because(
-                                    "Topic and group settings that have no effect in Moldau do not"
-                                            + " list a broker setting as a synonym.")
+                                    "Broker settings and loggers differ from Kafka's; `settings.md` lists Moldau's. The default of a broker setting that Moldau lacks is not listed as a synonym.")
+                            .rule("DescribeConfigs", "results\\[[48]/.*configs.*", ANY, ANY)
                             .rule(
                                     "DescribeConfigs",
-                                    ".*synonyms.log\\..*|results\\[32/(?!.*(consumer|streams)\\.).*synonyms.*",
+                                    ".*synonyms\\[(log\\.(preallocate|local\\.retention\\.\\w+|remote\\.copy\\.lag\\.\\w+))/5\\]",
                                     SOMETHING,
                                     NOTHING),
                     because(
-                                    "Broker settings and loggers differ from Kafka's. `settings.md`"
-                                            + " lists Moldau's settings.")
-                            .rule("DescribeConfigs", "results\\[[48]/.*configs.*", ANY, ANY),
-                    because(
-                                    "APIs and features that Moldau does not support are not"
-                                            + " advertised, and feature levels are Moldau's own.")
-                            .rule("ApiVersions", "api_keys\\[\\d+\\]", SOMETHING, NOTHING)
+                                    "The APIs of Kafka's share coordinator and UnregisterController are not advertised. Upgrades use the feature `moldau.version`, so the features `metadata.version`, `kraft.version` and `eligible.leader.replicas.version` have fixed levels.")
+                            .rule("ApiVersions", "api_keys\\[(8[3-7]|94)\\]", SOMETHING, NOTHING)
+                            .rule("ApiVersions", "finalized_features_epoch", "\\d+", "\\d+")
                             .rule(
                                     "ApiVersions",
-                                    ".*_features.*(version|version_level|epoch)",
-                                    NUMBER,
-                                    NUMBER)
+                                    ".*_features\\[metadata\\.version\\].*",
+                                    "\\d+",
+                                    "30")
                             .rule(
                                     "ApiVersions",
-                                    ".*_features\\[[^]]*\\]",
-                                    NOTHING + "|" + SOMETHING,
-                                    NOTHING + "|" + SOMETHING),
+                                    "supported_features\\[(kraft|eligible\\.leader\\.replicas)\\.version\\]\\.min_version",
+                                    "0",
+                                    "1")
+                            .rule(
+                                    "ApiVersions",
+                                    ".*_features\\[(moldau|kraft|eligible\\.leader\\.replicas)\\.version\\]",
+                                    NOTHING,
+                                    SOMETHING),
                     because(
-                                    "The metadata quorum is not a topic, so its offsets, epochs,"
-                                            + " timestamps and listeners differ from Kafka's.")
+                                    "The metadata quorum is a Raft group of its own, not a topic, so its leader, offsets, epochs, timestamps and listeners differ from Kafka's.")
+                            .rule("DescribeQuorum", ".*leader_id", NODE, NODE)
                             .rule(
                                     "DescribeQuorum",
                                     ".*(high_watermark|leader_epoch|log_end_offset)",

@@ -104,10 +104,17 @@ final class MessageFields {
                 ((Map<?, ?>) struct.get(field))
                         .forEach((tag, value) ->
                                 addValue(path, tagged.fields().get(tag).name, value));
+            } else if (field.def.name.equals("producer_id") && hasError(struct)) {
+                // A placeholder, which may equal the id of a producer.
+                values.put(path + field.def.name, struct.get(field).toString());
             } else {
                 addValue(path, field.def.name, struct.get(field));
             }
         }
+    }
+
+    private static boolean hasError(Struct struct) {
+        return struct.hasField("error_code") && struct.getShort("error_code") != 0;
     }
 
     private void addValue(String path, String name, Object value) {
@@ -123,8 +130,9 @@ final class MessageFields {
         }
     }
 
-    /// Lists each offset with its delivery count, because the division into ranges has no meaning.
-    /// The first offset is also a field of its own, to which no intended difference applies.
+    /// Lists each offset with its delivery count. The division into ranges is compared only for the
+    /// first delivery of a partition, because later it depends on Kafka's cache. The first offset
+    /// is also a field of its own, to which no intended difference applies.
     private void addAcquired(String path, Object[] ranges) {
         var offsets =
                 Arrays.stream(ranges)
@@ -138,6 +146,14 @@ final class MessageFields {
                         .toList();
         values.put(path, offsets.toString());
         values.put(path + "(first)", offsets.isEmpty() ? "none" : offsets.getFirst());
+        if (offsets.contains("0:1")) {
+            values.put(
+                    path + "(ends)",
+                    Arrays.stream(ranges)
+                            .map(range -> ((Struct) range).getLong("last_offset"))
+                            .toList()
+                            .toString());
+        }
     }
 
     private void addElements(String path, Object[] array) {
@@ -209,6 +225,7 @@ final class MessageFields {
             case Long bytes when name.equals("total_bytes") || name.equals("usable_bytes") ->
                     bytes < 0 ? Long.toString(bytes) : "(some bytes)";
             case Integer id when name.equals("session_id") -> id == 0 ? "0" : "some id";
+            case Integer id when name.equals("controller_id") && names.isNode(id) -> "(a node)";
             case Integer port when name.equals("port") -> names.ofPort(port);
             case ByteBuffer bytes -> HexFormat.of().formatHex(Utils.toArray(bytes.duplicate()));
             case Object[] array when UNORDERED.contains(name) || name.equals("entity") ->

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,10 +29,10 @@ class PermissionsIT {
     private static final Set<ApiKeys> UNAUTHENTICATED_APIS =
             Set.of(ApiKeys.API_VERSIONS, ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE);
 
-    /// Kafka also returns an error for each user, without the user's name. Clients ignore those
-    /// entries.
-    private static final String IGNORED_DIFFERENCE =
-            "DescribeUserScramCredentials v0 with nothing: results[]";
+    /// The listed difference of DELETE on the cluster, with which only Kafka looks for the topic.
+    private static final String INTENDED_DIFFERENCE =
+            "DeleteTopics v5 with %s: responses[none].error_code is TOPIC_AUTHORIZATION_FAILED, but Kafka returns UNKNOWN_TOPIC_OR_PARTITION"
+                    .formatted(List.of(AclGrant.cluster(AclOperation.DELETE)));
 
     @Test
     void missingPermissionsGiveTheSameResponsesAsKafka() {
@@ -78,7 +79,7 @@ class PermissionsIT {
                                     moldau.responseTo(each, grants)));
                 }
             }
-            assertThat(String.join("\n", differences)).isEmpty();
+            assertThat(String.join("\n", differences)).isEqualTo(INTENDED_DIFFERENCE);
         }
     }
 
@@ -97,7 +98,6 @@ class PermissionsIT {
                                         path,
                                         actual.getOrDefault(path, "nothing"),
                                         expected.getOrDefault(path, "nothing")))
-                .filter(difference -> !difference.startsWith(IGNORED_DIFFERENCE))
                 .toList();
     }
 }

@@ -46,7 +46,7 @@ final class ProtocolChanges {
                 .toList();
     }
 
-    private static DescribeGroupsResponseData.DescribedGroup describeClassicGroup(
+    static DescribeGroupsResponseData.DescribedGroup describeClassicGroup(
             String group, ComparedCluster cluster) {
         var request = new DescribeGroupsRequestData().setGroups(List.of(group));
         var response =

@@ -18,6 +18,8 @@ import org.apache.kafka.common.protocol.Errors;
 /// @param actual Moldau's value
 /// @param request the request's fields
 /// @param expectedResponse all fields of Kafka's response
+/// @param actualRequest the request to Moldau, with the facts that its session has added
+/// @param actualResponse all fields of Moldau's response
 record ResponseDifference(
         ApiKeys key,
         short version,
@@ -25,7 +27,9 @@ record ResponseDifference(
         String expected,
         String actual,
         Map<String, String> request,
-        Map<String, String> expectedResponse) {
+        Map<String, String> expectedResponse,
+        Map<String, String> actualRequest,
+        Map<String, String> actualResponse) {
     private static final String NOTHING = "(nothing)";
     private static final String SOMETHING = "(there)";
 
@@ -51,6 +55,7 @@ record ResponseDifference(
                 differences.add(
                         of(
                                 expected,
+                                actual,
                                 field,
                                 expectedValue == null ? NOTHING : expectedValue,
                                 actualValue == null ? NOTHING : actualValue));
@@ -58,6 +63,7 @@ record ResponseDifference(
                 differences.add(
                         of(
                                 expected,
+                                actual,
                                 element,
                                 expectedValue == null
                                         ? NOTHING
@@ -78,13 +84,18 @@ record ResponseDifference(
                 : Optional.of(
                         of(
                                 expected,
+                                actual,
                                 "(target assignment)",
                                 expected.targets().toString(),
                                 actual.targets().toString()));
     }
 
     private static ResponseDifference of(
-            RecordedExchange exchange, String field, String expected, String actual) {
+            RecordedExchange exchange,
+            RecordedExchange tested,
+            String field,
+            String expected,
+            String actual) {
         var step = exchange.step();
         return new ResponseDifference(
                 step.key(),
@@ -93,7 +104,9 @@ record ResponseDifference(
                 expected,
                 actual,
                 exchange.request(),
-                exchange.response());
+                exchange.response(),
+                tested.request(),
+                tested.response());
     }
 
     /// Returns the path prefixes of the structs in which Kafka returned `UNKNOWN_SERVER_ERROR`.
@@ -137,6 +150,11 @@ record ResponseDifference(
             }
         }
         return field;
+    }
+
+    /// Returns the path of another field of the same struct.
+    String sibling(String name) {
+        return field.substring(0, field.lastIndexOf('.') + 1) + name;
     }
 
     /// Returns a key that groups differences that probably have the same cause.

@@ -58,8 +58,8 @@ final class SequenceComparison implements AutoCloseable {
     /// @param sequenceId the prefix of the sequence's resource names; must not be reused on the
     ///   same clusters
     Result run(List<RequestStep> steps, long sequenceId, SequenceTimestamps times) {
-        try (var kafka = new SequenceSession(reference, sequenceId, times);
-                var moldau = new SequenceSession(tested, sequenceId, times)) {
+        try (var kafka = new SequenceSession(reference, sequenceId, times, true);
+                var moldau = new SequenceSession(tested, sequenceId, times, false)) {
             var exchanges = new ArrayList<RecordedExchange>();
             for (var step : steps) {
                 var pending = CompletableFuture.supplyAsync(() -> moldau.execute(step), threads);

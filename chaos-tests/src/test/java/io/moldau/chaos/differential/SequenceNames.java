@@ -77,4 +77,8 @@ final class SequenceNames {
                 ? "(of node " + node + ")"
                 : namesById.getOrDefault(port, Integer.toString(port));
     }
+
+    boolean isNode(int id) {
+        return id >= 1 && id <= ports.size();
+    }
 }

@@ -6,10 +6,12 @@ import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
@@ -83,9 +85,13 @@ final class SequenceSession implements AutoCloseable {
     private final SequenceState state;
     private final ClientConnections connections;
     private final TransactionTracker transactions;
+    private final boolean isReference;
     private boolean hasAcls;
 
-    SequenceSession(ComparedCluster cluster, long sequence, SequenceTimestamps times) {
+    /// @param isReference whether the cluster is Apache Kafka
+    SequenceSession(
+            ComparedCluster cluster, long sequence, SequenceTimestamps times, boolean isReference) {
+        this.isReference = isReference;
         this.cluster = cluster;
         this.names = new SequenceNames(sequence, cluster.ports());
         this.times = times;
@@ -141,8 +147,22 @@ final class SequenceSession implements AutoCloseable {
         if (ProtocolChanges.convertsEmptyClassicGroup(request, cluster)) {
             requestFields.put("(empty classic group)", "true");
         }
+        var facts = new RequestFacts(cluster, names, state, requestFields);
+        facts.addBefore(step, request);
+        facts.add("(aborted epoch)", transactions.repeatsAbort(request));
+        if (isReference) {
+            facts.addUnusedGroups(step.key());
+        }
         transactions.beforeSending(request);
         var response = sendWithRetries(step, key, request, body);
+        if (isReference) {
+            response =
+                    TransactionRouting.coordinatorResponse(
+                            step.key(),
+                            response,
+                            cluster.ports().size(),
+                            sender(step, key, request, body));
+        }
         boolean succeeded = response.containsValue(Errors.NONE.name());
         if (succeeded
                 && request instanceof ConsumerGroupHeartbeatRequestData join
@@ -151,8 +171,18 @@ final class SequenceSession implements AutoCloseable {
             response = awaitRegexResolution(step, key, join);
         }
         if (succeeded && request instanceof ShareGroupHeartbeatRequestData) {
+            var received = state.shares().assignments().get(step.client());
             response = awaitSharePartitions(step, key, response);
+            if (Objects.equals(received, state.shares().assignments().get(step.client()))) {
+                requestFields.put("(final assignment)", "true");
+            }
         }
+        state.shares().addFacts(step.key(), requestFields);
+        facts.addAfter(request, response, key.node());
+        facts.add(
+                "(unchanged tasks)",
+                step.key() == ApiKeys.STREAMS_GROUP_HEARTBEAT
+                        && thread.assigned().equals(state.streams().get(step.client()).assigned()));
         // The broker mutes a throttled connection for some time, and a handshake starts a
         // re-authentication.
         if (response.containsValue(MessageFields.THROTTLED)
@@ -162,7 +192,11 @@ final class SequenceSession implements AutoCloseable {
         var divergence =
                 transactions
                         .divergenceAfter(request, succeeded)
-                        .or(() -> state.shares().divergenceAfter(step.key()));
+                        .or(() -> state.shares().divergenceAfter(step.key()))
+                        .or(() -> state.streams().divergenceAfter(step.key()));
+        if (isReference && ShareClients.endedBeforeLoading(request, response)) {
+            divergence = Optional.of("slower than a share fetch's wait");
+        }
         if (step.key() == ApiKeys.JOIN_GROUP
                 && groupState.equals(Optional.of("Empty"))
                 && !succeeded
@@ -184,6 +218,16 @@ final class SequenceSession implements AutoCloseable {
             requestFields.put("(regains a task)", "true");
         }
         return new RecordedExchange(step, requestFields, response, targets, divergence);
+    }
+
+    private IntFunction<Map<String, String>> sender(
+            RequestStep step, ClientConnections.Key key, ApiMessage request, ByteBuffer body) {
+        return node ->
+                sendWithRetries(
+                        step,
+                        new ClientConnections.Key(key.client(), key.user(), node),
+                        request,
+                        body);
     }
 
     private Map<String, String> sendWithRetries(
@@ -257,10 +301,13 @@ final class SequenceSession implements AutoCloseable {
                                     MessageUtil.toByteBufferAccessor(next, step.version())
                                             .buffer()));
         } while (!isInitialized && System.nanoTime() - deadlineNs < 0);
-        var result = new LinkedHashMap<>(response);
         state.shares()
-                .soleAssignment(step.client())
-                .ifPresent(assignment -> result.put("(assignment)", assignment));
+                .refreshAssignments((client, next) ->
+                        connections
+                                .get(new ClientConnections.Key(client, key.user(), key.node()))
+                                .sendAndReceive(step.key(), next, step.version()));
+        var result = new LinkedHashMap<>(response);
+        result.put("(assigned partitions)", state.shares().assignedPartitions().toString());
         return result;
     }
 

@@ -13,6 +13,7 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.CreateDelegationTokenResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.message.EndTxnResponseData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
@@ -46,6 +47,7 @@ final class SequenceState {
     private final Map<String, Map<String, Member>> groups = new HashMap<>();
     private final Map<String, List<String>> abandoned = new HashMap<>();
 
+    private final Map<About.Partition, Long> logStartOffsets = new HashMap<>();
     private final List<Token> tokens = new ArrayList<>();
     private final ConsumerMembers consumers;
     private final StreamsClients streams;
@@ -103,6 +105,11 @@ final class SequenceState {
 
     String nameOfMember(String id) {
         return names.ofMember(id);
+    }
+
+    /// Returns the offsets below which the sequence has deleted records.
+    Map<About.Partition, Long> logStartOffsets() {
+        return logStartOffsets;
     }
 
     SequenceTimestamps times() {
@@ -170,6 +177,18 @@ final class SequenceState {
                 names.register(
                         HexFormat.of().formatHex(token.hmac()), "(HMAC " + tokens.size() + ")");
             }
+            case DeleteRecordsResponseData deleted ->
+                    deleted.topics()
+                            .forEach(topic ->
+                                    topic.partitions()
+                                            .forEach(each ->
+                                                    logStartOffsets.merge(
+                                                            new About.Partition(
+                                                                    names.withoutPrefix(
+                                                                            topic.name()),
+                                                                    each.partitionIndex()),
+                                                            each.lowWatermark(),
+                                                            Math::max)));
             case ProduceResponseData produced ->
                     onProduceResponse(client, (ProduceRequestData) request, produced);
             case FetchResponseData fetched when fetched.sessionId() != 0 ->
@@ -234,6 +253,11 @@ final class SequenceState {
                 if (offsets.containsKey(partition)) {
                     var batch = ((MemoryRecords) data.records()).batches().iterator().next();
                     appended.put(partition, offsets.get(partition) + batch.lastOffset() + 1);
+                    shares.progress()
+                            .onAppended(
+                                    topicId(partition.topic()),
+                                    partition.index(),
+                                    appended.get(partition));
                     if (batch.hasProducerId() && producers.containsKey(client)) {
                         producer(client)
                                 .nextSequences()

@@ -3,12 +3,15 @@ package io.moldau.chaos.differential;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
@@ -21,6 +24,7 @@ import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
 import org.apache.kafka.common.message.ShareAcknowledgeResponseData;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -37,15 +41,20 @@ final class ShareClients {
     private final Map<String, Integer> sessionEpochs = new HashMap<>();
     private final Map<String, List<Acquired>> acquired = new HashMap<>();
 
+    private final ShareProgress progress = new ShareProgress();
+
+    /// Whether the last description had the assignments that the members have received.
+    private boolean isDescribedAsReceived;
+
     private boolean hasFetched;
     private boolean isResetAfterFetch;
 
-    /// @param assignment the assigned partitions, by symbolic topic name
+    /// @param assignment the assigned partitions, by symbolic topic id
     record Member(
             ShareGroupHeartbeatRequestData join,
             int epoch,
             List<String> topics,
-            String assignment) {}
+            Map<String, Set<Integer>> assignment) {}
 
     /// The offsets of one partition that a client has received in one response.
     record Acquired(Uuid topicId, int partition, SortedSet<Long> offsets) {}
@@ -67,6 +76,15 @@ final class ShareClients {
         return acquired.getOrDefault(client, List.of());
     }
 
+    /// Returns true if the fetch that opened a session lists no partition, which means that its
+    /// wait ended before Kafka had loaded the share partition.
+    static boolean endedBeforeLoading(ApiMessage request, Map<String, String> response) {
+        return request instanceof ShareFetchRequestData fetch
+                && fetch.shareSessionEpoch() == 0
+                && "NONE".equals(response.get("error_code"))
+                && "[]".equals(response.get("responses"));
+    }
+
     static boolean closesSession(ApiMessage request) {
         return (request instanceof ShareFetchRequestData fetch && fetch.shareSessionEpoch() == -1)
                 || (request instanceof ShareAcknowledgeRequestData acknowledge
@@ -81,7 +99,13 @@ final class ShareClients {
     }
 
     void onResponse(String client, ApiMessage request, ApiMessage response) {
+        progress.onResponse(request, response);
         switch (response) {
+            case ShareGroupDescribeResponseData described ->
+                    isDescribedAsReceived =
+                            described.groups().stream()
+                                    .flatMap(group -> group.members().stream())
+                                    .allMatch(this::hasReceivedAssignment);
             case ShareGroupHeartbeatResponseData heartbeat when heartbeat.errorCode() == 0 ->
                     onHeartbeat(client, (ShareGroupHeartbeatRequestData) request, heartbeat);
             case AlterShareGroupOffsetsResponseData altered when altered.errorCode() == 0 ->
@@ -111,16 +135,17 @@ final class ShareClients {
             ShareGroupHeartbeatResponseData response) {
         var before = members.remove(client);
         if (response.memberEpoch() > 0) {
-            var assignment =
-                    response.assignment() == null
-                            ? before == null ? "[]" : before.assignment()
-                            : response.assignment().topicPartitions().stream()
-                                    .map(topic ->
-                                            names.ofTopic(topic.topicId())
-                                                    + new TreeSet<>(topic.partitions()))
-                                    .sorted()
-                                    .toList()
-                                    .toString();
+            var assignment = new TreeMap<String, Set<Integer>>();
+            if (response.assignment() != null) {
+                response.assignment()
+                        .topicPartitions()
+                        .forEach(topic ->
+                                assignment.put(
+                                        names.ofTopic(topic.topicId()),
+                                        new TreeSet<>(topic.partitions())));
+            } else if (before != null && request.memberEpoch() != 0) {
+                assignment.putAll(before.assignment());
+            }
             var topics =
                     request.subscribedTopicNames() != null
                             ? request.subscribedTopicNames()
@@ -215,10 +240,77 @@ final class ShareClients {
                 .containsAll(existing);
     }
 
-    /// Returns the assignment of a group's only member, which does not depend on the assignor.
-    Optional<String> soleAssignment(String client) {
-        return Optional.ofNullable(members.size() == 1 ? members.get(client) : null)
-                .map(Member::assignment);
+    /// Sends a heartbeat for each member, so that all know the current assignment.
+    void refreshAssignments(BiFunction<String, ApiMessage, ApiMessage> send) {
+        for (var client : List.copyOf(members.keySet())) {
+            var request = nextHeartbeat(client).orElseThrow();
+            onResponse(client, request, send.apply(client, request));
+        }
+    }
+
+    Map<String, Map<String, Set<Integer>>> assignments() {
+        var assignments = new TreeMap<String, Map<String, Set<Integer>>>();
+        members.forEach((client, member) -> assignments.put(client, member.assignment()));
+        return assignments;
+    }
+
+    /// Returns the partitions that have a member, which do not depend on the assignor.
+    Map<String, Set<Integer>> assignedPartitions() {
+        var all = new TreeMap<String, Set<Integer>>();
+        for (var member : members.values()) {
+            member.assignment()
+                    .forEach((topic, indexes) ->
+                            all.computeIfAbsent(topic, _ -> new TreeSet<>()).addAll(indexes));
+        }
+        return all;
+    }
+
+    ShareProgress progress() {
+        return progress;
+    }
+
+    /// Adds the facts that [ShareGroupDifferences] refers to, as they are after the response.
+    void addFacts(ApiKeys key, Map<String, String> facts) {
+        if ((key == ApiKeys.SHARE_GROUP_HEARTBEAT
+                        || (key == ApiKeys.SHARE_GROUP_DESCRIBE && isDescribedAsReceived))
+                && assignedPartitions().keySet().stream().allMatch(this::isBalanced)) {
+            facts.put("(balanced assignment)", "true");
+        }
+        if (key == ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS && progress.wasDescribedAsCurrent()) {
+            facts.put("(current offsets)", "true");
+        }
+    }
+
+    /// Returns true if exactly the topic's subscribers have partitions of it, and their numbers
+    /// differ by one at most.
+    private boolean isBalanced(String topic) {
+        var counts = new IntSummaryStatistics();
+        for (var member : members.values()) {
+            boolean isSubscribed =
+                    member.topics().stream()
+                            .anyMatch(name ->
+                                    topic.equals(
+                                            "(id of %s)".formatted(names.withoutPrefix(name))));
+            int count = member.assignment().getOrDefault(topic, Set.of()).size();
+            if (isSubscribed != (count > 0)) {
+                return false;
+            }
+            if (isSubscribed) {
+                counts.accept(count);
+            }
+        }
+        return counts.getMax() - counts.getMin() <= 1;
+    }
+
+    private boolean hasReceivedAssignment(ShareGroupDescribeResponseData.Member described) {
+        var assignment = new TreeMap<String, Set<Integer>>();
+        described
+                .assignment()
+                .topicPartitions()
+                .forEach(topic ->
+                        assignment.put(
+                                names.ofTopic(topic.topicId()), new TreeSet<>(topic.partitions())));
+        return assignment.equals(assignments().get(described.memberId()));
     }
 
     void leaveAll(ComparedCluster cluster) {

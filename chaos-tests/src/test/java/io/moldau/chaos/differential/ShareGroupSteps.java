@@ -200,7 +200,7 @@ final class ShareGroupSteps {
                                     .setMinBytes(1)
                                     .setMaxBytes(1 << 20)
                                     .setMaxRecords(maxRecords)
-                                    .setBatchSize(500)
+                                    .setBatchSize(client.equals("x") ? 500 : 2)
                                     .setShareAcquireMode(version >= 2 ? mode : 0);
                     var partition = new FetchPartition();
                     // In Kafka, it depends on timing whether a fetch acquires what it releases.

@@ -87,15 +87,13 @@ final class SharePermissionCases {
     }
 
     /// Removes the fields in which [ShareGroupDifferences] lists a difference: the ids of topics
-    /// whose offsets are altered, and the partitions of a fetch that have no error.
+    /// whose offsets are altered.
     static Map<String, String> normalize(ApiKeys key, Map<String, String> fields) {
         var normalized = new TreeMap<String, String>();
         fields.forEach((path, value) -> {
             if (key == ApiKeys.ALTER_SHARE_GROUP_OFFSETS) {
                 normalized.put(path.replaceFirst("/[^]]*\\]", "]"), value);
-            } else if (key != ApiKeys.SHARE_FETCH
-                    || !path.startsWith("responses[")
-                    || (path.endsWith("error_code") && !value.equals("NONE"))) {
+            } else {
                 normalized.put(path, value);
             }
         });

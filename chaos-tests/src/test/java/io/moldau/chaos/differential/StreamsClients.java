@@ -5,9 +5,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
@@ -26,6 +29,9 @@ import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse.Status;
 /// members of [StreamsGroupSteps#GROUP].
 final class StreamsClients {
     private static final int CREATION_CHECKS_MAX = 20;
+
+    /// Both clusters repeat a request for the topology description after about 30 seconds.
+    private static final long DESCRIPTION_BACKOFF_NS_MIN = TimeUnit.SECONDS.toNanos(20);
 
     private final SequenceNames names;
     private final Map<String, Member> members = new HashMap<>();
@@ -52,6 +58,8 @@ final class StreamsClients {
     private final Map<String, Integer> epochsBeforeRejoin = new HashMap<>();
 
     private boolean hasFailedCreation;
+    private OptionalLong firstDescriptionRequestNs = OptionalLong.empty();
+    private boolean requestsDescription;
 
     record Tasks(List<TaskIds> active, List<TaskIds> standby) {
         static final Tasks NONE = new Tasks(List.of(), List.of());
@@ -134,6 +142,10 @@ final class StreamsClients {
             return;
         }
         isCreatingTopics = createsTopics(response);
+        requestsDescription = response.topologyDescriptionRequired();
+        if (requestsDescription && firstDescriptionRequestNs.isEmpty()) {
+            firstDescriptionRequestNs = OptionalLong.of(System.nanoTime());
+        }
         hasFailedCreation |=
                 response.status() != null
                         && response.status().stream()
@@ -170,6 +182,16 @@ final class StreamsClients {
                 && !request.memberId().equals(before.id())) {
             rejectedDuplicates.put(request.instanceId(), assignmentEpoch);
         }
+    }
+
+    /// Returns a reason if the last heartbeat's response depends on the speed of the machine.
+    Optional<String> divergenceAfter(ApiKeys key) {
+        return key == ApiKeys.STREAMS_GROUP_HEARTBEAT
+                        && requestsDescription
+                        && System.nanoTime() - firstDescriptionRequestNs.orElseThrow()
+                                > DESCRIPTION_BACKOFF_NS_MIN
+                ? Optional.of("slower than the back-off of topology descriptions")
+                : Optional.empty();
     }
 
     private static List<TaskIds> copy(List<StreamsGroupHeartbeatResponseData.TaskIds> assigned) {

@@ -1,7 +1,9 @@
 package io.moldau.chaos.differential;
 
+import static io.moldau.chaos.differential.DifferenceConditions.fact;
 import static io.moldau.chaos.differential.IntendedDifferences.ANY;
 import static io.moldau.chaos.differential.IntendedDifferences.ERROR;
+import static io.moldau.chaos.differential.IntendedDifferences.LIST_WITH_DUPLICATE;
 import static io.moldau.chaos.differential.IntendedDifferences.NOTHING;
 import static io.moldau.chaos.differential.IntendedDifferences.NUMBER;
 import static io.moldau.chaos.differential.IntendedDifferences.SOMETHING;
@@ -12,7 +14,6 @@ import java.util.List;
 /// The entries of [IntendedDifferences] that concern streams groups.
 final class StreamsGroupDifferences {
     private static final String HEARTBEAT = "StreamsGroupHeartbeat";
-    private static final String LIST_WITH_DUPLICATE = "\\[(.*, )?([^,]+), (.*, )?\\2(, .*)?\\]";
     private static final String TASKS = "(active|standby|warmup)_tasks.*";
 
     private StreamsGroupDifferences() {}
@@ -20,8 +21,7 @@ final class StreamsGroupDifferences {
     static List<IntendedDifferences.Entry> all() {
         return List.of(
                 because(
-                                "After the creation of an internal topic has failed, the next heartbeat"
-                                        + " tries again. Kafka does not retry that topic for some time.")
+                                "After the creation of an internal topic has failed, the next heartbeat tries again. Kafka does not retry that topic for some time.")
                         .rule(
                                 HEARTBEAT,
                                 "\\(failed creation\\).*=>.*status\\[3\\]",
@@ -30,10 +30,7 @@ final class StreamsGroupDifferences {
                                 ANY)
                         .thenDiverges(),
                 because(
-                                "A member with an older topology epoch gets no endpoints"
-                                        + " and no topic names, because it was not authorized for the"
-                                        + " topics of the group's topology, and it creates none of"
-                                        + " them.")
+                                "A member with an older topology epoch gets no endpoints and no topic names, because it was not authorized for the topics of the group's topology, and it creates none of them.")
                         .rule(
                                 HEARTBEAT,
                                 "status\\[0\\]",
@@ -55,9 +52,7 @@ final class StreamsGroupDifferences {
                                 "500")
                         .thenDiverges(),
                 because(
-                                "Topologies are compared without regard to the order or the"
-                                        + " repetition of their elements. Kafka rejects a member whose"
-                                        + " lists differ.")
+                                "Topologies are compared without regard to the order or the repetition of their elements. Kafka rejects a member whose lists differ.")
                         .rule(HEARTBEAT, "\\(mutated join\\)", ERROR, "INVALID_REQUEST", "NONE")
                         .thenDiverges()
                         .rule(
@@ -85,21 +80,17 @@ final class StreamsGroupDifferences {
                                 "FENCED_MEMBER_EPOCH")
                         .thenDiverges(),
                 because(
-                                "A topology is validated completely when a member joins."
-                                        + " One that reads a topic twice, or has a negative epoch or"
-                                        + " partition count or a very long subtopology id, gets"
-                                        + " STREAMS_INVALID_TOPOLOGY.")
+                                "A topology is validated completely when a member joins. One that reads a topic twice, or has a negative epoch or partition count or a very long subtopology id, gets STREAMS_INVALID_TOPOLOGY.")
                         .rule(
                                 HEARTBEAT,
                                 "\\(mutated join\\)",
                                 ERROR,
                                 ANY,
                                 "STREAMS_INVALID_TOPOLOGY")
-                        .thenDiverges(),
+                        .thenDiverges()
+                        .when(each -> each.request().containsKey("topology.epoch")),
                 because(
-                                "A group that has become empty requests the topology"
-                                        + " description again from its first member, because the"
-                                        + " processors may have changed.")
+                                "A group that has become empty requests the topology description again from its first member, because the processors may have changed.")
                         .rule(
                                 HEARTBEAT,
                                 "\\(has been empty\\)",
@@ -107,8 +98,7 @@ final class StreamsGroupDifferences {
                                 "false",
                                 "true"),
                 because(
-                                "An empty streams group is described with the current partition counts"
-                                        + " of its internal topics. Kafka returns those of the last heartbeat.")
+                                "An empty streams group is described with the current partition counts of its internal topics. Kafka returns those of the last heartbeat.")
                         .rule(
                                 "StreamsGroupDescribe",
                                 "\\(streams group\\)=Empty",
@@ -116,9 +106,7 @@ final class StreamsGroupDifferences {
                                 NUMBER,
                                 NUMBER),
                 because(
-                                "A request to shut the application down ends when only static members"
-                                        + " that have left remain, so that they can start again. In Kafka it"
-                                        + " lasts until their sessions have timed out.")
+                                "A request to shut the application down ends when only static members that have left remain, so that they can start again. In Kafka it lasts until their sessions have timed out.")
                         .rule(
                                 HEARTBEAT,
                                 "\\(all left temporarily\\).*=>.*status\\[4\\]",
@@ -127,9 +115,7 @@ final class StreamsGroupDifferences {
                                 ANY)
                         .thenDiverges(),
                 because(
-                                "A static member of a streams group keeps its tasks when a request with"
-                                        + " its instance id and another member id is rejected. Kafka"
-                                        + " revokes them until the next assignment.")
+                                "A static member of a streams group keeps its tasks when a request with its instance id and another member id is rejected. Kafka revokes them until the next assignment.")
                         .rule(
                                 HEARTBEAT,
                                 "\\(rejected duplicate\\).*=>.*active_tasks=\\[\\], standby_tasks=\\[\\]",
@@ -138,14 +124,10 @@ final class StreamsGroupDifferences {
                                 ANY)
                         .thenDiverges(),
                 because(
-                                "A stateful task moves to a member that reports task offsets only"
-                                        + " after a warm-up. Kafka 4.4.0 assigns no warm-up tasks. The"
-                                        + " assignor may also choose a different, equally balanced"
-                                        + " assignment.")
-                        .endsSequence(HEARTBEAT),
+                                "A stateful task moves to a member that reports task offsets only after a warm-up. Kafka 4.4.0 assigns no warm-up tasks. The assignor may also choose a different, equally balanced assignment.")
+                        .withoutRule(HEARTBEAT),
                 because(
-                                "A task changes its role on a member, such as from standby to"
-                                        + " active, in one response. Kafka revokes the task first.")
+                                "A task changes its role on a member, such as from standby to active, in one response. Kafka revokes the task first.")
                         .rule(
                                 HEARTBEAT,
                                 "\\(role change\\)",
@@ -163,24 +145,14 @@ final class StreamsGroupDifferences {
                                 SOMETHING)
                         .thenDiverges(),
                 because(
-                                "A stream thread that waits for internal topics, an assignment, a"
-                                        + " revocation or its warm-up gets a heartbeat interval of 500"
-                                        + " ms.")
-                        .rule(HEARTBEAT, "heartbeat_interval_ms", "[56]000", "500"),
+                                "A heartbeat that reports other tasks than the assigned ones gets the assignment again, because the member may have missed it.")
+                        .rule(HEARTBEAT, "=> .*active_tasks=null", TASKS, "null|" + NOTHING, ANY)
+                        .when(fact("(unchanged tasks)")),
                 because(
-                                "A heartbeat that reports other tasks than the assigned ones gets"
-                                        + " the assignment again, because the member may have missed"
-                                        + " it.")
-                        .rule(HEARTBEAT, "=> .*active_tasks=null", TASKS, "null|" + NOTHING, ANY),
-                because(
-                                "The endpoint information epoch is a checksum of the endpoints and"
-                                        + " their partitions, so it stays valid after a coordinator"
-                                        + " failover.")
+                                "The endpoint information epoch is a checksum of the endpoints and their partitions, so it stays valid after a coordinator failover.")
                         .rule(HEARTBEAT, "endpoint_information_epoch", NUMBER, NUMBER),
                 because(
-                                "An empty streams group accepts a new topology, unless its"
-                                        + " epoch is lower. In Kafka the group must be deleted first,"
-                                        + " together with its offsets.")
+                                "An empty streams group accepts a new topology, unless its epoch is lower. In Kafka the group must be deleted first, together with its offsets.")
                         .rule(
                                 HEARTBEAT,
                                 "\\(streams group\\)=Empty",
@@ -189,23 +161,13 @@ final class StreamsGroupDifferences {
                                 "NONE")
                         .thenDiverges(),
                 because(
-                                "A member of a streams group cannot commit an offset for a task"
-                                        + " that is active on another member. Kafka accepts that with"
-                                        + " the member's current epoch.")
+                                "A member of a streams group cannot commit an offset for a task that is active on another member. Kafka accepts that with the member's current epoch.")
                         .rule(
                                 "OffsetCommit|TxnOffsetCommit",
                                 "\\(streams group\\)",
                                 ERROR,
                                 "NONE",
                                 "STALE_MEMBER_EPOCH|ILLEGAL_GENERATION")
-                        .thenDiverges(),
-                because(
-                                "The warm-up settings of a streams group are described. Kafka"
-                                        + " treats them as internal.")
-                        .rule(
-                                "DescribeConfigs",
-                                "results\\[32/.*configs\\[streams\\.(num\\.warmup\\.replicas|acceptable\\.recovery\\.lag|task\\.offset\\.interval\\.ms)\\]",
-                                NOTHING,
-                                SOMETHING));
+                        .thenDiverges());
     }
 }

@@ -1,5 +1,6 @@
 package io.moldau.chaos.differential;
 
+import static io.moldau.chaos.differential.DifferenceConditions.fact;
 import static io.moldau.chaos.differential.IntendedDifferences.ERROR;
 import static io.moldau.chaos.differential.IntendedDifferences.NOTHING;
 import static io.moldau.chaos.differential.IntendedDifferences.SOMETHING;
@@ -12,14 +13,14 @@ final class TransactionDifferences {
     private static final String COORDINATOR_REQUESTS =
             "AddOffsetsToTxn|AddPartitionsToTxn|EndTxn|InitProducerId";
 
+    private static final int IMPLICIT_ADD_VERSION = 5;
+
     private TransactionDifferences() {}
 
     static List<IntendedDifferences.Entry> all() {
         return List.of(
                 because(
-                                "Only an open transaction has a start time and matches a"
-                                        + " duration filter. Kafka keeps the start time of the last"
-                                        + " transaction, or -1, which matches every filter.")
+                                "Only an open transaction has a start time and matches a duration filter. Kafka keeps the start time of the last transaction, or -1, which matches every filter.")
                         .rule(
                                 "DescribeTransactions",
                                 "transaction_state=Complete",
@@ -33,41 +34,28 @@ final class TransactionDifferences {
                                 "\\(there\\).*transaction_state=(Empty|Complete.*)",
                                 NOTHING),
                 because(
-                                "InitProducerId with an old epoch is rejected without effect."
-                                        + " Kafka also aborts the current producer's transaction.")
-                        .endsSequence("InitProducerId"),
+                                "InitProducerId with an old epoch is rejected without effect. Kafka also aborts the current producer's transaction.")
+                        .withoutRule("InitProducerId"),
                 because(
-                                "Aborting a transaction that has already timed out succeeds in"
-                                        + " every version. Kafka fences a producer of transaction"
-                                        + " version 1.")
+                                "Aborting a transaction that is already aborted, as after its timeout, succeeds in every version. Kafka fences a producer of transaction version 1.")
                         .rule(
                                 "EndTxn",
                                 "committed=false.* => (?!.*producer_epoch)",
                                 ERROR,
                                 "INVALID_PRODUCER_EPOCH|PRODUCER_FENCED",
-                                "NONE"),
+                                "NONE")
+                        .when(fact("(aborted epoch)")),
                 because(
-                                "Before transaction version 2, each group must be added to the"
-                                        + " transaction. Kafka only checks that the group's"
-                                        + " partition of `__consumer_offsets` was added.")
+                                "Before transaction version 2, each group must be added to the transaction. Kafka only checks that the group's partition of `__consumer_offsets` was added.")
                         .rule(
                                 "TxnOffsetCommit",
                                 ERROR,
                                 "NONE",
                                 "INVALID_TXN_STATE|TRANSACTION_ABORTABLE")
-                        .thenDiverges(),
-                because("TxnOffsetCommit treats every negative generation like -1.")
-                        .rule(
-                                "TxnOffsetCommit",
-                                "generation_id_or_member_epoch=-([2-9]|\\d\\d)",
-                                ERROR,
-                                "UNKNOWN_MEMBER_ID",
-                                "NONE")
-                        .thenDiverges(),
+                        .thenDiverges()
+                        .when(each -> each.version() < IMPLICIT_ADD_VERSION),
                 because(
-                                "Request versions that do not define TRANSACTION_ABORTABLE get"
-                                        + " INVALID_TXN_STATE. Kafka sometimes returns"
-                                        + " TRANSACTION_ABORTABLE in these versions too.")
+                                "Request versions that do not define TRANSACTION_ABORTABLE get INVALID_TXN_STATE. Kafka sometimes returns TRANSACTION_ABORTABLE in these versions too.")
                         .rule(
                                 "Produce",
                                 "^v([3-9]|10) ",
@@ -81,9 +69,7 @@ final class TransactionDifferences {
                                 "TRANSACTION_ABORTABLE",
                                 "INVALID_TXN_STATE"),
                 because(
-                                "A request must always name the producer's own transactional"
-                                        + " id. Kafka does not check it once the partition or group"
-                                        + " is in the transaction.")
+                                "A request must always name the producer's own transactional id. Kafka does not check it once the partition or group is in the transaction.")
                         .rule(
                                 "Produce|TxnOffsetCommit",
                                 "transactional_id=(odd)?,",
@@ -113,36 +99,15 @@ final class TransactionDifferences {
                                 "PRODUCER_FENCED")
                         .thenDiverges(),
                 because(
-                                "Every node serves the requests of every transactional id. Kafka returns NOT_COORDINATOR on all nodes but one.")
-                        .rule(COORDINATOR_REQUESTS, ERROR, "NOT_COORDINATOR", "NONE")
-                        .thenDiverges()
-                        .rule(
-                                COORDINATOR_REQUESTS + "|DescribeTransactions",
-                                ERROR,
-                                "NOT_COORDINATOR",
-                                ".+")
-                        .rule(
-                                "DescribeTransactions",
-                                "=> .*NOT_COORDINATOR",
-                                "transaction_states\\[\\w+\\]\\.(transaction_.*|producer_.*|topics\\[\\w+\\])",
-                                "|0|\\(some id\\)|" + NOTHING,
-                                ".+"),
+                                "Every node responds for every transactional id as Kafka's coordinator does. Kafka returns NOT_COORDINATOR on the other nodes.")
+                        .withoutRule(COORDINATOR_REQUESTS + "|DescribeTransactions"),
                 because(
                                 "Since transaction version 2, a batch that is sent to a follower adds its partition to the transaction, although it is rejected.")
-                        .endsSequence("Produce"),
-                because(
-                                "A transaction marker has the timestamp type `CreateTime` even in a topic with `LogAppendTime`. Both are the leader's time.")
-                        .rule(
-                                "Fetch",
-                                ".*records\\[\\d+\\]",
-                                ".*LogAppendTime.*control: .*",
-                                ".*CreateTime.*control: .*"),
+                        .withoutRule("Produce"),
                 because("A deleted topic is removed from open transactions.")
                         .rule("DescribeTransactions", ".*topics\\[c\\]", SOMETHING, NOTHING),
                 because(
-                                "No marker is written to a partition in which the transaction"
-                                        + " has no records, so later offsets are lower than in"
-                                        + " Kafka.")
-                        .endsSequence("EndTxn|InitProducerId"));
+                                "No marker is written to a partition in which the transaction has no records, so later offsets are lower than in Kafka.")
+                        .withoutRule("EndTxn|InitProducerId"));
     }
 }

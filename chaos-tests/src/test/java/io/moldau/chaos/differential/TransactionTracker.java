@@ -81,6 +81,18 @@ final class TransactionTracker {
                         version1EndEpochs.get(end.transactionalId()), end.producerEpoch() + 1);
     }
 
+    /// Returns true if this is an abort in an epoch that an earlier abort has ended.
+    boolean repeatsAbort(ApiMessage request) {
+        if (!(request instanceof EndTxnRequestData end)
+                || end.committed()
+                || !timeoutsMs.containsKey(end.transactionalId())) {
+            return false;
+        }
+        var transaction = describe(end.transactionalId());
+        return transaction.transactionState().endsWith("Abort")
+                && transaction.producerEpoch() == end.producerEpoch() + 1;
+    }
+
     void onSuccess(ApiMessage request, short version) {
         if (request instanceof EndTxnRequestData end) {
             if (version < EPOCH_BUMP_VERSION) {

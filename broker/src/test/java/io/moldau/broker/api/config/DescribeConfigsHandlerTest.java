@@ -85,12 +85,16 @@ class DescribeConfigsHandlerTest extends ConfigHandlersTestBase {
                         "group.consumer.session.timeout.ms=45000");
     }
 
-    @Test void aGroupConfigWithoutABrokerConfigListsItsDefaultAsASynonym() {
-var described = describe(new ConfigResource(ConfigResource.Type.GROUP, "g"));
+    @Test
+    void aGroupConfigWithoutABrokerConfigListsItsDefaultAsASynonym() {
+        var described = describe(new ConfigResource(ConfigResource.Type.GROUP, "g"));
 
-assertThat(entry(described, "share.auto.offset.reset").synonyms()).extracting(DescribeConfigsSynonym::name, DescribeConfigsSynonym::value).containsExactly(tuple("share.auto.offset.reset", "latest")); }
+        assertThat(entry(described, "share.auto.offset.reset").synonyms())
+                .extracting(DescribeConfigsSynonym::name, DescribeConfigsSynonym::value)
+                .containsExactly(tuple("share.auto.offset.reset", "latest"));
+    }
 
-@Test
+    @Test
     void everySettingIsDocumented() {
         // given
         fixture.store.withTopic("t", 1);

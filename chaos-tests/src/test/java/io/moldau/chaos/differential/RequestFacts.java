@@ -1,0 +1,129 @@
+package io.moldau.chaos.differential;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/// Adds the circumstances of a request to its fields, so that a rule of [IntendedDifferences]
+/// applies only in the case that it describes. The name of a fact is in parentheses.
+record RequestFacts(
+        ComparedCluster cluster,
+        SequenceNames names,
+        SequenceState state,
+        Map<String, String> fields) {
+    private static final Set<ApiKeys> GROUP_LOOKUPS =
+            Set.of(
+                    ApiKeys.DELETE_GROUPS,
+                    ApiKeys.DESCRIBE_GROUPS,
+                    ApiKeys.LIST_GROUPS,
+                    ApiKeys.OFFSET_COMMIT,
+                    ApiKeys.OFFSET_DELETE);
+    private static final Pattern FETCH_ERROR =
+            Pattern.compile(
+                    "(responses\\[(?:\\(id of )?(\\w+)[^]]*]\\.partitions\\[(\\d+)]\\.)error_code");
+
+    void add(String name, boolean holds) {
+        if (holds) {
+            fields.put(name, "true");
+        }
+    }
+
+    void addBefore(RequestStep step, ApiMessage request) {
+        add("(token)", step.user().equals(RequestStep.TOKEN));
+        if (step.key() == ApiKeys.LIST_OFFSETS) {
+            state.logStartOffsets()
+                    .forEach((partition, offset) ->
+                            fields.put(
+                                    "topics[%s].partitions[%s].(log start)"
+                                            .formatted(partition.topic(), partition.index()),
+                                    offset.toString()));
+        }
+        if (request instanceof ConsumerGroupHeartbeatRequestData join
+                && join.memberEpoch() == 0
+                && join.instanceId() != null
+                && !join.groupId().isEmpty()) {
+            add(
+                    "(own instance id)",
+                    cluster.describeConsumerGroup(join.groupId()).members().stream()
+                            .anyMatch(member ->
+                                    member.memberId().equals(join.memberId())
+                                            && join.instanceId().equals(member.instanceId())));
+        }
+    }
+
+    /// Names the groups that have neither members nor offsets.
+    void addUnusedGroups(ApiKeys key) {
+        var request = new ListGroupsRequestData().setStatesFilter(List.of("Empty"));
+        for (int node = 0; node < cluster.ports().size() && GROUP_LOOKUPS.contains(key); node++) {
+            var listed =
+                    (ListGroupsResponseData)
+                            cluster.sendAndReceive(node, ApiKeys.LIST_GROUPS, request, (short) 4);
+            for (var group : listed.groups()) {
+                var id = group.groupId();
+                add(
+                        "(unused group %s)".formatted(names.withoutPrefix(id)),
+                        !names.belongsToOtherSequence(id) && !hasOffsets(node, id));
+            }
+        }
+    }
+
+    private boolean hasOffsets(int node, String group) {
+        var request = new OffsetFetchRequestData().setGroupId(group).setTopics(null);
+        var response =
+                (OffsetFetchResponseData)
+                        cluster.sendAndReceive(node, ApiKeys.OFFSET_FETCH, request, (short) 7);
+        return !response.topics().isEmpty();
+    }
+
+    /// @param node the index of the node that has responded
+    void addAfter(ApiMessage request, Map<String, String> response, int node) {
+        boolean isWaiting = "500".equals(response.get("heartbeat_interval_ms"));
+        switch (request) {
+            case ConsumerGroupHeartbeatRequestData heartbeat -> {
+                var group = heartbeat.groupId();
+                add(
+                        "(rebalancing)",
+                        isWaiting
+                                && !cluster.describeConsumerGroup(group)
+                                        .groupState()
+                                        .equals("Stable"));
+                add(
+                        "(classic group)",
+                        response.containsValue("UNKNOWN_MEMBER_ID")
+                                && !ProtocolChanges.describeClassicGroup(group, cluster)
+                                        .groupState()
+                                        .equals("Dead"));
+            }
+            case StreamsGroupHeartbeatRequestData _ ->
+                    add(
+                            "(rebalancing)",
+                            isWaiting
+                                    && (response.containsKey("status[3].status_code")
+                                            || !state.streams()
+                                                    .describe(cluster)
+                                                    .groupState()
+                                                    .equals("Stable")));
+            case FetchRequestData _ ->
+                    response.forEach((path, value) -> {
+                        var error = FETCH_ERROR.matcher(path);
+                        if (value.equals("OFFSET_NOT_AVAILABLE") && error.matches()) {
+                            add(
+                                    error.group(1) + "(follower)",
+                                    state.leader(error.group(2), Integer.parseInt(error.group(3)))
+                                            != node + 1);
+                        }
+                    });
+            default -> {}
+        }
+    }
+}
