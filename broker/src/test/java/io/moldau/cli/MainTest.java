@@ -1,5 +1,6 @@
 package io.moldau.cli;
 
+import io.moldau.env.FreePorts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.cli.common.CliSession;
@@ -24,7 +25,7 @@ class MainTest {
     @Test
     void failsImmediatelyIfNoBrokerIsListening() throws IOException {
         // given
-        int closedPort = closedPort();
+        int closedPort = FreePorts.next();
         var begin = Instant.now();
 
         // when
@@ -100,11 +101,5 @@ class MainTest {
 
     private static String text(ByteArrayOutputStream bytes) {
         return bytes.toString(StandardCharsets.UTF_8);
-    }
-
-    private static int closedPort() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 }

@@ -1,5 +1,6 @@
 package io.moldau.cli;
 
+import io.moldau.env.FreePorts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.app.BrokerNode;
@@ -41,9 +42,7 @@ public final class MonitoredNodeFixture implements AutoCloseable {
 
     public MonitoredNodeFixture(Path directory, Clock clock, Map<String, String> overrides)
             throws Exception {
-        try (var free = new ServerSocket(0)) {
-            adminPort = free.getLocalPort();
-        }
+        adminPort = FreePorts.next();
         var certificate =
                 new TestCertificateAuthority(directory.resolve("certificates")).pem("node");
         var settings = new HashMap<>(overrides);

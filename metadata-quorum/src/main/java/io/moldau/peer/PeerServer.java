@@ -194,6 +194,7 @@ public final class PeerServer implements AutoCloseable {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
+        PeerTransport.awaitSocketRelease(eventLoop);
         PeerTransport.close(eventLoop);
     }
 }

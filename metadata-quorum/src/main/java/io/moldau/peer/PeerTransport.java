@@ -62,6 +62,14 @@ final class PeerTransport {
         return task -> threads.newThread(task).start();
     }
 
+    /// Without epoll, a closed socket keeps its port until the event loop's next select, which
+    /// precedes any task that is scheduled after the close.
+    static void awaitSocketRelease(EventLoopGroup group) {
+        if (!EPOLL && !group.isShuttingDown()) {
+            group.schedule(() -> {}, 1, TimeUnit.MILLISECONDS).awaitUninterruptibly(CLOSE_TIMEOUT_MS);
+        }
+    }
+
     static void close(EventLoopGroup group) {
         var _ = group.shutdownGracefully(CLOSE_QUIET_MS, CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     }

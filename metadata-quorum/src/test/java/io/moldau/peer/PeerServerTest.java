@@ -1,5 +1,6 @@
 package io.moldau.peer;
 
+import io.moldau.env.FreePorts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -135,6 +136,17 @@ class PeerServerTest {
     }
 
     @Test
+    void releasesItsPortBeforeCloseReturns() {
+        for (int round = 0; round < 100; round++) {
+            int port = FreePorts.next();
+
+            startServer(port, Optional.empty()).close();
+
+            assertThat(FreePorts.isFree(port)).as("round %s", round).isTrue();
+        }
+    }
+
+    @Test
     void reportsThatItsPortIsInUse() throws Exception {
         try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             int port = taken.getLocalPort();
@@ -187,7 +199,7 @@ class PeerServerTest {
 
     @Test
     void reconnectsToARestartedServerWithoutBackingOff() throws Exception {
-        var first = startServer(0, Optional.empty());
+        var first = startServer(FreePorts.next(), Optional.empty());
         var address = addressOf(first);
         var client = openChannels(Optional.empty());
         echo(client, address, 1);

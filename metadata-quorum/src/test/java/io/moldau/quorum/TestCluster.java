@@ -1,5 +1,6 @@
 package io.moldau.quorum;
 
+import io.moldau.env.FreePorts;
 import static io.moldau.metadata.Images.id;
 import static org.awaitility.Awaitility.await;
 
@@ -67,7 +68,7 @@ final class TestCluster implements AutoCloseable {
         private void openPort() {
             server =
                     PeerServer.open(
-                            new InetSocketAddress(InetAddress.getLoopbackAddress(), port), tls);
+                            new InetSocketAddress(InetAddress.getLoopbackAddress(), port == 0 ? FreePorts.next() : port), tls);
             channels = PeerChannels.open(tls);
             port = server.address().getPort();
         }

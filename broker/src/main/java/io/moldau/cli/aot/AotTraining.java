@@ -1,5 +1,6 @@
 package io.moldau.cli.aot;
 
+import io.moldau.env.FreePorts;
 import io.moldau.broker.app.BrokerNode;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.SettingSources;
@@ -45,7 +46,7 @@ public final class AotTraining {
         ClusterTrainingRun.run(directory.resolve("cluster"));
         // Start again through the command line, on existing data, to cover option parsing, the
         // banner, recovery and shutdown.
-        var port = ClusterTrainingRun.freePort();
+        var port = FreePorts.next();
         Thread.ofPlatform().daemon().start(() -> start(directory, port));
         awaitListening(port);
         TrainingCommands.runAll("127.0.0.1:" + port);

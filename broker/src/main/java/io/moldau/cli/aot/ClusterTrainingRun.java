@@ -1,5 +1,6 @@
 package io.moldau.cli.aot;
 
+import io.moldau.env.FreePorts;
 import io.moldau.broker.app.BrokerNode;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.SettingSources;
@@ -64,9 +65,9 @@ final class ClusterTrainingRun {
         cluster.nodes.forEach(BrokerNode::closeAbruptly);
     }
 
-    private void bootstrap() throws IOException {
+    private void bootstrap() {
         for (int i = 0; i < NODES; i++) {
-            addresses.add("127.0.0.1:" + freePort());
+            addresses.add("127.0.0.1:" + FreePorts.next());
         }
         var starting = IntStream.range(0, NODES).mapToObj(this::start).toList();
         starting.forEach(node -> nodes.add(node.join()));
@@ -177,11 +178,5 @@ final class ClusterTrainingRun {
         return nodes.stream()
                 .map(node -> "127.0.0.1:" + node.listeners().getFirst().port())
                 .collect(Collectors.joining(","));
-    }
-
-    static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 }

@@ -1,5 +1,6 @@
 package io.moldau.broker.app;
 
+import io.moldau.env.FreePorts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -29,9 +30,7 @@ class AdminRoutesTest {
 
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
-        try (var probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = probe.getLocalPort();
-        }
+        port = FreePorts.next();
         node = DataFixture.start(Map.of("admin.listen", "127.0.0.1:" + port), directory);
     }
 

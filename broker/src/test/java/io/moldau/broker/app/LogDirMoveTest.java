@@ -1,5 +1,6 @@
 package io.moldau.broker.app;
 
+import io.moldau.env.FreePorts;
 import static io.moldau.broker.app.DataFixture.consume;
 import static io.moldau.broker.app.DataFixture.createTopic;
 import static io.moldau.broker.app.DataFixture.produce;
@@ -146,9 +147,7 @@ class LogDirMoveTest {
     void theLeaderAndTheFollowerOfACompactedTopicMoveWithoutAnElection() throws Exception {
         stop();
         var settings = new HashMap<>(Map.of("log.cleaner.backoff.ms", "20"));
-        try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            settings.put("cluster.listen", "127.0.0.1:" + free.getLocalPort());
-        }
+        settings.put("cluster.listen", "127.0.0.1:" + FreePorts.next());
         node = DataFixture.start(settings, first, second);
         admin = DataFixture.admin(node);
         settings.put("cluster.join", settings.remove("cluster.listen"));

@@ -1,5 +1,6 @@
 package io.moldau.broker.app;
 
+import io.moldau.env.FreePorts;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
@@ -33,14 +34,7 @@ final class ThreeNodes implements AutoCloseable {
         this.root = root;
         this.settings = settings;
         this.logDirs = logDirs;
-        var sockets = new ArrayList<ServerSocket>();
-        for (int id = 1; id <= 3; id++) {
-            sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-            ports.put(id, sockets.getLast().getLocalPort());
-        }
-        for (var socket : sockets) {
-            socket.close();
-        }
+        IntStream.rangeClosed(1, 3).forEach(id -> ports.put(id, FreePorts.next()));
         IntStream.rangeClosed(1, 3)
                 .mapToObj(id ->
                         CompletableFuture.runAsync(() -> start(id), Thread::startVirtualThread))

@@ -1,5 +1,6 @@
 package io.moldau.broker.security;
 
+import io.moldau.env.FreePorts;
 import static org.awaitility.Awaitility.await;
 
 import java.io.File;
@@ -26,10 +27,7 @@ public final class TestKerberosRealm implements AutoCloseable {
     public TestKerberosRealm(Path directory) throws Exception {
         this.directory = Files.createDirectories(directory);
         var host = InetAddress.getLoopbackAddress().getHostAddress();
-        int port;
-        try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = FreePorts.next();
         Files.writeString(configuration(), krb5Conf(host + ":" + port));
         Files.writeString(directory.resolve("kdc.conf"), kdcConf(host + ":" + port));
         run("kdb5_util", "create", "-s", "-r", NAME, "-P", "master");

@@ -1,5 +1,6 @@
 package io.moldau.cli.admin;
 
+import io.moldau.env.FreePorts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.app.BrokerNode;
@@ -54,7 +55,7 @@ class AclsCommandTest {
                         "cluster.listen",
                         "127.0.0.1:0",
                         "admin.listen",
-                        "127.0.0.1:" + freePort(),
+                        "127.0.0.1:" + FreePorts.next(),
                         "log.dir",
                         directory.resolve("data").toString(),
                         "authorizer.class.name",
@@ -75,12 +76,6 @@ class AclsCommandTest {
         new CommandLine(options)
                 .parseArgs("--admin-user", "root", "--admin-password-file", password.toString());
         return options.users(Map.of());
-    }
-
-    private static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     @AfterAll

@@ -1,5 +1,6 @@
 package io.moldau.cli.admin;
 
+import io.moldau.env.FreePorts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.app.BrokerNode;
@@ -39,16 +40,10 @@ class ClientsCommandTest {
                         "cluster.listen",
                         "127.0.0.1:0",
                         "admin.listen",
-                        "127.0.0.1:" + freePort(),
+                        "127.0.0.1:" + FreePorts.next(),
                         "log.dir",
                         directory.toString());
         node = BrokerNode.start(BrokerConfig.load(SettingSources.of(settings)), Clock.system());
-    }
-
-    private static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     @AfterEach

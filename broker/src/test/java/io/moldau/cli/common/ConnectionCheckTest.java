@@ -1,5 +1,6 @@
 package io.moldau.cli.common;
 
+import io.moldau.env.FreePorts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.app.BrokerNode;
@@ -50,10 +51,10 @@ class ConnectionCheckTest {
         var settings = new HashMap<String, String>();
         var listeners = new StringBuilder();
         for (var name : List.of("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL", "MUTUAL")) {
-            listeners.append(name).append("://127.0.0.1:").append(freePort()).append(',');
+            listeners.append(name).append("://127.0.0.1:").append(FreePorts.next()).append(',');
         }
         settings.put("listeners", listeners + "HIDDEN://127.0.0.1:0");
-        settings.put("advertised.listeners", listeners + "HIDDEN://127.0.0.1:" + freePort());
+        settings.put("advertised.listeners", listeners + "HIDDEN://127.0.0.1:" + FreePorts.next());
         settings.put(
                 "listener.security.protocol.map",
                 "PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL,MUTUAL:SSL,HIDDEN:PLAINTEXT");
@@ -64,7 +65,7 @@ class ConnectionCheckTest {
         settings.put("ssl.truststore.type", "PEM");
         settings.put("ssl.truststore.location", authority.trusted().toString());
         settings.put("cluster.listen", "127.0.0.1:0");
-        settings.put("admin.listen", "127.0.0.1:" + freePort());
+        settings.put("admin.listen", "127.0.0.1:" + FreePorts.next());
         var users =
                 CommandLine.populateCommand(
                         new InitialUserOptions(),
@@ -110,12 +111,6 @@ class ConnectionCheckTest {
                         "-X",
                         "sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule"
                                 + " required;"));
-    }
-
-    private static int freePort() throws Exception {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     @AfterAll

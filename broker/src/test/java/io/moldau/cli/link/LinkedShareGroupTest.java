@@ -1,5 +1,6 @@
 package io.moldau.cli.link;
 
+import io.moldau.env.FreePorts;
 import static io.moldau.cli.link.LinkNode.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -30,7 +31,7 @@ class LinkedShareGroupTest {
                 var target =
                         new LinkNode(
                                 directory.resolve("target"),
-                                "admin.listen=127.0.0.1:" + freePort())) {
+                                "admin.listen=127.0.0.1:" + FreePorts.next())) {
             // given
             source.createTopic("jobs", Map.of());
             source.createTopic("dlq.jobs", Map.of("errors.deadletterqueue.group.enable", "true"));
@@ -55,12 +56,6 @@ class LinkedShareGroupTest {
             target.produce("jobs", "new");
             assertThat(target.run("consume jobs --share workers -e").lines())
                     .containsExactly("new");
-        }
-    }
-
-    private static int freePort() throws IOException {
-        try (var free = new ServerSocket(0)) {
-            return free.getLocalPort();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.moldau.cli.node;
 
+import io.moldau.env.FreePorts;
 import io.moldau.broker.app.BrokerNode;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.SettingSources;
@@ -22,27 +23,14 @@ final class KraftNodes implements AutoCloseable {
     static final String CLUSTER_ID = "MkU3OEVBNTcwNTJENDM2Qk";
 
     private final Path directory;
-    private final int clientPort = freePort(20_000);
-    private final int controllerPort = freePort(21_000);
-    private final int adminPort = freePort(22_000);
+    private final int clientPort = FreePorts.next();
+    private final int controllerPort = FreePorts.next();
+    private final int adminPort = FreePorts.next();
     private final Map<Integer, Map<String, String>> settings = new HashMap<>();
     private final Map<Integer, BrokerNode> running = new ConcurrentHashMap<>();
 
     KraftNodes(Path directory) {
         this.directory = directory;
-    }
-
-    /// Below the ephemeral range, so that no connection takes the port during a restart.
-    private static int freePort(int from) {
-        IOException last = new IOException("no free port");
-        for (int attempt = 0; attempt < 100; attempt++) {
-            try (var socket = new ServerSocket(from + ThreadLocalRandom.current().nextInt(1_000))) {
-                return socket.getLocalPort();
-            } catch (IOException taken) {
-                last = taken;
-            }
-        }
-        throw new UncheckedIOException(last);
     }
 
     static String host(int id) {

@@ -3,7 +3,7 @@ package io.moldau.chaos.fuzz;
 import io.moldau.broker.app.BrokerNode;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.SettingSources;
-import io.moldau.chaos.proxy.FreePorts;
+import io.moldau.env.FreePorts;
 import io.moldau.env.Clock;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -4,7 +4,7 @@ import io.moldau.broker.app.BrokerNode;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.SettingSources;
 import io.moldau.chaos.fuzz.FuzzTarget.FuzzFailureException;
-import io.moldau.chaos.proxy.FreePorts;
+import io.moldau.env.FreePorts;
 import io.moldau.env.Clock;
 import java.nio.file.Path;
 import java.time.Duration;

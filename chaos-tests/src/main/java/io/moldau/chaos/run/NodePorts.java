@@ -1,6 +1,6 @@
 package io.moldau.chaos.run;
 
-import io.moldau.chaos.proxy.FreePorts;
+import io.moldau.env.FreePorts;
 import java.util.stream.IntStream;
 
 /// A block of ports for the nodes of a [ManagedCluster], with one range for each kind of listener.

@@ -1,6 +1,6 @@
 package io.moldau.chaos.cluster;
 
-import io.moldau.chaos.proxy.FreePorts;
+import io.moldau.env.FreePorts;
 import io.moldau.chaos.run.AcceptanceSupport;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -3,7 +3,7 @@ package io.moldau.chaos.cluster;
 import io.moldau.broker.app.BrokerNode;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.SettingSources;
-import io.moldau.chaos.proxy.FreePorts;
+import io.moldau.env.FreePorts;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.BrokerProcess.Launch;
 import io.moldau.env.Clock;

@@ -1,5 +1,6 @@
 package io.moldau.chaos.proxy;
 
+import io.moldau.env.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

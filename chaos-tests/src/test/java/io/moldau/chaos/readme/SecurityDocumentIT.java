@@ -2,7 +2,7 @@ package io.moldau.chaos.readme;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.chaos.proxy.FreePorts;
+import io.moldau.env.FreePorts;
 import io.moldau.chaos.run.AcceptanceSupport;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,5 +1,7 @@
 package io.moldau.broker.admin.resource;
 
+import io.moldau.env.FreePorts;
+import java.util.stream.Stream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.moldau.broker.api.security.SaltedPasswords;
@@ -102,16 +104,7 @@ public final class ApiNodes implements AutoCloseable {
     }
 
     public static List<String> freeAddresses(int count) throws IOException {
-        var sockets = new ArrayList<ServerSocket>();
-        for (int i = 0; i < count; i++) {
-            sockets.add(new ServerSocket(0));
-        }
-        var addresses =
-                sockets.stream().map(socket -> "127.0.0.1:" + socket.getLocalPort()).toList();
-        for (var socket : sockets) {
-            socket.close();
-        }
-        return addresses;
+        return Stream.generate(() -> "127.0.0.1:" + FreePorts.next()).limit(count).toList();
     }
 
     private static UserImage user(String name, boolean isAdmin) {

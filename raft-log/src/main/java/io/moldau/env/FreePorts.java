@@ -1,4 +1,4 @@
-package io.moldau.chaos.proxy;
+package io.moldau.env;
 
 import java.io.IOException;
 import java.net.ServerSocket;

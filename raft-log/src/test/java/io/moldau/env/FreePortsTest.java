@@ -1,5 +1,7 @@
-package io.moldau.chaos.proxy;
+package io.moldau.env;
 
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -31,9 +33,9 @@ class FreePortsTest {
     }
 
     @Test
-    void aBoundPortIsNotFree() {
-        try (var server = EchoServer.onFreePort()) {
-            assertThat(FreePorts.isFree(server.port())).isFalse();
+    void aBoundPortIsNotFree() throws IOException {
+        try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            assertThat(FreePorts.isFree(server.getLocalPort())).isFalse();
         }
     }
 }
