@@ -80,6 +80,7 @@ final class TransactionResolver {
             outcomes.put(
                     open.partition(),
                     hasCommitted(id, open, history, outcomes.containsKey(open.partition())));
+            uncertain.checkNotContradicted(open, outcomes.get(open.partition()));
         }
         boolean isCommit = outcomes.containsValue(true);
         if (outcomes.values().removeIf(outcome -> outcome != isCommit)) {

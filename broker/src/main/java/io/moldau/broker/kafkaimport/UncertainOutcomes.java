@@ -60,6 +60,15 @@ final class UncertainOutcomes {
         return isCommit;
     }
 
+    /// Rejects a decision that would otherwise be ignored.
+    void checkNotContradicted(Open open, boolean isCommit) {
+        if (decisions.contains(entry(open, !isCommit))) {
+            throw new ImportException(
+                    "%s names %s, but Kafka's logs or another entry determine the outcome %s: remove the entry"
+                            .formatted(IMPORT_OUTCOMES, entry(open, !isCommit), outcome(isCommit)));
+        }
+    }
+
     /// @throws ImportException if some records have no decision
     void checkDecided() {
         if (undecided.isEmpty()) {
