@@ -13,11 +13,8 @@ public interface ReplicaLog {
     /// does. The log start offset can be inside a batch.
     long batchStart(long offset);
 
-    /// Returns the highest offset up to `offset` at which the log may end. The default applies to a
-    /// log without gaps.
-    default long truncationPoint(long offset) {
-        return batchStart(offset);
-    }
+    /// Returns the highest offset up to `offset` at which the log may end.
+    long truncationPoint(long offset);
 
     /// Returns the offset below which records are as durable as the topic requires. This is the log
     /// end offset, unless the topic requires a flush that has not completed yet.

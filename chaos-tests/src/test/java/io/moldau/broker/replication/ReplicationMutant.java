@@ -401,6 +401,11 @@ public enum ReplicationMutant implements MutationHooks {
         public long batchStart(long offset) {
             return offset;
         }
+
+@Override
+public long truncationPoint(long offset) {
+return offset;
+}
     }
 
     private static class DelegatingLog implements ReplicaLog {
@@ -424,6 +429,11 @@ public enum ReplicationMutant implements MutationHooks {
         public long batchStart(long offset) {
             return log.batchStart(offset);
         }
+
+@Override
+public long truncationPoint(long offset) {
+return log.truncationPoint(offset);
+}
 
         @Override
         public long ackableEndOffset() {
