@@ -145,12 +145,17 @@ final class PartitionDirectories {
     void setAsideAfterGap(TopicPartition partition, Uuid topicId, List<Path> files) {
         var stray = newPath(partition, PartitionDirectoryName.STRAY);
         disk.createDirectories(stray);
+        try {
         PartitionMetadata.write(disk, stray, topicId, true);
         disk.syncDirectory(root);
-        strays.add(stray);
         for (var file : files) {
             AtomicFile.copy(disk, file, stray.resolve(file.getFileName()), Long.MAX_VALUE);
         }
+        } catch (UncheckedIOException e) {
+            AsyncFileDeleter.removeTree(disk, stray); // The next attempt copies the originals again.
+            throw e;
+        }
+        strays.add(stray);
         LOGGER.atError()
                 .addKeyValue("partition", partition)
                 .addKeyValue("directory", stray)

@@ -199,6 +199,21 @@ class LogCleaningTest {
     }
 
     @Test
+    void aFailedCopyOfTheSegmentsAfterAGapLeavesOnlyTheOriginals() {
+        put("a");
+        putInNewSegment("b");
+        putInNewSegment("c");
+        var directory = ROOT.resolve(fixture.log.partition().toString());
+        disk.delete(directory.resolve("00000000000000000001.log"));
+        disk.failSyncs(1, "2.log.tmp");
+
+        assertThatThrownBy(fixture::reopenAfterKill).hasStackTraceContaining("cannot copy");
+
+        assertThat(disk.list(ROOT)).noneMatch(name -> name.endsWith("-stray"));
+        assertThat(disk.list(directory)).contains("00000000000000000002.log");
+    }
+
+    @Test
     void maximumLagAppliesToASegmentThatStartsWithAnEmptyBatch() {
         var lagging =
                 new LogFixture(
