@@ -111,7 +111,8 @@ class ThreeNodeQuorumTest {
 
     @Test
     void electsAnotherLeaderBeforeTheElectionTimeoutWhenForced() {
-        try (var cluster = new TestCluster(temp).bootstrap(3)) {
+var timeouts = new QuorumConfig.Timeouts(20_000, 20_000);
+        try (var cluster = new TestCluster(temp).withTimeouts(timeouts).bootstrap(3)) {
             var follower = cluster.follower();
             submitAndWait(follower, node(1, 1, null));
             var leader = cluster.leader();
@@ -122,7 +123,7 @@ class ThreeNodeQuorumTest {
             submitAndWait(follower, node(2, 1, null));
 
             assertThat(Duration.ofNanos(System.nanoTime() - killed))
-                    .isLessThan(Duration.ofMillis(QuorumConfig.Timeouts.DEFAULTS.electionMs()));
+                    .isLessThan(Duration.ofMillis(timeouts.electionMs() / 2));
             assertThat(follower.quorum().isLeader()).isTrue();
         }
     }

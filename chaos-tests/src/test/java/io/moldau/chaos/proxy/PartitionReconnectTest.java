@@ -1,5 +1,12 @@
 package io.moldau.chaos.proxy;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.io.IOException;
+import java.util.Locale;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.HashSet;
 import io.moldau.env.FreePorts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -20,9 +27,9 @@ import org.junit.jupiter.api.Test;
 class PartitionReconnectTest {
     private static final String LINK_HOST = "127.77.8.8";
 
-    /// Long enough for the kernel to back off to several seconds between SYN retransmissions. Linux
-    /// initially retransmits every second.
-    private static final Duration PARTITION_DURATION = Duration.ofMillis(7_500);
+    /// They take long enough for the kernel to back off to several seconds between the SYN
+    /// retransmissions of a single attempt.
+    private static final int ATTEMPTS = 8;
 
     @Test
     @Tag(Tier.FULL)
@@ -35,11 +42,12 @@ class PartitionReconnectTest {
                 var channels = PeerChannels.open(Optional.empty())) {
             var partition = link.impair(Impairment.PARTITION);
             var channel = channels.to(new HostPort(LINK_HOST, port));
-            long connectNanos = System.nanoTime();
+            var attempts = new HashSet<String>();
             assertThat(channel.getState(true)).isNotEqualTo(ConnectivityState.READY);
-            await("the partition duration elapses")
-                    .atMost(Duration.ofSeconds(20))
-                    .until(() -> System.nanoTime() - connectNanos > PARTITION_DURATION.toNanos());
+            await("repeated connection attempts").atMost(Duration.ofMinutes(1)).until(() -> {
+attempts.addAll(socketsConnectingTo(port));
+return attempts.size() >= ATTEMPTS;
+});
 
             // when
             partition.close();
@@ -49,5 +57,17 @@ class PartitionReconnectTest {
                     .atMost(Duration.ofMillis(2_500))
                     .until(() -> channel.getState(true) == ConnectivityState.READY);
         }
+    }
+
+    /// Returns the local addresses of the sockets in the state SYN_SENT.
+    private static List<String> socketsConnectingTo(int port) throws IOException {
+        var remoteAndState = String.format(Locale.ROOT, ":%04X 02 ", port);
+        var lines = new ArrayList<String>();
+        for (var table : List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"))) {
+            if (Files.exists(table)) {
+                lines.addAll(Files.readAllLines(table));
+            }
+        }
+        return lines.stream().filter(line -> line.contains(remoteAndState)).map(line -> line.strip().split(" ", -1)[1]).toList();
     }
 }

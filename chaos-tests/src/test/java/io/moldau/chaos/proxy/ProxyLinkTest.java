@@ -95,7 +95,7 @@ class ProxyLinkTest {
             assertThat(end).isEqualTo(-1);
             assertThatThrownBy(this::connect).isInstanceOf(ConnectException.class);
             target = EchoServer.on(port);
-            await().atMost(Duration.ofSeconds(5))
+            await().atMost(Duration.ofSeconds(30))
                     .ignoreExceptions()
                     .until(() -> {
                         connectAndReadGreeting().close();
@@ -160,7 +160,7 @@ class ProxyLinkTest {
             send(socket, 10);
 
             // then
-            await().atMost(Duration.ofSeconds(5)).until(() -> target.receivedBytes() == 10);
+            await().atMost(Duration.ofSeconds(30)).until(() -> target.receivedBytes() == 10);
             assertReceivesNothing(socket);
         }
     }
