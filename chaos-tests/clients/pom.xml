@@ -12,6 +12,7 @@
   <modules>
     <module>kafka-clients-4.4.0</module>
     <module>kafka-server-4.4.0</module>
+    <module>kafka-streams-4.4.0</module>
   </modules>
 
   <profiles>
@@ -23,7 +24,6 @@
         <module>kafka-clients-3.9.1</module>
         <module>kafka-clients-2.8.2</module>
         <module>kafka-clients-2.5.1</module>
-        <module>kafka-streams-4.4.0</module>
         <module>kafka-streams-4.2.1</module>
         <module>kafka-streams-3.9.1</module>
         <module>kafka-connect-4.3.1</module>

@@ -17,9 +17,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /// A script in `broker/src/test/js` that drives the console in headless Chromium.
-record BrowserScript(Path tools, String name, Path chromium) {
+public record BrowserScript(Path tools, String name, Path chromium) {
     /// Skips the test if the browser or the script's libraries are missing.
-    static BrowserScript named(String name) {
+    public static BrowserScript named(String name) {
         var tools = AcceptanceSupport.checkout().resolve("broker");
         var chromium =
                 Stream.of(System.getenv("PATH").split(File.pathSeparator))
@@ -35,7 +35,7 @@ record BrowserScript(Path tools, String name, Path chromium) {
 
     /// Runs the script, asserts that it succeeds and returns its output. Every wait of a script has
     /// a timeout, so the output ends.
-    List<String> run(URI admin, Consumer<String> onLine) throws IOException, InterruptedException {
+    public List<String> run(URI admin, Consumer<String> onLine) throws IOException, InterruptedException {
         var script =
                 new ProcessBuilder("node", "--test-reporter=tap", "src/test/js/" + name)
                         .directory(tools.toFile())

@@ -30,7 +30,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Fills a Kafka cluster, stops and imports it, uses Moldau, and then returns to Kafka.
-@Tag(Tier.FULL)
 class KafkaImportIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String FIRST_SEGMENT = "00000000000000000000.log";
@@ -52,6 +51,25 @@ class KafkaImportIT {
     }
 
     @Test
+    void clientsReadTheSameAfterTheImportOfAKilledNode() throws Exception {
+        startKafka("kafka-server-4.4.0", 1, List.of());
+        clients.addSecurity();
+        clients.fillPlainTopics();
+        clients.fillTransactionalTopic();
+        var expected = content();
+        clients.close();
+        kafka.kill();
+        var node = kafka.nodes().getFirst();
+
+        var result = importNode(node);
+
+        assertThat(result.exitStatus()).as(result.output()).isZero();
+        addMoldau(node).start();
+        awaitContent(expected);
+    }
+
+    @Test
+    @Tag(Tier.FULL)
     void importsOneNode() throws Exception {
         fill("kafka-server-4.4.0", 1, List.of("classic", "consumer"));
         var running = importNode(kafka.nodes().getFirst());
@@ -65,6 +83,7 @@ class KafkaImportIT {
     }
 
     @Test
+    @Tag(Tier.FULL)
     void importsThreeNodesThatStoppedAtDifferentTimes() throws Exception {
         fill("kafka-server-4.4.0", 3, List.of("classic", "consumer"));
         clients.createTopic("deleted-later");
@@ -83,6 +102,7 @@ class KafkaImportIT {
     }
 
     @Test
+    @Tag(Tier.FULL)
     void importsAnOlderKafkaThatWasKilled() throws Exception {
         fill("kafka-tools-3.9.1", 1, List.of("classic"));
         var expected = content();
@@ -92,7 +112,7 @@ class KafkaImportIT {
         importAndReturn(expected, "after an unclean shutdown");
     }
 
-    private void fill(String jars, int nodes, List<String> groupProtocols) throws Exception {
+    private void startKafka(String jars, int nodes, List<String> groupProtocols) throws Exception {
         var home = AcceptanceSupport.launch("import-%s-%s".formatted(jars, nodes)).home();
         protocols = groupProtocols;
         kafka = new SourceCluster(home, jars, nodes, nodes > 1);
@@ -100,6 +120,10 @@ class KafkaImportIT {
         clients = new ImportWorkload(kafka.bootstrap());
         await().atMost(TIMEOUT)
                 .until(() -> clients.admin().describeCluster().nodes().get().size() == nodes);
+}
+
+private void fill(String jars, int nodes, List<String> groupProtocols) throws Exception {
+startKafka(jars, nodes, groupProtocols);
         clients.addSecurity();
         clients.fillCompactedTopic();
         clients.fillPlainTopics();
@@ -156,6 +180,19 @@ class KafkaImportIT {
         return CliInvocation.run(guide(node).get(1));
     }
 
+private BrokerProcess addMoldau(Node node) throws IOException {
+var start = guide(node).get(2);
+            var launch =
+                    BrokerProcess.Launch.bare(
+                            AcceptanceSupport.executable(), node.home(), node.port(), Map.of());
+            moldau.add(
+                    BrokerProcess.of(
+                            launch.withArguments(Arrays.copyOfRange(start, 1, start.length))
+                                    .withOverrides(
+                                            "admin.listen=none", "log.scrub.interval.ms=1000")));
+return moldau.getLast();
+}
+
     private void importAndReturn(Map<String, Object> expected, String shutdown) throws Exception {
         clients.close();
         var checksums = kafka.checksums();
@@ -176,15 +213,7 @@ class KafkaImportIT {
                                         data(node).resolve(segment)))
                         .isTrue();
             }
-            var start = guide(node).get(2);
-            var launch =
-                    BrokerProcess.Launch.bare(
-                            AcceptanceSupport.executable(), node.home(), node.port(), Map.of());
-            moldau.add(
-                    BrokerProcess.of(
-                            launch.withArguments(Arrays.copyOfRange(start, 1, start.length))
-                                    .withOverrides(
-                                            "admin.listen=none", "log.scrub.interval.ms=1000")));
+            addMoldau(node);
         }
         moldau.forEach(BrokerProcess::launch);
         moldau.forEach(BrokerProcess::awaitServing);

@@ -1,0 +1,256 @@
+package io.moldau.chaos.features;
+
+import static io.moldau.chaos.cluster.ClusterView.get;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.moldau.chaos.clients.CountingApplication;
+import io.moldau.chaos.cluster.ClusterView;
+import io.moldau.chaos.console.BrowserScript;
+import io.moldau.chaos.run.AcceptanceSupport;
+import io.moldau.chaos.run.BrokerProcess;
+import io.moldau.chaos.run.CliInvocation;
+import io.moldau.chaos.run.ClusterProcess;
+import io.moldau.cli.Main;
+import io.moldau.cli.common.CliSession;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+
+/// Uses each feature once on three nodes of the executable, and checks the result with Kafka's
+/// clients. A test can run alone, and uses its own topics.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Timeout(300)
+class FeaturesIT {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    private ClusterProcess cluster;
+    private ClusterView view;
+
+    @BeforeAll
+    void startCluster() {
+        cluster =
+                AcceptanceSupport.startCluster(
+                        "features",
+                        3,
+                        "balancer.interval.ms=500",
+"topic.trash.retention.ms=86400000",
+                        "offsets.topic.num.partitions=3",
+                        "transaction.state.log.num.partitions=3",
+                        "group.streams.initial.rebalance.delay.ms=0");
+        view = new ClusterView(cluster.bootstrap());
+        view.awaitNodes(3);
+        command("balance pause");
+    }
+
+    @AfterAll
+    void stopCluster() {
+        if (cluster != null) {
+            view.close();
+            cluster.close();
+        }
+    }
+
+    /// Runs first, because the replicas of other topics would count towards the balance.
+    @Test
+    @Order(0)
+    void theBalancerSpreadsATopicWithItsRecords() throws Exception {
+        var onOneNode = IntStream.range(0, 6).boxed().collect(Collectors.toMap(p -> p, _ -> List.of(1)));
+        view.create(new NewTopic("uneven", onOneNode));
+        produce("uneven", "a", "b", "c", "d", "e", "f");
+
+        command("balance resume");
+        try {
+            await().atMost(TIMEOUT).untilAsserted(() ->
+                    assertThat(view.partitions("uneven"))
+                            .flatMap(partition -> partition.replicas())
+                            .map(replica -> replica.id())
+                            .containsExactlyInAnyOrder(1, 1, 2, 2, 3, 3));
+        } finally {
+            command("balance pause");
+        }
+
+        assertThat(read("uneven", 6)).containsExactlyInAnyOrder("a", "b", "c", "d", "e", "f");
+    }
+
+    @Test
+    void theConsoleShowsAndProducesRecords() throws Exception {
+        var script = BrowserScript.named("round-trip.js");
+        view.create(new NewTopic("notes", 1, (short) 3));
+        produce("notes", "<b>from a client</b>");
+
+        script.run(cluster.adminUri(1), _ -> {});
+
+        assertThat(read("notes", 2)).containsExactly("<b>from a client</b>", "from the console");
+    }
+
+    @Test
+    void aDeletedTopicIsRestoredWithItsRecords() throws Exception {
+        view.create(new NewTopic("drafts", 1, (short) 3));
+        produce("drafts", "kept");
+        get(view.admin().deleteTopics(List.of("drafts")).all());
+
+        command("topics undelete drafts");
+
+        view.awaitFullIsr("drafts");
+        assertThat(read("drafts", 1)).containsExactly("kept");
+    }
+
+    @Test
+    void aStreamsGroupCountsEachRecordOnce() throws Exception {
+        try (var application = new CountingApplication(cluster, "4.4.0")) {
+            application.send(200);
+
+            application.startInstance();
+
+            application.assertCountedOnce();
+        }
+    }
+
+    @Test
+    void aShareGroupRedeliversAReleasedRecordAndKeepsARejectedOne() throws Exception {
+        view.create(new NewTopic("mails", 1, (short) 3));
+        command("topics create dlq.mails --config errors.deadletterqueue.group.enable=true");
+        command("configs set group mails errors.deadletterqueue.topic.name=dlq.mails errors.deadletterqueue.copy.record.enable=true");
+        produce("mails", "undeliverable");
+        try (var consumer = shareConsumer("mails")) {
+            consumer.acknowledge(next(consumer), AcknowledgeType.RELEASE);
+            var again = next(consumer);
+            consumer.acknowledge(again, AcknowledgeType.REJECT);
+            consumer.commitSync();
+
+            assertThat(again.deliveryCount()).contains((short) 2);
+            assertThat(read("dlq.mails", 1)).containsExactly("undeliverable");
+        }
+    }
+
+    /// The reassignment changes the leader epoch, but not the leader.
+    @Test
+    void aShareConsumerAcknowledgesARecordThatItAcquiredBeforeAReplicaWasRemoved() throws Exception {
+        view.create(new NewTopic("jobs", Map.of(0, List.of(1, 2, 3))));
+        produce("jobs", "first");
+        try (var consumer = shareConsumer("jobs")) {
+            var held = next(consumer);
+
+            var target = Optional.of(new NewPartitionReassignment(List.of(1, 3)));
+            get(view.admin().alterPartitionReassignments(Map.of(new TopicPartition("jobs", 0), target)).all());
+            view.awaitIsr("jobs", 2);
+            produce("jobs", "second");
+            consumer.acknowledge(held);
+
+            assertThat(consumer.commitSync().values()).containsExactly(Optional.empty());
+            assertThat(next(consumer).value()).isEqualTo("second");
+        }
+    }
+
+    /// Runs last, because only one node remains.
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void oneNodeIsRecoveredWithRecordsAndOffsets() throws Exception {
+        // given
+        var offsets = Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(1));
+        view.create(new NewTopic("orders", 3, (short) 3).configs(Map.of("min.insync.replicas", "1")));
+        produce("orders", "a", "b", "c");
+        get(view.admin().alterConsumerGroupOffsets("billing", offsets).all());
+        var survivor = cluster.node(view.coordinator("billing"));
+        cluster.nodes().forEach(BrokerProcess::kill);
+
+        // when
+        var recovery = CliInvocation.run("recover", "--data", survivor.data().toString(), "--yes");
+        assertThat(recovery.exitStatus()).as(recovery.output()).isZero();
+        survivor.start();
+
+        // then
+        produce("orders", "d");
+        assertThat(read("orders", 4)).containsExactlyInAnyOrder("a", "b", "c", "d");
+        assertThat(get(view.admin().listConsumerGroupOffsets("billing").partitionsToOffsetAndMetadata())).isEqualTo(offsets);
+    }
+
+    private void command(String line) {
+        var bytes = new ByteArrayOutputStream();
+        var out = new PrintStream(bytes, true, UTF_8);
+        var session = new CliSession(InputStream.nullInputStream(), out, out, false);
+        int status = Main.run(session, (line + " -b " + cluster.bootstrap()).split(" ", -1));
+        assertThat(status).as("%s: %s", line, bytes.toString(UTF_8)).isZero();
+    }
+
+    /// Sends one value to each partition, from the first on.
+    private void produce(String topic, String... values) throws Exception {
+        try (var producer = new KafkaProducer<>(Map.of("bootstrap.servers", cluster.bootstrap()), new StringSerializer(), new StringSerializer())) {
+            for (int partition = 0; partition < values.length; partition++) {
+                producer.send(new ProducerRecord<>(topic, partition, null, values[partition])).get();
+            }
+        }
+    }
+
+    /// Reads at least `count` values from the start, in a new group of the consumer protocol.
+    private List<String> read(String topic, int count) {
+        var settings =
+                Map.<String, Object>of(
+                        "bootstrap.servers", cluster.bootstrap(),
+                        "group.id", "reader-of-" + topic,
+                        "group.protocol", "consumer",
+                        "auto.offset.reset", "earliest",
+                        "fetch.max.wait.ms", 50);
+        var values = new ArrayList<String>();
+        try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            consumer.subscribe(List.of(topic));
+            await().atMost(TIMEOUT).pollInSameThread().untilAsserted(() -> {
+                consumer.poll(Duration.ofMillis(100)).forEach(record -> values.add(record.value()));
+                assertThat(values).hasSizeGreaterThanOrEqualTo(count);
+            });
+        }
+        return values;
+    }
+
+    /// Returns a member of the share group that has the name of its topic.
+    private KafkaShareConsumer<String, String> shareConsumer(String topic) {
+        command("configs set group " + topic + " share.auto.offset.reset=earliest");
+        var settings =
+                Map.<String, Object>of(
+                        "bootstrap.servers", cluster.bootstrap(),
+                        "group.id", topic,
+                        "share.acknowledgement.mode", "explicit");
+        var consumer = new KafkaShareConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
+        consumer.subscribe(List.of(topic));
+        return consumer;
+    }
+
+    private static ConsumerRecord<String, String> next(KafkaShareConsumer<String, String> consumer) {
+        return await("a record")
+                .atMost(TIMEOUT)
+                .pollInSameThread()
+                .until(() -> consumer.poll(Duration.ofMillis(100)), records -> !records.isEmpty())
+                .iterator()
+                .next();
+    }
+}
