@@ -73,7 +73,7 @@
                     <exclude>**/com/google/common/net/InternetDomainName.class</exclude>
                     <exclude>**/com/google/common/net/HostSpecifier.class</exclude>
                     <exclude>META-INF/native/*resolver_dns_native_macos*</exclude>
-                    <exclude>javax/annotation/concurrent/**</exclude>
+                    <exclude>**/javax/annotation/concurrent/**</exclude>
                   </excludes>
                 </filter>
                 <!-- Of Kafka's server jars, only the generated record classes. -->

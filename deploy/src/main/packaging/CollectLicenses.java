@@ -28,6 +28,16 @@ class CollectLicenses {
                             + "|(MIT|BSD[ -][23]-Clause|Go)( License)?"
                             + "|Public Domain, per Creative Commons CC0)");
 
+    /// Kafka's notice names the license of Jersey, which is not bundled.
+    private static final Pattern COPYLEFT =
+            Pattern.compile(
+                    "(?i)(General|Mozilla|Eclipse)\\s+Public\\s+License|Common\\s+Development\\s+and"
+                            + "|\\b([AL]?GPL|MPL|EPL)\\b"
+                            + "|(?<!jersey, which is available under the )\\bCDDL\\b");
+
+    /// Code under CC-BY-2.5 inside the packages of a permissive library.
+    private static final String RESTRICTED = "javax/annotation/concurrent/";
+
     private static final String RULE = "=".repeat(80);
 
     private record Section(List<String> sources, String text) {}
@@ -118,7 +128,8 @@ class CollectLicenses {
                     continue;
                 }
                 unused.removeIf(library -> library.contains(name.get()));
-                if (libraries.stream().noneMatch(library -> library.contains(name.get()))) {
+                if (name.get().startsWith(RESTRICTED)
+                        || libraries.stream().noneMatch(library -> library.contains(name.get()))) {
                     problems.add(
                             entry.getName().replaceFirst("/[^/]*\\.class$", "/")
                                     + ": the license is unknown; add it to libraries.txt.");
@@ -131,6 +142,10 @@ class CollectLicenses {
     }
 
     private void addText(String source, String text) {
+        var copyleft = COPYLEFT.matcher(text);
+        if (copyleft.find()) {
+            problems.add("%s: the text mentions '%s'.".formatted(source, copyleft.group()));
+        }
         var key = text.replaceAll("\\s+", "");
         var section = sections.computeIfAbsent(key, _ -> new Section(new ArrayList<>(), text));
         section.sources().add(source);

@@ -47,6 +47,7 @@ class LicensesIT {
                         "all",
                         "",
                         "good/A.class",
+"javax/annotation/concurrent/C.class",
                         "good/shaded/other/B.class",
                         "good/libother.so",
                         "io/moldau/vendor/other.js");
@@ -54,10 +55,12 @@ class LicensesIT {
                 Files.writeString(
                         repository.resolve("libraries.txt"),
                         """
-                        Good | Apache-2.0 | | good/
+                        Good | Apache-2.0 | | good/ javax/annotation/
+                        Mislabeled | MIT | copying.txt | good/
                         Copyleft | MPL-2.0 | | good/
                         Removed | Apache-2.0 | | removed/
                         """);
+Files.writeString(repository.resolve("copying.txt"), "GNU GENERAL PUBLIC LICENSE");
         var checkout = AcceptanceSupport.checkout();
         var output = repository.resolve("LICENSES.txt");
         var line = new ArrayList<>(AcceptanceSupport.java("256m"));
@@ -84,7 +87,9 @@ class LicensesIT {
                         "vendor/other.js: the license is unknown",
                         "Copyleft: 'MPL-2.0' is not a known permissive license",
                         "Copyleft: the license text is missing",
-                        "Removed: not bundled")
+                        "Mislabeled: the text mentions",
+"concurrent/: the license is unknown",
+"Removed: not bundled")
                 .doesNotContain("Good:", "good-1.jar", "good/:");
         assertThat(process.waitFor()).isEqualTo(1);
         assertThat(output).doesNotExist();
