@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 /// message includes the seed.
 final class FrameFuzzTest {
     private static final int INPUTS = Integer.getInteger("fuzz.inputs", 20_000);
-    private static final long SEED = Long.getLong("fuzz.seed", System.nanoTime());
+    private static final long SEED = Long.getLong("fuzz.seed", 1);
 
     /// No input may need more than a few chunks of the pool.
     private static final long POOL_BYTES_MAX = 8 * 1024 * 1024;

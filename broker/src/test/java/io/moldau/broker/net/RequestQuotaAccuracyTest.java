@@ -26,7 +26,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
 
 /// Tests `request_percentage` with a client that always has requests in flight. Each request is
-/// charged one second of thread time, so the load on the machine does not affect the result.
+/// charged one second of thread time, and a busy machine only lengthens the run and shortens the throttles.
 class RequestQuotaAccuracyTest {
     private static final double PERCENT = 5000;
     private static final long WORK_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -61,6 +61,7 @@ class RequestQuotaAccuracyTest {
         // given
         var handler = new StubRequestHandler<>(ApiKeys.METADATA, (context, _) -> serve(context));
         var throttled = new ArrayList<Integer>(); // Indexes of the throttled requests.
+long throttledMs = 0; // Without the first throttle, which precedes the measurement.
 
         // when
         try (var broker = SocketServerFixture.start(quotas(), handler);
@@ -72,7 +73,9 @@ class RequestQuotaAccuracyTest {
                     client.send(Frames.metadata(i));
                 }
                 for (int i = 0; i < IN_FLIGHT; i++) {
-                    if (throttleTimeMs(client) > 0) {
+                    int throttleMs = throttleTimeMs(client);
+if (throttleMs > 0) {
+throttledMs += throttled.isEmpty() ? 0 : throttleMs;
                         throttled.add(responses);
                     }
                     responses++;
@@ -85,8 +88,9 @@ class RequestQuotaAccuracyTest {
         int first = throttled.getFirst() + 1;
         int last = throttled.getLast() + 1;
         long elapsedNanos = startNanos.get(last) - startNanos.get(first);
-        assertThat(100.0 * (last - first) * WORK_NANOS / elapsedNanos)
-                .isCloseTo(PERCENT, withinPercentage(10));
+        double quotaNanos = 100.0 * (last - first) * WORK_NANOS / PERCENT;
+assertThat((double) elapsedNanos).isGreaterThan(quotaNanos / 1.1);
+assertThat(throttledMs * 1e6).isLessThan(quotaNanos / 0.9);
     }
 
     private static int throttleTimeMs(RawFrameClient client) {

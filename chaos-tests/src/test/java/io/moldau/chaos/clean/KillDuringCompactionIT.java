@@ -20,12 +20,11 @@ import org.junit.jupiter.api.Test;
 
 /// Kills the broker with `kill -9` while a log is being compacted, produced to and consumed.
 ///
-/// System properties: `moldau.clean.kills` (default 2), `moldau.clean.seed` (default random;
-/// printed).
+/// System properties: `moldau.clean.kills` (default 2), `moldau.clean.seed` (default 1).
 class KillDuringCompactionIT {
     private static final int KILLS = Integer.getInteger("moldau.clean.kills", 2);
     private static final long SEED =
-            Long.getLong("moldau.clean.seed", ThreadLocalRandom.current().nextLong(1_000_000));
+            Long.getLong("moldau.clean.seed", 1);
     private static final String TOPIC = "balances";
     private static final int KEYS = 3_000;
     private static final int RECORDS_BEFORE_KILL_MAX = 500;

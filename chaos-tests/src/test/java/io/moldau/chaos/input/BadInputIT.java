@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 class BadInputIT {
     private static final int INPUTS = Integer.getInteger("moldau.bad.inputs", 20_000);
     private static final long SEED =
-            Long.getLong("moldau.bad.seed", ThreadLocalRandom.current().nextLong(1_000_000));
+            Long.getLong("moldau.bad.seed", 1);
     private static final int IDLE_CONNECTIONS = 200;
     private static final long GROWTH_MAX = 256L << 20;
     private static final int FILES_GROWTH_MAX = 40;

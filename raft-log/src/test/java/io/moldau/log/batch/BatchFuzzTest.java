@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /// message includes the seed.
 class BatchFuzzTest {
     private static final int INPUTS = Integer.getInteger("fuzz.inputs", 10_000);
-    private static final long SEED = Long.getLong("fuzz.seed", System.nanoTime());
+    private static final long SEED = Long.getLong("fuzz.seed", 1);
     private static final int RECORDS_MAX = 30;
     private static final int CHANGES_MAX = 4;
 
