@@ -9,7 +9,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /// Commits offsets for groups without members and fetches them again. There are enough groups that
 /// each node coordinates some.
-final class EmptyGroupOffsets {
+public final class EmptyGroupOffsets {
     private static final int GROUPS = 9;
 
     private final Admin admin;
@@ -18,7 +18,7 @@ final class EmptyGroupOffsets {
     private final Map<String, Map<TopicPartition, OffsetAndMetadata>> committed = new HashMap<>();
     private int round;
 
-    EmptyGroupOffsets(Admin admin, String topic, int partitions) {
+   public  EmptyGroupOffsets(Admin admin, String topic, int partitions) {
         this.admin = admin;
         this.topic = topic;
         this.partitions = partitions;
@@ -26,7 +26,7 @@ final class EmptyGroupOffsets {
 
     /// Commits offsets for half of the partitions, alternating on each call, so that offsets
     /// written by different versions coexist in each group.
-    void commitNextRound() throws ExecutionException, InterruptedException {
+    public void commitNextRound() throws ExecutionException, InterruptedException {
         round++;
         for (int group = 0; group < GROUPS; group++) {
             var offsets = new HashMap<TopicPartition, OffsetAndMetadata>();
@@ -40,11 +40,11 @@ final class EmptyGroupOffsets {
         }
     }
 
-    Map<String, Map<TopicPartition, OffsetAndMetadata>> committed() {
+    public Map<String, Map<TopicPartition, OffsetAndMetadata>> committed() {
         return committed;
     }
 
-    Map<String, Map<TopicPartition, OffsetAndMetadata>> fetch()
+    public Map<String, Map<TopicPartition, OffsetAndMetadata>> fetch()
             throws ExecutionException, InterruptedException {
         var fetched = new HashMap<String, Map<TopicPartition, OffsetAndMetadata>>();
         for (var group : committed.keySet()) {

@@ -57,7 +57,7 @@ class FailoverIT {
     }
 
     @Test
-    void keepsEveryAcknowledgedRecordUnderEachFault() {
+    void keepsEveryAcknowledgedRecordUnderEachFault() throws Exception {
         try (var cluster = ReplicatedTopicCluster.start("failover", PARTITIONS)) {
             var producers =
                     new IdempotentProducers(
@@ -72,10 +72,11 @@ class FailoverIT {
                                     "bookkeeper",
                                     ReplicatedTopicCluster.TOPIC)) {
                 producers.start(PRODUCERS);
+var offsets = new EmptyGroupOffsets(cluster.view().admin(), ReplicatedTopicCluster.TOPIC, PARTITIONS);
                 for (int round = 1; round <= ROUNDS; round++) {
                     for (var fault : NodeFault.values()) {
-                        injectAndRecover(fault, cluster, producers, group);
-                    }
+                        injectAndRecover(fault, cluster, producers, group, offsets);
+}
                 }
             }
             cluster.verifyDelivery(producers);
@@ -86,11 +87,12 @@ class FailoverIT {
             NodeFault fault,
             ReplicatedTopicCluster cluster,
             IdempotentProducers producers,
-            CommittingGroup group) {
+CommittingGroup group, EmptyGroupOffsets offsets) throws Exception {
         awaitProgress(producers, group);
         cluster.awaitFullIsr();
         var node = cluster.node(targetNode(fault, cluster.view()));
-        producers.resetGaps();
+        offsets.commitNextRound();
+producers.resetGaps();
         fault.inject(node);
         awaitProgress(producers, group);
         var gap = producers.longestGap();
@@ -102,6 +104,7 @@ class FailoverIT {
                 fault,
                 gap.toMillis(),
                 Duration.ofNanos(System.nanoTime() - revertNanos).toMillis());
+assertThat(offsets.fetch()).isEqualTo(offsets.committed());
         assertThat(gap)
                 .as("longest gap between acknowledgements after %s", fault)
                 .isLessThan(ReplicatedTopicCluster.GAP_MAX);

@@ -1,5 +1,7 @@
 package io.moldau.chaos.crash;
 
+import io.moldau.chaos.cluster.EmptyGroupOffsets;
+import io.moldau.chaos.cluster.ClusterView;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -46,7 +48,7 @@ class KillUnderLoadIT {
     private final List<Long> firstAckTimesMs = new ArrayList<>();
 
     @Test
-    void keepsEveryAcknowledgedRecordAndCommit() throws IOException {
+    void keepsEveryAcknowledgedRecordAndCommit() throws Exception {
         var launch = AcceptanceSupport.launch("kill");
         killUnderLoad(launch);
         assertThat(partitionCount(launch.home().resolve("data"))).isEqualTo(PARTITIONS);
@@ -55,7 +57,7 @@ class KillUnderLoadIT {
     /// The partitions are spread over two data directories, each with its own checkpoint files.
     @Test
     @Tag(Tier.FULL)
-    void keepsRecordsAndCommitsWithTwoDataDirectories() throws IOException {
+    void keepsRecordsAndCommitsWithTwoDataDirectories() throws Exception {
         var launch = AcceptanceSupport.launch("kill-two-directories");
         var first = launch.home().resolve("data");
         var second = launch.home().resolve("more");
@@ -75,7 +77,7 @@ class KillUnderLoadIT {
         }
     }
 
-    private void killUnderLoad(BrokerProcess.Launch launch) {
+    private void killUnderLoad(BrokerProcess.Launch launch) throws Exception {
         System.out.printf("kill -9 under load: %s rounds, -Dmoldau.kill.seed=%s%n", ROUNDS, SEED);
         var random = new Random(SEED);
         var withoutRebalanceDelay = launch.withOverrides("group.initial.rebalance.delay.ms=0");
@@ -88,12 +90,16 @@ class KillUnderLoadIT {
                                     new CommittingGroup(
                                             broker.bootstrap(), "bookkeeper-" + i, TOPIC))
                             .toList();
-            try (producers) {
+            try (producers; var view = new ClusterView(broker.bootstrap())) {
+// The next commit of a running group would hide the loss of an earlier one.
+var offsets = new EmptyGroupOffsets(view.admin(), TOPIC, PARTITIONS);
                 producers.start(PRODUCERS);
                 for (int round = 1; round <= ROUNDS; round++) {
                     awaitProgress(producers, groups);
                     awaitRecords(producers, random.nextInt(RECORDS_BEFORE_KILL_MAX));
-                    killAndCheck(broker, producers, groups);
+                    offsets.commitNextRound();
+killAndCheck(broker, producers, groups);
+assertThat(offsets.fetch()).isEqualTo(offsets.committed());
                 }
                 awaitProgress(producers, groups);
             } finally {
