@@ -135,7 +135,7 @@ final class Options {
     Map<String, String> clientSettings = new LinkedHashMap<>();
 
     @Option(names = "--moldau", paramLabel = "FILE", description = "The Moldau executable.")
-    Path moldau = inCheckout(Commit.EXECUTABLE);
+    Path moldau = inCheckout("deploy/target/moldau");
 
     @Option(
             names = "--kafka-libs",
@@ -262,7 +262,7 @@ final class Options {
         parameters.put("kafkaJar", kafkaJar());
         parameters.put("java", Runtime.version().toString());
         parameters.put("cores", Runtime.getRuntime().availableProcessors());
-        parameters.put("commit", Commit.describe(inCheckout(""), moldau));
+        parameters.put("commit", Commit.of(moldau));
         parameters.put("rounds", measuredRounds());
         parameters.put("steady", steady);
         parameters.put("warmupLimitSeconds", warmupLimitSeconds);

@@ -28,9 +28,10 @@ final class SteadyClusters implements SteadySchedule.Systems, AutoCloseable {
             var cluster = clusters.containsKey(system) ? clusters.get(system) : start(system, home);
             long startNs = System.nanoTime();
             var metrics = WorkloadRunner.supervise(cluster, () -> measure(cluster));
+            double seconds = Measurement.secondsSince(startNs);
             printProgress(system, metrics);
-            return new SteadySchedule.Round(
-                    Result.success(system, workload, metrics), Measurement.secondsSince(startNs));
+            WorkloadRunner.supervise(cluster, () -> awaitFileRemoval(cluster));
+            return new SteadySchedule.Round(Result.success(system, workload, metrics), seconds);
         } catch (ExecutionException e) {
             var error = WorkloadRunner.saveError(home, e.getCause());
             return new SteadySchedule.Round(Result.failure(system, workload, error), 0);
@@ -53,9 +54,13 @@ final class SteadyClusters implements SteadySchedule.Systems, AutoCloseable {
         metrics.put(
                 "other_system_cores",
                 (cpuSecondsExcept(cluster) - otherCpuSeconds) / Measurement.secondsSince(startNs));
-        // This bounds the disk use, and keeps the deletion out of the next round.
-        Clients.await("the removal of the deleted topics' files", () -> !cluster.hasTopicFiles());
         return metrics;
+    }
+
+    /// Bounds the disk use, and keeps the deletion out of the next round.
+    private static Map<String, Double> awaitFileRemoval(Cluster cluster) throws Exception {
+        Clients.await("the removal of the deleted topics' files", () -> !cluster.hasTopicFiles());
+        return Map.of();
     }
 
     private double cpuSecondsExcept(Cluster measured) {

@@ -16,7 +16,7 @@ record Warmup(
         List<Result> rounds) {
     static final int FIRST_MINUTE_S = 60;
 
-    private static final double JIT_PERCENT_MAX = 3;
+    static final double JIT_PERCENT_MAX = 3;
     private static final double RATIO_MAX = 1.1;
 
     /// Rates, broker CPU and median end-to-end latencies. Tail latencies vary on a warm system too.

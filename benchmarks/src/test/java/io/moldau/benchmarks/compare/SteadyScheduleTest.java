@@ -103,6 +103,14 @@ class SteadyScheduleTest {
     }
 
     @Test
+    void resultIsNotCalledSteadyIfTheCompilersResume() throws Exception {
+        var comparison = run(List.of(round(100, 1), round(100, 1), round(100, 1), round(100, 8)));
+
+        assertThat(comparison.warmups()).allMatch(Warmup::steady);
+        assertThat(comparison.phases().getFirst().label()).isEqualTo("Not steady");
+    }
+
+    @Test
     void roundsWithoutCompilerTimeAreNotSteady() throws Exception {
         assertThat(run(List.of(Map.of("records_per_s", 100.0))).warmups())
                 .noneMatch(Warmup::steady);
