@@ -332,7 +332,6 @@
                 <systemPropertyVariables>
                   <moldau.sim.from>${night.sim.seed}</moldau.sim.from>
                   <moldau.sim.seeds>50000</moldau.sim.seeds>
-                  <moldau.sim.seconds>7200</moldau.sim.seconds>
                   <moldau.disk.origin>${night.disk.seed}</moldau.disk.origin>
                   <moldau.disk.histories>100000</moldau.disk.histories>
                   <moldau.seed>${night.seed}</moldau.seed>

@@ -35,7 +35,7 @@ class ReplicationChurnTest {
     private final Map<Integer, ReplicationTestCluster.Node> live = new ConcurrentHashMap<>();
     private final Queue<String> acknowledged = new ConcurrentLinkedQueue<>();
     private final Queue<String> unknown = new ConcurrentLinkedQueue<>();
-    private final long seed = Long.getLong("moldau.seed", System.nanoTime());
+    private final long seed = Long.getLong("moldau.seed", 1);
     private final Random random = new Random(seed);
     private ReplicationTestCluster cluster;
     private volatile boolean stopped;

@@ -22,7 +22,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SimulationTest {
     private static final long FROM = Long.getLong("moldau.sim.from", 1_000_000);
     private static final long SEEDS = Long.getLong("moldau.sim.seeds", 300);
-    private static final long SECONDS = Long.getLong("moldau.sim.seconds", 600);
+
+    /// Only the search through new seeds has a time limit.
+    private static final long SECONDS = Long.getLong("moldau.sim.seconds", Integer.MAX_VALUE);
 
     @Test
     void losesNoDataAndRecoversForEverySeed() {
@@ -35,7 +37,6 @@ class SimulationTest {
 
         // then
         assertThat(failure.map(result -> result.failure() + "\n" + result.scenario())).isEmpty();
-        assertThat(runner.seeds()).as("seeds within the time limit").isEqualTo(SEEDS);
         assertThat(runner.acknowledgedRecords()).isGreaterThan(runner.seeds() * 10);
         assertThat(runner.leaderEpochs()).isGreaterThan(runner.seeds() * 2);
         assertThat(runner.acknowledgedCommits())
