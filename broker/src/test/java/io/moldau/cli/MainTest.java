@@ -1,16 +1,14 @@
 package io.moldau.cli;
 
-import io.moldau.env.FreePorts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.ExitStatus;
+import io.moldau.env.FreePorts;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;

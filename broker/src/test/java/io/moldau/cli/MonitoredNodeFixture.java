@@ -1,6 +1,5 @@
 package io.moldau.cli;
 
-import io.moldau.env.FreePorts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.app.BrokerNode;
@@ -10,11 +9,11 @@ import io.moldau.broker.security.TestCertificateAuthority;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.env.Clock;
+import io.moldau.env.FreePorts;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -66,7 +66,8 @@ final class PeerTransport {
     /// precedes any task that is scheduled after the close.
     static void awaitSocketRelease(EventLoopGroup group) {
         if (!EPOLL && !group.isShuttingDown()) {
-            group.schedule(() -> {}, 1, TimeUnit.MILLISECONDS).awaitUninterruptibly(CLOSE_TIMEOUT_MS);
+            group.schedule(() -> {}, 1, TimeUnit.MILLISECONDS)
+                    .awaitUninterruptibly(CLOSE_TIMEOUT_MS);
         }
     }
 

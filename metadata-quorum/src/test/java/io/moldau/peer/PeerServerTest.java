@@ -1,6 +1,5 @@
 package io.moldau.peer;
 
-import io.moldau.env.FreePorts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -14,6 +13,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCalls;
+import io.moldau.env.FreePorts;
 import io.moldau.env.HostPort;
 import io.moldau.proto.quorum.AppendReply;
 import io.moldau.proto.quorum.AppendRequest;

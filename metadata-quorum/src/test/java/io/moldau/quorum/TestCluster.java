@@ -1,9 +1,9 @@
 package io.moldau.quorum;
 
-import io.moldau.env.FreePorts;
 import static io.moldau.metadata.Images.id;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.env.FreePorts;
 import io.moldau.env.HostPort;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
@@ -68,7 +68,10 @@ final class TestCluster implements AutoCloseable {
         private void openPort() {
             server =
                     PeerServer.open(
-                            new InetSocketAddress(InetAddress.getLoopbackAddress(), port == 0 ? FreePorts.next() : port), tls);
+                            new InetSocketAddress(
+                                    InetAddress.getLoopbackAddress(),
+                                    port == 0 ? FreePorts.next() : port),
+                            tls);
             channels = PeerChannels.open(tls);
             port = server.address().getPort();
         }

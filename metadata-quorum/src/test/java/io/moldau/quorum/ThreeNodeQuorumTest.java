@@ -111,7 +111,7 @@ class ThreeNodeQuorumTest {
 
     @Test
     void electsAnotherLeaderBeforeTheElectionTimeoutWhenForced() {
-var timeouts = new QuorumConfig.Timeouts(20_000, 20_000);
+        var timeouts = new QuorumConfig.Timeouts(20_000, 20_000);
         try (var cluster = new TestCluster(temp).withTimeouts(timeouts).bootstrap(3)) {
             var follower = cluster.follower();
             submitAndWait(follower, node(1, 1, null));

@@ -146,13 +146,14 @@ final class PartitionDirectories {
         var stray = newPath(partition, PartitionDirectoryName.STRAY);
         disk.createDirectories(stray);
         try {
-        PartitionMetadata.write(disk, stray, topicId, true);
-        disk.syncDirectory(root);
-        for (var file : files) {
-            AtomicFile.copy(disk, file, stray.resolve(file.getFileName()), Long.MAX_VALUE);
-        }
+            PartitionMetadata.write(disk, stray, topicId, true);
+            disk.syncDirectory(root);
+            for (var file : files) {
+                AtomicFile.copy(disk, file, stray.resolve(file.getFileName()), Long.MAX_VALUE);
+            }
         } catch (UncheckedIOException e) {
-            AsyncFileDeleter.removeTree(disk, stray); // The next attempt copies the originals again.
+            AsyncFileDeleter.removeTree(
+                    disk, stray); // The next attempt copies the originals again.
             throw e;
         }
         strays.add(stray);

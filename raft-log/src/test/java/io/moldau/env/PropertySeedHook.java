@@ -6,7 +6,8 @@ import net.jqwik.api.lifecycle.PropertyExecutionResult;
 import net.jqwik.api.lifecycle.PropertyExecutor;
 import net.jqwik.api.lifecycle.PropertyLifecycleContext;
 
-/// Applies `-Dmoldau.seed` (default 1) to every property without a seed of its own. jqwik has no such setting.
+/// Applies `-Dmoldau.seed` (default 1) to every property without a seed of its own. jqwik has no
+/// such setting.
 public final class PropertySeedHook implements AroundPropertyHook {
     @Override
     public PropagationMode propagateTo() {

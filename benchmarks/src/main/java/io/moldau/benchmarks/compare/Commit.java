@@ -14,7 +14,8 @@ final class Commit {
             var entry = jar.getEntry("io/moldau/env/commit.txt");
             return entry == null
                     ? "unknown (the executable records none)"
-                    : new String(jar.getInputStream(entry).readAllBytes(), StandardCharsets.US_ASCII);
+                    : new String(
+                            jar.getInputStream(entry).readAllBytes(), StandardCharsets.US_ASCII);
         } catch (IOException _) {
             return "unknown (the executable cannot be read)";
         }

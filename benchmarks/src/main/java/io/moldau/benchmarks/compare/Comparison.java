@@ -1,7 +1,7 @@
 package io.moldau.benchmarks.compare;
 
-import java.util.stream.Stream;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The outcome of one workload with `--steady`.
 ///
@@ -30,8 +30,15 @@ record Comparison(Workload workload, List<Warmup> warmups, List<Result> results)
         if (warmups.isEmpty()) {
             return List.of(new Phase("Fixed warm-up", results));
         }
-        boolean isCompiling = Stream.of(BrokerType.values()).anyMatch(system -> Spread.of(results, system, Measurement.JIT_PERCENT).median() >= Warmup.JIT_PERCENT_MAX);
-        var label = warmups.stream().allMatch(Warmup::steady) && !isCompiling ? "Steady state" : "Not steady";
+        boolean isCompiling =
+                Stream.of(BrokerType.values())
+                        .anyMatch(system ->
+                                Spread.of(results, system, Measurement.JIT_PERCENT).median()
+                                        >= Warmup.JIT_PERCENT_MAX);
+        var label =
+                warmups.stream().allMatch(Warmup::steady) && !isCompiling
+                        ? "Steady state"
+                        : "Not steady";
         var firstMinute =
                 warmups.stream().flatMap(warmup -> warmup.firstMinute().stream()).toList();
         return List.of(new Phase(label, results), new Phase("First minute", firstMinute));

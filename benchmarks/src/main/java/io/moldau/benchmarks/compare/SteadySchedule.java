@@ -6,7 +6,8 @@ import java.util.List;
 
 /// Decides which system runs the next round: warms up one after the other, then alternates.
 final class SteadySchedule {
-    /// @param seconds the time of the round, without the start of the cluster and the removal of files
+    /// @param seconds the time of the round, without the start of the cluster and the removal of
+    ///   files
     record Round(Result result, double seconds) {}
 
     interface Systems {

@@ -1,6 +1,5 @@
 package io.moldau.cli.aot;
 
-import io.moldau.env.FreePorts;
 import io.moldau.broker.app.BrokerNode;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.SettingSources;
@@ -8,6 +7,7 @@ import io.moldau.broker.logging.Logging;
 import io.moldau.cli.Main;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.env.Clock;
+import io.moldau.env.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

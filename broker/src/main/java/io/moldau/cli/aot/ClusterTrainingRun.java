@@ -1,13 +1,11 @@
 package io.moldau.cli.aot;
 
-import io.moldau.env.FreePorts;
 import io.moldau.broker.app.BrokerNode;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.SettingSources;
 import io.moldau.env.Clock;
+import io.moldau.env.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

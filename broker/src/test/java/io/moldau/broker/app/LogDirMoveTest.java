@@ -1,6 +1,5 @@
 package io.moldau.broker.app;
 
-import io.moldau.env.FreePorts;
 import static io.moldau.broker.app.DataFixture.consume;
 import static io.moldau.broker.app.DataFixture.createTopic;
 import static io.moldau.broker.app.DataFixture.produce;
@@ -9,9 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.env.Disk;
+import io.moldau.env.FreePorts;
 import io.moldau.testing.Tier;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,14 +1,11 @@
 package io.moldau.broker.app;
 
-import io.moldau.env.FreePorts;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.env.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,6 @@
 package io.moldau.broker.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.group.InMemoryMetadataStore;
@@ -26,7 +25,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
 
 /// Tests `request_percentage` with a client that always has requests in flight. Each request is
-/// charged one second of thread time, and a busy machine only lengthens the run and shortens the throttles.
+/// charged one second of thread time, and a busy machine only lengthens the run and shortens the
+/// throttles.
 class RequestQuotaAccuracyTest {
     private static final double PERCENT = 5000;
     private static final long WORK_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -61,7 +61,7 @@ class RequestQuotaAccuracyTest {
         // given
         var handler = new StubRequestHandler<>(ApiKeys.METADATA, (context, _) -> serve(context));
         var throttled = new ArrayList<Integer>(); // Indexes of the throttled requests.
-long throttledMs = 0; // Without the first throttle, which precedes the measurement.
+        long throttledMs = 0; // Without the first throttle, which precedes the measurement.
 
         // when
         try (var broker = SocketServerFixture.start(quotas(), handler);
@@ -74,8 +74,8 @@ long throttledMs = 0; // Without the first throttle, which precedes the measurem
                 }
                 for (int i = 0; i < IN_FLIGHT; i++) {
                     int throttleMs = throttleTimeMs(client);
-if (throttleMs > 0) {
-throttledMs += throttled.isEmpty() ? 0 : throttleMs;
+                    if (throttleMs > 0) {
+                        throttledMs += throttled.isEmpty() ? 0 : throttleMs;
                         throttled.add(responses);
                     }
                     responses++;
@@ -89,8 +89,8 @@ throttledMs += throttled.isEmpty() ? 0 : throttleMs;
         int last = throttled.getLast() + 1;
         long elapsedNanos = startNanos.get(last) - startNanos.get(first);
         double quotaNanos = 100.0 * (last - first) * WORK_NANOS / PERCENT;
-assertThat((double) elapsedNanos).isGreaterThan(quotaNanos / 1.1);
-assertThat(throttledMs * 1e6).isLessThan(quotaNanos / 0.9);
+        assertThat((double) elapsedNanos).isGreaterThan(quotaNanos / 1.1);
+        assertThat(throttledMs * 1e6).isLessThan(quotaNanos / 0.9);
     }
 
     private static int throttleTimeMs(RawFrameClient client) {

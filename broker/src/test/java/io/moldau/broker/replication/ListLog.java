@@ -105,10 +105,10 @@ final class ListLog implements ReplicaLog {
         return offset < logEndOffset() ? offset - offset % batchRecords : offset;
     }
 
-@Override
-public long truncationPoint(long offset) {
-return batchStart(offset);
-}
+    @Override
+    public long truncationPoint(long offset) {
+        return batchStart(offset);
+    }
 
     @Override
     public long ackableEndOffset() {

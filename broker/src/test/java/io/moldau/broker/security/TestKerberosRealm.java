@@ -1,12 +1,11 @@
 package io.moldau.broker.security;
 
-import io.moldau.env.FreePorts;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.env.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;

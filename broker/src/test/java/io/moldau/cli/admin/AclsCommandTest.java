@@ -1,6 +1,5 @@
 package io.moldau.cli.admin;
 
-import io.moldau.env.FreePorts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.app.BrokerNode;
@@ -10,13 +9,12 @@ import io.moldau.cli.Main;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.node.InitialUserOptions;
 import io.moldau.env.Clock;
+import io.moldau.env.FreePorts;
 import io.moldau.metadata.UserImage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.moldau.cli.admin;
 
-import io.moldau.env.FreePorts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.app.BrokerNode;
@@ -9,12 +8,11 @@ import io.moldau.broker.config.SettingSources;
 import io.moldau.cli.Main;
 import io.moldau.cli.common.CliSession;
 import io.moldau.env.Clock;
+import io.moldau.env.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package io.moldau.cli.common;
 
-import io.moldau.env.FreePorts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.app.BrokerNode;
@@ -11,10 +10,9 @@ import io.moldau.cli.CliFixture;
 import io.moldau.cli.Main;
 import io.moldau.cli.node.InitialUserOptions;
 import io.moldau.env.Clock;
+import io.moldau.env.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,12 +1,10 @@
 package io.moldau.cli.link;
 
-import io.moldau.env.FreePorts;
 import static io.moldau.cli.link.LinkNode.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.env.FreePorts;
 import io.moldau.testing.Tier;
-import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -370,8 +370,13 @@ class ImportedClusterTest {
                 nodes.voters(1),
                 "import.transaction.outcomes=likely,order-0:8:abort");
         assertThatThrownBy(() -> nodes.start(1)).hasMessageContaining("names order-0:8:abort");
-        nodes.configure(1, "broker,controller", nodes.voters(1), "import.transaction.outcomes=likely,orders-0:1:abort");
-        assertThatThrownBy(() -> nodes.start(1)).hasMessageContaining("determine the outcome commit");
+        nodes.configure(
+                1,
+                "broker,controller",
+                nodes.voters(1),
+                "import.transaction.outcomes=likely,orders-0:1:abort");
+        assertThatThrownBy(() -> nodes.start(1))
+                .hasMessageContaining("determine the outcome commit");
         nodes.configure(
                 1,
                 "broker,controller",

@@ -1,19 +1,15 @@
 package io.moldau.cli.node;
 
-import io.moldau.env.FreePorts;
 import io.moldau.broker.app.BrokerNode;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.SettingSources;
 import io.moldau.env.Clock;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.ServerSocket;
+import io.moldau.env.FreePorts;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;

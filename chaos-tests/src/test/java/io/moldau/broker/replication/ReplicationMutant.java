@@ -402,10 +402,10 @@ public enum ReplicationMutant implements MutationHooks {
             return offset;
         }
 
-@Override
-public long truncationPoint(long offset) {
-return offset;
-}
+        @Override
+        public long truncationPoint(long offset) {
+            return offset;
+        }
     }
 
     private static class DelegatingLog implements ReplicaLog {
@@ -430,10 +430,10 @@ return offset;
             return log.batchStart(offset);
         }
 
-@Override
-public long truncationPoint(long offset) {
-return log.truncationPoint(offset);
-}
+        @Override
+        public long truncationPoint(long offset) {
+            return log.truncationPoint(offset);
+        }
 
         @Override
         public long ackableEndOffset() {

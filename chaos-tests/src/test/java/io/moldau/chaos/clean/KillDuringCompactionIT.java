@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Test;
@@ -23,8 +22,7 @@ import org.junit.jupiter.api.Test;
 /// System properties: `moldau.clean.kills` (default 2), `moldau.clean.seed` (default 1).
 class KillDuringCompactionIT {
     private static final int KILLS = Integer.getInteger("moldau.clean.kills", 2);
-    private static final long SEED =
-            Long.getLong("moldau.clean.seed", 1);
+    private static final long SEED = Long.getLong("moldau.clean.seed", 1);
     private static final String TOPIC = "balances";
     private static final int KEYS = 3_000;
     private static final int RECORDS_BEFORE_KILL_MAX = 500;

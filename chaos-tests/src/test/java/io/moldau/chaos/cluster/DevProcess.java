@@ -1,7 +1,7 @@
 package io.moldau.chaos.cluster;
 
-import io.moldau.env.FreePorts;
 import io.moldau.chaos.run.AcceptanceSupport;
+import io.moldau.env.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -18,7 +18,7 @@ public final class EmptyGroupOffsets {
     private final Map<String, Map<TopicPartition, OffsetAndMetadata>> committed = new HashMap<>();
     private int round;
 
-   public  EmptyGroupOffsets(Admin admin, String topic, int partitions) {
+    public EmptyGroupOffsets(Admin admin, String topic, int partitions) {
         this.admin = admin;
         this.topic = topic;
         this.partitions = partitions;

@@ -72,11 +72,13 @@ class FailoverIT {
                                     "bookkeeper",
                                     ReplicatedTopicCluster.TOPIC)) {
                 producers.start(PRODUCERS);
-var offsets = new EmptyGroupOffsets(cluster.view().admin(), ReplicatedTopicCluster.TOPIC, PARTITIONS);
+                var offsets =
+                        new EmptyGroupOffsets(
+                                cluster.view().admin(), ReplicatedTopicCluster.TOPIC, PARTITIONS);
                 for (int round = 1; round <= ROUNDS; round++) {
                     for (var fault : NodeFault.values()) {
                         injectAndRecover(fault, cluster, producers, group, offsets);
-}
+                    }
                 }
             }
             cluster.verifyDelivery(producers);
@@ -87,12 +89,14 @@ var offsets = new EmptyGroupOffsets(cluster.view().admin(), ReplicatedTopicClust
             NodeFault fault,
             ReplicatedTopicCluster cluster,
             IdempotentProducers producers,
-CommittingGroup group, EmptyGroupOffsets offsets) throws Exception {
+            CommittingGroup group,
+            EmptyGroupOffsets offsets)
+            throws Exception {
         awaitProgress(producers, group);
         cluster.awaitFullIsr();
         var node = cluster.node(targetNode(fault, cluster.view()));
         offsets.commitNextRound();
-producers.resetGaps();
+        producers.resetGaps();
         fault.inject(node);
         awaitProgress(producers, group);
         var gap = producers.longestGap();
@@ -104,7 +108,7 @@ producers.resetGaps();
                 fault,
                 gap.toMillis(),
                 Duration.ofNanos(System.nanoTime() - revertNanos).toMillis());
-assertThat(offsets.fetch()).isEqualTo(offsets.committed());
+        assertThat(offsets.fetch()).isEqualTo(offsets.committed());
         assertThat(gap)
                 .as("longest gap between acknowledgements after %s", fault)
                 .isLessThan(ReplicatedTopicCluster.GAP_MAX);

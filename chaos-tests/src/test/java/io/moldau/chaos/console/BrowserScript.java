@@ -35,7 +35,8 @@ public record BrowserScript(Path tools, String name, Path chromium) {
 
     /// Runs the script, asserts that it succeeds and returns its output. Every wait of a script has
     /// a timeout, so the output ends.
-    public List<String> run(URI admin, Consumer<String> onLine) throws IOException, InterruptedException {
+    public List<String> run(URI admin, Consumer<String> onLine)
+            throws IOException, InterruptedException {
         var script =
                 new ProcessBuilder("node", "--test-reporter=tap", "src/test/js/" + name)
                         .directory(tools.toFile())

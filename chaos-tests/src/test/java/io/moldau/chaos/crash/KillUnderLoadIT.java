@@ -1,10 +1,10 @@
 package io.moldau.chaos.crash;
 
-import io.moldau.chaos.cluster.EmptyGroupOffsets;
-import io.moldau.chaos.cluster.ClusterView;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.chaos.cluster.ClusterView;
+import io.moldau.chaos.cluster.EmptyGroupOffsets;
 import io.moldau.chaos.load.CommittedOffsetReader;
 import io.moldau.chaos.load.CommittingGroup;
 import io.moldau.chaos.load.DeliveryChecker;
@@ -23,7 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -35,8 +34,7 @@ import org.junit.jupiter.api.Test;
 /// System properties: `moldau.kill.rounds` (default 5), `moldau.kill.seed` (default 1).
 class KillUnderLoadIT {
     private static final int ROUNDS = Integer.getInteger("moldau.kill.rounds", 5);
-    private static final long SEED =
-            Long.getLong("moldau.kill.seed", 1);
+    private static final long SEED = Long.getLong("moldau.kill.seed", 1);
     private static final int RECORDS_BEFORE_KILL_MAX = 5_000;
     private static final int PARTITIONS = 6;
     private static final int PRODUCERS = 4;
@@ -90,16 +88,17 @@ class KillUnderLoadIT {
                                     new CommittingGroup(
                                             broker.bootstrap(), "bookkeeper-" + i, TOPIC))
                             .toList();
-            try (producers; var view = new ClusterView(broker.bootstrap())) {
-// The next commit of a running group would hide the loss of an earlier one.
-var offsets = new EmptyGroupOffsets(view.admin(), TOPIC, PARTITIONS);
+            try (producers;
+                    var view = new ClusterView(broker.bootstrap())) {
+                // The next commit of a running group would hide the loss of an earlier one.
+                var offsets = new EmptyGroupOffsets(view.admin(), TOPIC, PARTITIONS);
                 producers.start(PRODUCERS);
                 for (int round = 1; round <= ROUNDS; round++) {
                     awaitProgress(producers, groups);
                     awaitRecords(producers, random.nextInt(RECORDS_BEFORE_KILL_MAX));
                     offsets.commitNextRound();
-killAndCheck(broker, producers, groups);
-assertThat(offsets.fetch()).isEqualTo(offsets.committed());
+                    killAndCheck(broker, producers, groups);
+                    assertThat(offsets.fetch()).isEqualTo(offsets.committed());
                 }
                 awaitProgress(producers, groups);
             } finally {

@@ -63,7 +63,7 @@ class FeaturesIT {
                         "features",
                         3,
                         "balancer.interval.ms=500",
-"topic.trash.retention.ms=86400000",
+                        "topic.trash.retention.ms=86400000",
                         "offsets.topic.num.partitions=3",
                         "transaction.state.log.num.partitions=3",
                         "group.streams.initial.rebalance.delay.ms=0");
@@ -84,17 +84,19 @@ class FeaturesIT {
     @Test
     @Order(0)
     void theBalancerSpreadsATopicWithItsRecords() throws Exception {
-        var onOneNode = IntStream.range(0, 6).boxed().collect(Collectors.toMap(p -> p, _ -> List.of(1)));
+        var onOneNode =
+                IntStream.range(0, 6).boxed().collect(Collectors.toMap(p -> p, _ -> List.of(1)));
         view.create(new NewTopic("uneven", onOneNode));
         produce("uneven", "a", "b", "c", "d", "e", "f");
 
         command("balance resume");
         try {
-            await().atMost(TIMEOUT).untilAsserted(() ->
-                    assertThat(view.partitions("uneven"))
-                            .flatMap(partition -> partition.replicas())
-                            .map(replica -> replica.id())
-                            .containsExactlyInAnyOrder(1, 1, 2, 2, 3, 3));
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() ->
+                            assertThat(view.partitions("uneven"))
+                                    .flatMap(partition -> partition.replicas())
+                                    .map(replica -> replica.id())
+                                    .containsExactlyInAnyOrder(1, 1, 2, 2, 3, 3));
         } finally {
             command("balance pause");
         }
@@ -140,7 +142,8 @@ class FeaturesIT {
     void aShareGroupRedeliversAReleasedRecordAndKeepsARejectedOne() throws Exception {
         view.create(new NewTopic("mails", 1, (short) 3));
         command("topics create dlq.mails --config errors.deadletterqueue.group.enable=true");
-        command("configs set group mails errors.deadletterqueue.topic.name=dlq.mails errors.deadletterqueue.copy.record.enable=true");
+        command(
+                "configs set group mails errors.deadletterqueue.topic.name=dlq.mails errors.deadletterqueue.copy.record.enable=true");
         produce("mails", "undeliverable");
         try (var consumer = shareConsumer("mails")) {
             consumer.acknowledge(next(consumer), AcknowledgeType.RELEASE);
@@ -155,14 +158,19 @@ class FeaturesIT {
 
     /// The reassignment changes the leader epoch, but not the leader.
     @Test
-    void aShareConsumerAcknowledgesARecordThatItAcquiredBeforeAReplicaWasRemoved() throws Exception {
+    void aShareConsumerAcknowledgesARecordThatItAcquiredBeforeAReplicaWasRemoved()
+            throws Exception {
         view.create(new NewTopic("jobs", Map.of(0, List.of(1, 2, 3))));
         produce("jobs", "first");
         try (var consumer = shareConsumer("jobs")) {
             var held = next(consumer);
 
             var target = Optional.of(new NewPartitionReassignment(List.of(1, 3)));
-            get(view.admin().alterPartitionReassignments(Map.of(new TopicPartition("jobs", 0), target)).all());
+            get(
+                    view.admin()
+                            .alterPartitionReassignments(
+                                    Map.of(new TopicPartition("jobs", 0), target))
+                            .all());
             view.awaitIsr("jobs", 2);
             produce("jobs", "second");
             consumer.acknowledge(held);
@@ -178,7 +186,8 @@ class FeaturesIT {
     void oneNodeIsRecoveredWithRecordsAndOffsets() throws Exception {
         // given
         var offsets = Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(1));
-        view.create(new NewTopic("orders", 3, (short) 3).configs(Map.of("min.insync.replicas", "1")));
+        view.create(
+                new NewTopic("orders", 3, (short) 3).configs(Map.of("min.insync.replicas", "1")));
         produce("orders", "a", "b", "c");
         get(view.admin().alterConsumerGroupOffsets("billing", offsets).all());
         var survivor = cluster.node(view.coordinator("billing"));
@@ -192,7 +201,12 @@ class FeaturesIT {
         // then
         produce("orders", "d");
         assertThat(read("orders", 4)).containsExactlyInAnyOrder("a", "b", "c", "d");
-        assertThat(get(view.admin().listConsumerGroupOffsets("billing").partitionsToOffsetAndMetadata())).isEqualTo(offsets);
+        assertThat(
+                        get(
+                                view.admin()
+                                        .listConsumerGroupOffsets("billing")
+                                        .partitionsToOffsetAndMetadata()))
+                .isEqualTo(offsets);
     }
 
     private void command(String line) {
@@ -205,9 +219,14 @@ class FeaturesIT {
 
     /// Sends one value to each partition, from the first on.
     private void produce(String topic, String... values) throws Exception {
-        try (var producer = new KafkaProducer<>(Map.of("bootstrap.servers", cluster.bootstrap()), new StringSerializer(), new StringSerializer())) {
+        try (var producer =
+                new KafkaProducer<>(
+                        Map.of("bootstrap.servers", cluster.bootstrap()),
+                        new StringSerializer(),
+                        new StringSerializer())) {
             for (int partition = 0; partition < values.length; partition++) {
-                producer.send(new ProducerRecord<>(topic, partition, null, values[partition])).get();
+                producer.send(new ProducerRecord<>(topic, partition, null, values[partition]))
+                        .get();
             }
         }
     }
@@ -216,18 +235,27 @@ class FeaturesIT {
     private List<String> read(String topic, int count) {
         var settings =
                 Map.<String, Object>of(
-                        "bootstrap.servers", cluster.bootstrap(),
-                        "group.id", "reader-of-" + topic,
-                        "group.protocol", "consumer",
-                        "auto.offset.reset", "earliest",
-                        "fetch.max.wait.ms", 50);
+                        "bootstrap.servers",
+                        cluster.bootstrap(),
+                        "group.id",
+                        "reader-of-" + topic,
+                        "group.protocol",
+                        "consumer",
+                        "auto.offset.reset",
+                        "earliest",
+                        "fetch.max.wait.ms",
+                        50);
         var values = new ArrayList<String>();
-        try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+        try (var consumer =
+                new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
             consumer.subscribe(List.of(topic));
-            await().atMost(TIMEOUT).pollInSameThread().untilAsserted(() -> {
-                consumer.poll(Duration.ofMillis(100)).forEach(record -> values.add(record.value()));
-                assertThat(values).hasSizeGreaterThanOrEqualTo(count);
-            });
+            await().atMost(TIMEOUT)
+                    .pollInSameThread()
+                    .untilAsserted(() -> {
+                        consumer.poll(Duration.ofMillis(100))
+                                .forEach(record -> values.add(record.value()));
+                        assertThat(values).hasSizeGreaterThanOrEqualTo(count);
+                    });
         }
         return values;
     }
@@ -237,15 +265,21 @@ class FeaturesIT {
         command("configs set group " + topic + " share.auto.offset.reset=earliest");
         var settings =
                 Map.<String, Object>of(
-                        "bootstrap.servers", cluster.bootstrap(),
-                        "group.id", topic,
-                        "share.acknowledgement.mode", "explicit");
-        var consumer = new KafkaShareConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
+                        "bootstrap.servers",
+                        cluster.bootstrap(),
+                        "group.id",
+                        topic,
+                        "share.acknowledgement.mode",
+                        "explicit");
+        var consumer =
+                new KafkaShareConsumer<>(
+                        settings, new StringDeserializer(), new StringDeserializer());
         consumer.subscribe(List.of(topic));
         return consumer;
     }
 
-    private static ConsumerRecord<String, String> next(KafkaShareConsumer<String, String> consumer) {
+    private static ConsumerRecord<String, String> next(
+            KafkaShareConsumer<String, String> consumer) {
         return await("a record")
                 .atMost(TIMEOUT)
                 .pollInSameThread()

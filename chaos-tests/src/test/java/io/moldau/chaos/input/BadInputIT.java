@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.ThreadLocalRandom;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -31,8 +30,7 @@ import org.junit.jupiter.api.Test;
 /// `-Dmoldau.bad.inputs` (20000) sets the number of inputs, and `-Dmoldau.bad.seed` replays a run.
 class BadInputIT {
     private static final int INPUTS = Integer.getInteger("moldau.bad.inputs", 20_000);
-    private static final long SEED =
-            Long.getLong("moldau.bad.seed", 1);
+    private static final long SEED = Long.getLong("moldau.bad.seed", 1);
     private static final int IDLE_CONNECTIONS = 200;
     private static final long GROWTH_MAX = 256L << 20;
     private static final int FILES_GROWTH_MAX = 40;

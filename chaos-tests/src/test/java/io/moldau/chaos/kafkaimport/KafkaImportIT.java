@@ -120,10 +120,10 @@ class KafkaImportIT {
         clients = new ImportWorkload(kafka.bootstrap());
         await().atMost(TIMEOUT)
                 .until(() -> clients.admin().describeCluster().nodes().get().size() == nodes);
-}
+    }
 
-private void fill(String jars, int nodes, List<String> groupProtocols) throws Exception {
-startKafka(jars, nodes, groupProtocols);
+    private void fill(String jars, int nodes, List<String> groupProtocols) throws Exception {
+        startKafka(jars, nodes, groupProtocols);
         clients.addSecurity();
         clients.fillCompactedTopic();
         clients.fillPlainTopics();
@@ -180,18 +180,17 @@ startKafka(jars, nodes, groupProtocols);
         return CliInvocation.run(guide(node).get(1));
     }
 
-private BrokerProcess addMoldau(Node node) throws IOException {
-var start = guide(node).get(2);
-            var launch =
-                    BrokerProcess.Launch.bare(
-                            AcceptanceSupport.executable(), node.home(), node.port(), Map.of());
-            moldau.add(
-                    BrokerProcess.of(
-                            launch.withArguments(Arrays.copyOfRange(start, 1, start.length))
-                                    .withOverrides(
-                                            "admin.listen=none", "log.scrub.interval.ms=1000")));
-return moldau.getLast();
-}
+    private BrokerProcess addMoldau(Node node) throws IOException {
+        var start = guide(node).get(2);
+        var launch =
+                BrokerProcess.Launch.bare(
+                        AcceptanceSupport.executable(), node.home(), node.port(), Map.of());
+        moldau.add(
+                BrokerProcess.of(
+                        launch.withArguments(Arrays.copyOfRange(start, 1, start.length))
+                                .withOverrides("admin.listen=none", "log.scrub.interval.ms=1000")));
+        return moldau.getLast();
+    }
 
     private void importAndReturn(Map<String, Object> expected, String shutdown) throws Exception {
         clients.close();

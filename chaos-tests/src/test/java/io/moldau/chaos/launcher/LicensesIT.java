@@ -47,7 +47,7 @@ class LicensesIT {
                         "all",
                         "",
                         "good/A.class",
-"javax/annotation/concurrent/C.class",
+                        "javax/annotation/concurrent/C.class",
                         "good/shaded/other/B.class",
                         "good/libother.so",
                         "io/moldau/vendor/other.js");
@@ -60,7 +60,7 @@ class LicensesIT {
                         Copyleft | MPL-2.0 | | good/
                         Removed | Apache-2.0 | | removed/
                         """);
-Files.writeString(repository.resolve("copying.txt"), "GNU GENERAL PUBLIC LICENSE");
+        Files.writeString(repository.resolve("copying.txt"), "GNU GENERAL PUBLIC LICENSE");
         var checkout = AcceptanceSupport.checkout();
         var output = repository.resolve("LICENSES.txt");
         var line = new ArrayList<>(AcceptanceSupport.java("256m"));
@@ -88,8 +88,8 @@ Files.writeString(repository.resolve("copying.txt"), "GNU GENERAL PUBLIC LICENSE
                         "Copyleft: 'MPL-2.0' is not a known permissive license",
                         "Copyleft: the license text is missing",
                         "Mislabeled: the text mentions",
-"concurrent/: the license is unknown",
-"Removed: not bundled")
+                        "concurrent/: the license is unknown",
+                        "Removed: not bundled")
                 .doesNotContain("Good:", "good-1.jar", "good/:");
         assertThat(process.waitFor()).isEqualTo(1);
         assertThat(output).doesNotExist();

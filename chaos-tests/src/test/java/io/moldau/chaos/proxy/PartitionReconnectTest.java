@@ -1,24 +1,24 @@
 package io.moldau.chaos.proxy;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.io.IOException;
-import java.util.Locale;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.HashSet;
-import io.moldau.env.FreePorts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.ConnectivityState;
+import io.moldau.env.FreePorts;
 import io.moldau.env.HostPort;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerServer;
 import io.moldau.testing.Tier;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,10 +44,12 @@ class PartitionReconnectTest {
             var channel = channels.to(new HostPort(LINK_HOST, port));
             var attempts = new HashSet<String>();
             assertThat(channel.getState(true)).isNotEqualTo(ConnectivityState.READY);
-            await("repeated connection attempts").atMost(Duration.ofMinutes(1)).until(() -> {
-attempts.addAll(socketsConnectingTo(port));
-return attempts.size() >= ATTEMPTS;
-});
+            await("repeated connection attempts")
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> {
+                        attempts.addAll(socketsConnectingTo(port));
+                        return attempts.size() >= ATTEMPTS;
+                    });
 
             // when
             partition.close();
@@ -68,6 +70,9 @@ return attempts.size() >= ATTEMPTS;
                 lines.addAll(Files.readAllLines(table));
             }
         }
-        return lines.stream().filter(line -> line.contains(remoteAndState)).map(line -> line.strip().split(" ", -1)[1]).toList();
+        return lines.stream()
+                .filter(line -> line.contains(remoteAndState))
+                .map(line -> line.strip().split(" ", -1)[1])
+                .toList();
     }
 }

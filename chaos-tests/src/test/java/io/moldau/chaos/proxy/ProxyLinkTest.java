@@ -1,10 +1,10 @@
 package io.moldau.chaos.proxy;
 
-import io.moldau.env.FreePorts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.env.FreePorts;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;

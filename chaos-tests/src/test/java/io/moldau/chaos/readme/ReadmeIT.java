@@ -2,8 +2,8 @@ package io.moldau.chaos.readme;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.env.FreePorts;
 import io.moldau.chaos.run.AcceptanceSupport;
+import io.moldau.env.FreePorts;
 import io.moldau.testing.Prerequisites;
 import java.io.IOException;
 import java.net.ConnectException;

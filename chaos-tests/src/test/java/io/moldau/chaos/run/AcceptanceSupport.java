@@ -1,7 +1,7 @@
 package io.moldau.chaos.run;
 
-import io.moldau.env.FreePorts;
 import io.moldau.chaos.run.BrokerProcess.Launch;
+import io.moldau.env.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URISyntaxException;

@@ -1,7 +1,5 @@
 package io.moldau.broker.admin.resource;
 
-import io.moldau.env.FreePorts;
-import java.util.stream.Stream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.moldau.broker.api.security.SaltedPasswords;
@@ -9,13 +7,12 @@ import io.moldau.broker.app.BrokerNode;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.SettingSources;
 import io.moldau.env.Clock;
+import io.moldau.env.FreePorts;
 import io.moldau.metadata.UserImage;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -25,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import javax.net.SocketFactory;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramMechanism;
