@@ -63,11 +63,14 @@ final class PeerTransport {
     }
 
     /// Without epoll, a closed socket keeps its port until the event loop's next select, which
-    /// precedes any task that is scheduled after the close.
+    /// precedes any task that the event loop itself schedules after the close.
     static void awaitSocketRelease(EventLoopGroup group) {
         if (!EPOLL && !group.isShuttingDown()) {
-            group.schedule(() -> {}, 1, TimeUnit.MILLISECONDS)
-                    .awaitUninterruptibly(CLOSE_TIMEOUT_MS);
+            var selected = group.next().<Boolean>newPromise();
+            group.execute(() -> {
+                var _ = group.schedule(() -> selected.trySuccess(true), 1, TimeUnit.MILLISECONDS);
+            });
+            selected.awaitUninterruptibly(CLOSE_TIMEOUT_MS);
         }
     }
 

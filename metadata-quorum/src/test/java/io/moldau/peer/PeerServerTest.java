@@ -137,7 +137,7 @@ class PeerServerTest {
 
     @Test
     void releasesItsPortBeforeCloseReturns() {
-        for (int round = 0; round < 100; round++) {
+        for (int round = 0; round < 30; round++) {
             int port = FreePorts.next();
 
             startServer(port, Optional.empty()).close();

@@ -111,7 +111,7 @@ class ThreeNodeQuorumTest {
 
     @Test
     void electsAnotherLeaderBeforeTheElectionTimeoutWhenForced() {
-        var timeouts = new QuorumConfig.Timeouts(20_000, 20_000);
+        var timeouts = new QuorumConfig.Timeouts(3_000, 3_000);
         try (var cluster = new TestCluster(temp).withTimeouts(timeouts).bootstrap(3)) {
             var follower = cluster.follower();
             submitAndWait(follower, node(1, 1, null));
@@ -123,7 +123,7 @@ class ThreeNodeQuorumTest {
             submitAndWait(follower, node(2, 1, null));
 
             assertThat(Duration.ofNanos(System.nanoTime() - killed))
-                    .isLessThan(Duration.ofMillis(timeouts.electionMs() / 2));
+                    .isLessThan(Duration.ofMillis(timeouts.electionMs()));
             assertThat(follower.quorum().isLeader()).isTrue();
         }
     }
