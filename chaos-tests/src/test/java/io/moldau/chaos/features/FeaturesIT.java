@@ -22,8 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
@@ -33,6 +31,7 @@ import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -84,18 +83,17 @@ class FeaturesIT {
     @Test
     @Order(0)
     void theBalancerSpreadsATopicWithItsRecords() throws Exception {
-        var onOneNode =
-                IntStream.range(0, 6).boxed().collect(Collectors.toMap(p -> p, _ -> List.of(1)));
-        view.create(new NewTopic("uneven", onOneNode));
+        command("nodes drain 3");
+        view.create(new NewTopic("uneven", 6, (short) 1));
+        assertThat(replicas("uneven")).doesNotContain(3);
+        command("nodes drain 3 --undo");
         produce("uneven", "a", "b", "c", "d", "e", "f");
 
         command("balance resume");
         try {
             await().atMost(TIMEOUT)
                     .untilAsserted(() ->
-                            assertThat(view.partitions("uneven"))
-                                    .flatMap(partition -> partition.replicas())
-                                    .map(replica -> replica.id())
+                            assertThat(replicas("uneven"))
                                     .containsExactlyInAnyOrder(1, 1, 2, 2, 3, 3));
         } finally {
             command("balance pause");
@@ -207,6 +205,13 @@ class FeaturesIT {
                                         .listConsumerGroupOffsets("billing")
                                         .partitionsToOffsetAndMetadata()))
                 .isEqualTo(offsets);
+    }
+
+    private List<Integer> replicas(String topic) {
+        return view.partitions(topic).stream()
+                .flatMap(partition -> partition.replicas().stream())
+                .map(Node::id)
+                .toList();
     }
 
     private void command(String line) {
