@@ -116,6 +116,7 @@ public final class Simulation {
     @SuppressWarnings("CatchingUnchecked") // Any throwable is a failure of the seed.
     public static SeedResult run(Scenario scenario, MutationHooks hooks, boolean tracing) {
         INVARIANT_ERROR.remove();
+        var _ = InvariantViolation.takeFirst();
         Simulation simulation;
         try {
             simulation = new Simulation(scenario, hooks, tracing);
@@ -125,11 +126,10 @@ public final class Simulation {
         String failure = null;
         try {
             simulation.runPhases();
-        } catch (InvariantViolation violation) {
-            failure = violation.getMessage();
         } catch (RuntimeException | Error e) {
             failure = describe(e);
         }
+        failure = InvariantViolation.takeFirst().map(Throwable::getMessage).orElse(failure);
         var invariantError = INVARIANT_ERROR.get();
         return simulation.result(invariantError == null ? failure : describe(invariantError));
     }

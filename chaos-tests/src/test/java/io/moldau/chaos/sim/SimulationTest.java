@@ -66,6 +66,15 @@ class SimulationTest {
     }
 
     @Test
+    void reportsAViolationThatACheckerThrowsInTheCallbackOfAFuture() {
+        var runner = new SeedRunner(TransactionMutant.ACCEPTS_ANY_FIRST_SEQUENCE);
+
+        var failure = runner.run(1, 50, System.nanoTime() + SECONDS * 1_000_000_000);
+
+        assertThat(failure.orElseThrow().failure()).contains("before the batch with sequence 0");
+    }
+
+    @Test
     void sameSeedProducesSameHistory() {
         for (int seed = 1; seed <= 40; seed++) {
             var scenario = Scenario.of(seed, EnumSet.noneOf(SimFault.class));
