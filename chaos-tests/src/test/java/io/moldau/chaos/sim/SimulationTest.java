@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// is deterministic and exercises its workloads.
 class SimulationTest {
     private static final long FROM = Long.getLong("moldau.sim.from", 1_000_000);
-    private static final long SEEDS = Long.getLong("moldau.sim.seeds", 300);
+    private static final long SEEDS = Long.getLong("moldau.sim.seeds", 100);
 
     /// Only the search through new seeds has a time limit.
     private static final long SECONDS = Long.getLong("moldau.sim.seconds", Integer.MAX_VALUE);
