@@ -1,13 +1,16 @@
 package io.moldau.broker.app;
 
-import io.moldau.broker.admin.Route;
+import io.moldau.broker.api.EnvelopeHandler;
 import io.moldau.broker.api.Futures;
+import io.moldau.broker.api.HandlerDependencies;
+import io.moldau.broker.api.cluster.BalancerRequestHandler;
 import io.moldau.broker.balancer.BalancerService;
 import io.moldau.broker.balancer.LocalLoad;
 import io.moldau.broker.balancer.LogDirBalancer;
 import io.moldau.broker.config.definition.BalancerSettingDefinitions;
 import io.moldau.broker.metrics.BalancerMetrics;
 import io.moldau.broker.metrics.MetricSource;
+import io.moldau.proto.balancer.BalancerRequest;
 import java.util.List;
 import java.util.function.IntSupplier;
 
@@ -31,24 +34,27 @@ record BalancerSubsystem(BalancerService service, LogDirBalancer logDirs) implem
                 node.components().add(service), node.components().add(logDirs));
     }
 
-    /// The node must be registered.
-    void start() {
+    @Override
+    public void start() {
         service.start();
         logDirs.start();
     }
 
-    /// Enables the calls to and from other nodes.
-    void connect(ClusterMembership.PeerLink link) {
+    @Override
+    public void connect(ClusterMembership.PeerLink link) {
         link.server().serve(service.connect(link.channels()::to));
+    }
+
+    @Override
+    public List<EnvelopeHandler.Service<?>> envelopeServices(HandlerDependencies shared) {
+        var handler = new BalancerRequestHandler(service, shared.metadata());
+        return List.of(
+                new EnvelopeHandler.Service<>(
+                        BalancerRequest.class, (_, request) -> handler.handle(request)));
     }
 
     @Override
     public List<MetricSource> metrics() {
         return List.of(new BalancerMetrics(() -> Subsystem.await(service.stats())));
-    }
-
-    @Override
-    public List<Route> routes() {
-        return List.of();
     }
 }

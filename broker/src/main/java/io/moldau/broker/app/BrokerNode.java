@@ -2,6 +2,7 @@ package io.moldau.broker.app;
 
 import io.moldau.broker.api.HandlerDependencies;
 import io.moldau.broker.api.MetadataAccess;
+import io.moldau.broker.api.RequestRouter;
 import io.moldau.broker.api.StaleMetadataGate;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ConfigService;
@@ -14,6 +15,7 @@ import io.moldau.broker.net.BindFailedException;
 import io.moldau.broker.net.BoundListener;
 import io.moldau.broker.net.SocketServer;
 import io.moldau.broker.storage.LogManager;
+import io.moldau.broker.telemetry.ClientTelemetry;
 import io.moldau.env.Clock;
 import io.moldau.env.Disk;
 import io.moldau.metadata.ClusterImage;
@@ -41,6 +43,7 @@ public final class BrokerNode implements AutoCloseable {
 
     private final Clock clock;
     private final Components components = new Components();
+    private final List<Subsystem> subsystems = new ArrayList<>();
     private final CompletableFuture<String> failure = new CompletableFuture<>();
 
     private BrokerConfig config;
@@ -48,11 +51,8 @@ public final class BrokerNode implements AutoCloseable {
     private MetadataQuorum quorum;
     private StorageSubsystem storage;
     private ClusterServices clusterServices;
-    private ShareSubsystem shareGroups;
-    private BalancerSubsystem balancer;
     private SocketServer socketServer;
     private AdminEndpoint admin;
-    private AdminApi adminApi;
     private AccessPlugins accessPlugins;
     private boolean isFirstStart;
 
@@ -115,73 +115,36 @@ public final class BrokerNode implements AutoCloseable {
 
         var node = joinCluster(plan, directories);
         authentication.subscribe(node.settings());
-        storage = StorageSubsystem.start(node, directories);
-        startClusterServices(node);
-        var coordinators = CoordinatorSubsystem.open(node, storage.replicaManager());
-        var cluster = ClusterSubsystem.start(node, storage, admin::quorumProblem);
+
+        // The subsystems, in the order in which they are opened, connected and started.
+        storage = add(StorageSubsystem.start(node, directories));
+        var replicas = storage.replicaManager();
+        clusterServices = new ClusterServices(config, node.settings(), quorum, replicas, failure);
+        add(components.add(clusterServices));
+        var coordinators = add(CoordinatorSubsystem.open(node, replicas));
+        add(ClusterSubsystem.start(node, storage, admin::quorumProblem));
         var shared = handlerDependencies(node);
-        var security = openSecurity(node, authentication, shared.metadata(), plan);
+        var security = add(openSecurity(node, authentication, shared.metadata(), plan));
+        var access = security.authorization();
         var telemetry = NetworkSubsystem.openTelemetry(node);
-        var links = new LinkSubsystem(node, storage.replicaManager(), shared.metadata());
-        shareGroups =
-                ShareSubsystem.open(
-                        node, coordinators, shared, security.authorization().readableTopics());
-        membership.link().ifPresent(shareGroups::connect);
-        balancer = BalancerSubsystem.open(node, storage);
-        membership.link().ifPresent(balancer::connect);
-        var router =
-                RequestHandlers.router(
-                        shared,
-                        coordinators,
-                        shareGroups,
-                        security,
-                        membership,
-                        storage.mover(),
-                        telemetry,
-                        links,
-                        balancer,
-                        admin::readPage);
+        add(
+                new CoreApiSubsystem(
+                        membership, storage, coordinators, authentication, telemetry, admin));
+        add(new LinkSubsystem(node, replicas, shared.metadata()));
+        var shareGroups =
+                add(ShareSubsystem.open(node, coordinators, shared, access.readableTopics()));
+        add(BalancerSubsystem.open(node, storage));
+
+        var router = RequestHandlers.router(subsystems, shared, access, coordinators.groups());
         if (quorum.image().brokers().isEmpty()) {
             quorum.submit(node.settings().bootstrapCommand()).join();
         }
+        var network = add(bindListeners(node, authentication, router, telemetry, options));
+        register(node, directories, replicas.logManager());
+        subsystems.forEach(Subsystem::start);
 
-        var clientRouter =
-                StaleMetadataGate.wrap(
-                        options.routerDecorator().apply(router, quorum::image),
-                        storage.replicaManager()::hasStaleMetadata);
-        options.beforeServing().run();
-        var network =
-                NetworkSubsystem.bind(
-                        node,
-                        storage.replicaManager().shards(),
-                        authentication,
-                        clientRouter,
-                        telemetry);
-        socketServer = network.server();
-        storage.watchdog()
-                .onMeasured(
-                        new StalledDiskHandler(
-                                        storage.replicaManager(),
-                                        socketServer,
-                                        config.stallTimeoutMs())
-                                ::check);
-        register(node, directories, storage.replicaManager().logManager());
-        coordinators.start();
-        links.start();
-        shareGroups.start();
-        balancer.start();
-        var monitoring =
-                new Monitoring(
-                        List.of(
-                                storage,
-                                coordinators,
-                                shareGroups,
-                                cluster,
-                                security,
-                                network,
-                                links,
-                                balancer));
-        adminApi =
+        var monitoring = new Monitoring(List.copyOf(subsystems));
+        var adminApi =
                 new AdminApi(
                         membership,
                         coordinators,
@@ -194,8 +157,35 @@ public final class BrokerNode implements AutoCloseable {
         membership.link().ifPresent(adminApi::connect);
         monitoring.start(node, admin, adminApi);
         if (membership.link().isEmpty() && options.acceptsNewNodes()) {
-            openPeerPortAsync();
+            openPeerPortAsync(adminApi);
         }
+    }
+
+    private <S extends Subsystem> S add(S subsystem) {
+        subsystems.add(subsystem);
+        membership.link().ifPresent(subsystem::connect);
+        return subsystem;
+    }
+
+    private NetworkSubsystem bindListeners(
+            NodeContext node,
+            ClientSecurity authentication,
+            RequestRouter router,
+            ClientTelemetry telemetry,
+            StartOptions options) {
+        var replicas = storage.replicaManager();
+        var clientRouter =
+                StaleMetadataGate.wrap(
+                        options.routerDecorator().apply(router, quorum::image),
+                        replicas::hasStaleMetadata);
+        options.beforeServing().run();
+        var network =
+                NetworkSubsystem.bind(
+                        node, replicas.shards(), authentication, clientRouter, telemetry);
+        socketServer = network.server();
+        var stalledDisks = new StalledDiskHandler(replicas, socketServer, config.stallTimeoutMs());
+        storage.watchdog().onMeasured(stalledDisks::check);
+        return network;
     }
 
     /// Returns when the node belongs to a cluster and has caught up with its metadata.
@@ -236,18 +226,6 @@ public final class BrokerNode implements AutoCloseable {
         } catch (ImportException e) {
             throw new StartupException(ExitReason.DATA_DIRECTORY, e.getMessage(), e);
         }
-    }
-
-    private void startClusterServices(NodeContext node) {
-        clusterServices =
-                components.add(
-                        new ClusterServices(
-                                config,
-                                node.settings(),
-                                quorum,
-                                storage.replicaManager(),
-                                failure));
-        membership.link().ifPresent(clusterServices::start);
     }
 
     /// Configures the authorizer and policy plug-ins, which the handlers call.
@@ -310,7 +288,7 @@ public final class BrokerNode implements AutoCloseable {
 
     /// Opens the port between nodes in the background. A standalone node already serves its clients
     /// and does not need that port to do so.
-    private void openPeerPortAsync() {
+    private void openPeerPortAsync(AdminApi adminApi) {
         var opening =
                 Thread.ofPlatform()
                         .name("cluster-port")
@@ -319,10 +297,8 @@ public final class BrokerNode implements AutoCloseable {
                                 membership
                                         .openToPeers()
                                         .ifPresent(link -> {
-                                            clusterServices.start(link);
-                                            shareGroups.connect(link);
+                                            subsystems.forEach(each -> each.connect(link));
                                             adminApi.connect(link);
-                                            balancer.connect(link);
                                         }));
         // A concurrent shutdown must wait for the thread, or it would leak what the thread opens.
         components.<AutoCloseable>add(opening::join);

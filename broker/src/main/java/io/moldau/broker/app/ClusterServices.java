@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /// The services that involve other nodes: the session with the controller, partition replication,
 /// and the controller itself, which is active while this node leads the quorum.
-final class ClusterServices implements AutoCloseable {
+final class ClusterServices implements Subsystem, AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(ClusterServices.class);
 
     /// The maximum time that a controlled shutdown waits for leadership to move.
@@ -99,7 +99,8 @@ final class ClusterServices implements AutoCloseable {
 
     /// Enables replication with other nodes, and serves their sessions while this node is the
     /// controller.
-    void start(ClusterMembership.PeerLink peers) {
+    @Override
+    public void connect(ClusterMembership.PeerLink peers) {
         link = Optional.of(peers);
         var clusterId = (Supplier<String>) () -> quorum.image().clusterId();
         peers.server().serve(new SessionService(controller, clusterId).bindService());

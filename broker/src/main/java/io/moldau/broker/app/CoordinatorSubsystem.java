@@ -4,6 +4,10 @@ import io.moldau.broker.admin.ExpiringOffsetsPage;
 import io.moldau.broker.admin.OffsetHistoryPage;
 import io.moldau.broker.admin.RebalanceHistoryPage;
 import io.moldau.broker.admin.Route;
+import io.moldau.broker.api.HandlerDependencies;
+import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.api.group.GroupHandlers;
+import io.moldau.broker.api.txn.TransactionHandlers;
 import io.moldau.broker.config.ConfigService;
 import io.moldau.broker.group.GroupCoordinator;
 import io.moldau.broker.group.GroupCoordinatorSettings;
@@ -21,6 +25,7 @@ import io.moldau.broker.shard.Shards;
 import io.moldau.broker.txn.TransactionCoordinator;
 import io.moldau.broker.txn.TransactionLimits;
 import io.netty.channel.EventLoop;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -102,10 +107,19 @@ record CoordinatorSubsystem(
                         settings.logConfig(Topic.GROUP_METADATA_TOPIC_NAME).maxMessageBytes());
     }
 
-    /// Activates the coordinators. The node must be registered.
-    void start() {
+    @Override
+    public void start() {
         groups.start();
         transactions.start();
+    }
+
+    @Override
+    public List<RequestHandler<?, ?>> handlers(
+            HandlerDependencies shared, AuthorizationSetup access) {
+        var handlers =
+                new ArrayList<>(GroupHandlers.create(shared, groups, access::topicAuthorizer));
+        handlers.addAll(TransactionHandlers.create(shared, transactions, groups, replicaManager));
+        return handlers;
     }
 
     @Override

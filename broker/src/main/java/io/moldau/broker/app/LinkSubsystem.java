@@ -1,14 +1,15 @@
 package io.moldau.broker.app;
 
-import io.moldau.broker.admin.Route;
+import io.moldau.broker.api.EnvelopeHandler;
+import io.moldau.broker.api.HandlerDependencies;
 import io.moldau.broker.api.MetadataAccess;
-import io.moldau.broker.api.cluster.LinkRequestHandler;
 import io.moldau.broker.link.LinkManager;
+import io.moldau.broker.link.LinkMetrics;
 import io.moldau.broker.link.LinkService;
 import io.moldau.broker.link.common.LinkContext;
-import io.moldau.broker.metrics.LinkMetrics;
 import io.moldau.broker.metrics.MetricSource;
 import io.moldau.broker.partition.ReplicaManager;
+import io.moldau.proto.link.LinkRequest;
 import java.util.List;
 
 /// The cluster links.
@@ -46,22 +47,20 @@ final class LinkSubsystem implements Subsystem {
                         replicas);
     }
 
-    LinkRequestHandler handler() {
-        return new LinkRequestHandler(service);
+    @Override
+    public void start() {
+        node.quorum().follow(node.components().add(manager)::start, manager);
     }
 
-    /// Starts the links. The node must be registered.
-    void start() {
-        node.quorum().follow(node.components().add(manager)::start, manager);
+    @Override
+    public List<EnvelopeHandler.Service<?>> envelopeServices(HandlerDependencies shared) {
+        return List.of(
+                new EnvelopeHandler.Service<>(
+                        LinkRequest.class, (_, request) -> service.handle(request)));
     }
 
     @Override
     public List<MetricSource> metrics() {
         return List.of(new LinkMetrics(manager::stats));
-    }
-
-    @Override
-    public List<Route> routes() {
-        return List.of();
     }
 }

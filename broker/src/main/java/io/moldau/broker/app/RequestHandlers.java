@@ -1,84 +1,41 @@
 package io.moldau.broker.app;
 
+import io.moldau.broker.api.EnvelopeHandler;
 import io.moldau.broker.api.HandlerDependencies;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.api.RequestRouter;
-import io.moldau.broker.api.cluster.BalancerRequestHandler;
 import io.moldau.broker.api.cluster.ClusterHandlers;
-import io.moldau.broker.api.cluster.PageRequestHandler;
-import io.moldau.broker.api.config.ConfigHandlers;
-import io.moldau.broker.api.group.GroupHandlers;
-import io.moldau.broker.api.records.RecordHandlers;
-import io.moldau.broker.api.security.SecurityHandlers;
 import io.moldau.broker.api.streams.StreamsHandlers;
-import io.moldau.broker.api.topic.TopicHandlers;
-import io.moldau.broker.api.txn.TransactionHandlers;
-import io.moldau.broker.config.LogDirSettings;
+import io.moldau.broker.group.GroupCoordinator;
 import io.moldau.broker.group.StreamsGroupCoordinator;
 import io.moldau.broker.limits.RequestAdmission;
-import io.moldau.broker.storage.LogDirMover;
-import io.moldau.broker.telemetry.ClientTelemetry;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/// Combines the handlers that the `broker.api` packages list, and wraps them in admission control
-/// and authorization.
+/// Combines the handlers of the subsystems, and wraps them in admission control and authorization.
 final class RequestHandlers {
     private RequestHandlers() {}
 
     static RequestRouter router(
+            List<Subsystem> subsystems,
             HandlerDependencies shared,
-            CoordinatorSubsystem coordinators,
-            ShareSubsystem shareGroups,
-            SecuritySubsystem security,
-            ClusterMembership membership,
-            LogDirMover mover,
-            ClientTelemetry telemetry,
-            LinkSubsystem links,
-            BalancerSubsystem balancer,
-            PageRequestHandler.Pages pages) {
-        var replicaManager = coordinators.replicaManager();
-        var groups = coordinators.groups();
-        var transactions = coordinators.transactions();
-        var authentication = security.authentication();
-        var authorization = security.authorization();
-
+            AuthorizationSetup authorization,
+            GroupCoordinator groups) {
         var handlers = new ArrayList<RequestHandler<?, ?>>();
-        handlers.addAll(
-                RecordHandlers.create(
-                        shared, replicaManager, transactions, authorization.readableTopics()));
-        handlers.addAll(GroupHandlers.create(shared, groups, authorization::topicAuthorizer));
-        handlers.addAll(shareGroups.handlers(shared));
-        handlers.addAll(TransactionHandlers.create(shared, transactions, groups, replicaManager));
-        handlers.addAll(TopicHandlers.create(shared));
-        handlers.addAll(
-                ConfigHandlers.create(
-                        shared,
-                        config ->
-                                LogDirSettings.validationError(config)
-                                        .or(() -> authentication.validationError(config)),
-                        authentication.certificates()::validities));
-        handlers.addAll(
-                SecurityHandlers.create(shared, authentication.tokens(), authorization.acls()));
-        handlers.addAll(
-                ClusterHandlers.create(
-                        shared,
-                        membership.quorum()::describe,
-                        new QuorumVoterChanges(membership),
-                        replicaManager,
-                        mover,
-                        telemetry));
-        handlers.add(
-                new PageRequestHandler(
-                        pages,
-                        new BalancerRequestHandler(
-                                balancer.service(), shared.metadata(), links.handler())));
+        var envelopeServices = new ArrayList<EnvelopeHandler.Service<?>>();
+        for (var subsystem : subsystems) {
+            handlers.addAll(subsystem.handlers(shared, authorization));
+            envelopeServices.addAll(subsystem.envelopeServices(shared));
+        }
+        handlers.add(new EnvelopeHandler(envelopeServices));
+
         var admission =
                 new RequestAdmission(
                         shared.store(), groups::usage, shared.settings(), shared.clock());
+        // A streams group creates its internal topics with the client's permissions and limits.
         var createTopics = createTopics(authorization.wrap(admission.wrap(handlers)));
         handlers.addAll(
                 StreamsHandlers.create(

@@ -3,6 +3,9 @@ package io.moldau.broker.app;
 import io.moldau.broker.admin.AclDenialsPage;
 import io.moldau.broker.admin.AdminUsersPage;
 import io.moldau.broker.admin.Route;
+import io.moldau.broker.api.HandlerDependencies;
+import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.api.security.SecurityHandlers;
 import io.moldau.broker.metrics.MetricSource;
 import io.moldau.broker.metrics.SecurityMetrics;
 import io.moldau.broker.security.CertificateValidity;
@@ -16,6 +19,12 @@ record SecuritySubsystem(
         AuthorizationSetup authorization,
         PeerPortView peerPort)
         implements Subsystem {
+
+    @Override
+    public List<RequestHandler<?, ?>> handlers(
+            HandlerDependencies shared, AuthorizationSetup access) {
+        return SecurityHandlers.create(shared, authentication.tokens(), access.acls());
+    }
 
     @Override
     public List<MetricSource> metrics() {

@@ -82,17 +82,19 @@ record ShareSubsystem(
                 peers);
     }
 
-    /// The node must be registered.
-    void start() {
+    @Override
+    public void start() {
         requests.manager().start();
     }
 
-    /// Enables the calls to and from other nodes.
-    void connect(ClusterMembership.PeerLink link) {
+    @Override
+    public void connect(ClusterMembership.PeerLink link) {
         link.server().serve(peers.connect(link.channels()::to, requests.manager()));
     }
 
-    List<RequestHandler<?, ?>> handlers(HandlerDependencies shared) {
+    @Override
+    public List<RequestHandler<?, ?>> handlers(
+            HandlerDependencies shared, AuthorizationSetup access) {
         return ShareHandlers.create(shared, groups, requests, this::describe);
     }
 

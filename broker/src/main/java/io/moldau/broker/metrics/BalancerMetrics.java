@@ -16,7 +16,7 @@ public final class BalancerMetrics extends MetricSource {
     }
 
     @Override
-    void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {
+    protected void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {
         var current = stats.get();
         var currentState = current.map(controller -> controller.status().state()).orElse(null);
         MetricRows<BalancerStatus.State> states =

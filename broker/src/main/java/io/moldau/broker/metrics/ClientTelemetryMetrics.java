@@ -19,7 +19,7 @@ public final class ClientTelemetryMetrics extends MetricSource {
     }
 
     @Override
-    void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {
+    protected void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {
         var pushed = snapshots.get();
         seriesLimit.recordDropped("clientMetrics", pushed.metrics().size(), pushed.droppedSeries());
         var families = new TreeMap<String, List<Map.Entry<MetricSeries, Double>>>();

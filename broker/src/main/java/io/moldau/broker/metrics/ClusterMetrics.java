@@ -67,7 +67,7 @@ public final class ClusterMetrics extends MetricSource {
     }
 
     @Override
-    void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {
+    protected void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {
         var current = image.get();
         // Without a majority there is no controller, but the metadata still names the last one.
         boolean isController =

@@ -17,7 +17,7 @@ public final class ConnectionMetrics extends MetricSource {
     }
 
     @Override
-    void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {
+    protected void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {
         sink.gauges(
                 "kafka_server_socket_server_metrics_connection_count",
                 "Open client connections",

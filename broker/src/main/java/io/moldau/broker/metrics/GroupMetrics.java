@@ -27,7 +27,7 @@ public final class GroupMetrics extends MetricSource {
     }
 
     @Override
-    void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {
+    protected void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {
         add(lags.get(), memberCounts.get(), sink, seriesLimit);
         add(expiringOffsets.get(), sink, seriesLimit);
     }

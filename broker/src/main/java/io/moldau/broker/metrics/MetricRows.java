@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The items that several metrics report on, such as partitions. Each item's labels are encoded
 /// once for all metrics. Not thread-safe.
-final class MetricRows<T> {
+public final class MetricRows<T> {
     private static final class Row<T> {
         final T item;
         private final Function<T, List<String>> labels;
@@ -37,7 +37,8 @@ final class MetricRows<T> {
     }
 
     /// @param labels alternating names and values
-    static <T> MetricRows<T> of(Collection<? extends T> items, Function<T, List<String>> labels) {
+    public static <T> MetricRows<T> of(
+            Collection<? extends T> items, Function<T, List<String>> labels) {
         var rows = new ArrayList<Row<T>>(items.size());
         items.forEach(item -> rows.add(new Row<>(item, labels)));
         return new MetricRows<>(rows);

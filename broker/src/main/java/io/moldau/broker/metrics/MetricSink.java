@@ -17,32 +17,34 @@ import java.util.function.ToDoubleFunction;
 ///
 /// Families with many series are passed as [MetricRows], at a tenth of the cost of the Prometheus
 /// library's snapshots. All others are passed as snapshots.
-abstract class MetricSink {
+public abstract class MetricSink {
+    MetricSink() {}
+
     /// Adds a gauge with one series per row. Rows whose value is NaN are omitted.
-    abstract <T> void gauges(
+    public abstract <T> void gauges(
             String name, String help, MetricRows<T> rows, ToDoubleFunction<T> value);
 
     /// Adds a counter with one series per row.
     ///
     /// @param name without the `_total` suffix
-    abstract <T> void counters(
+    public abstract <T> void counters(
             String name, String help, MetricRows<T> rows, ToDoubleFunction<T> value);
 
     abstract void add(MetricSnapshot family);
 
-    void gauge(String name, String help, double value) {
+    public void gauge(String name, String help, double value) {
         add(
                 new GaugeSnapshot(
                         new MetricMetadata(name, help),
                         List.of(new GaugeDataPointSnapshot(value, Labels.EMPTY, null))));
     }
 
-    void gauge(String name, String help, long value) {
+    public void gauge(String name, String help, long value) {
         gauge(name, help, (double) value);
     }
 
     /// @param name without the `_total` suffix
-    void counter(String name, String help, double value) {
+    public void counter(String name, String help, double value) {
         add(
                 new CounterSnapshot(
                         new MetricMetadata(name, help),
@@ -50,7 +52,7 @@ abstract class MetricSink {
     }
 
     /// @param name without the `_total` suffix
-    void counter(String name, String help, long value) {
+    public void counter(String name, String help, long value) {
         counter(name, help, (double) value);
     }
 

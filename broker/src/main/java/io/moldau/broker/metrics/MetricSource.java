@@ -10,14 +10,14 @@ import java.util.function.DoubleSupplier;
 /// A source may keep state between reads, for example to compute rates. Each [NodeMetrics]
 /// therefore has its own instances. Not thread-safe.
 public abstract class MetricSource {
-    MetricSource() {}
+    protected MetricSource() {}
 
     /// Registers the metrics with few series. Called once, before the first [#collect].
     void register(MeterRegistry meters) {}
 
     /// Adds the metrics that are created for each read: those with Kafka's names, and those per
     /// partition, topic, request type and group.
-    void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {}
+    protected void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {}
 
     /// @param tags alternating names and values
     final void gauge(

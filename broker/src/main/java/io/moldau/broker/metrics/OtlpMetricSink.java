@@ -59,12 +59,14 @@ final class OtlpMetricSink extends MetricSink {
     }
 
     @Override
-    <T> void gauges(String name, String help, MetricRows<T> rows, ToDoubleFunction<T> value) {
+    public <T> void gauges(
+            String name, String help, MetricRows<T> rows, ToDoubleFunction<T> value) {
         rows(rows, value, chunk -> gauge(name, help, chunk));
     }
 
     @Override
-    <T> void counters(String name, String help, MetricRows<T> rows, ToDoubleFunction<T> value) {
+    public <T> void counters(
+            String name, String help, MetricRows<T> rows, ToDoubleFunction<T> value) {
         rows(rows, value, chunk -> counter(name, help, chunk));
     }
 

@@ -21,7 +21,7 @@ public final class PartitionMetrics extends MetricSource {
     }
 
     @Override
-    void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {
+    protected void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {
         var partitions = stats.get();
         new Sums(partitions, sink).add();
         var rows = MetricRows.of(partitions, p -> labels(p.topic(), p.partition()));

@@ -72,7 +72,7 @@ public final class ProcessMetrics extends MetricSource {
     }
 
     @Override
-    void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {
+    protected void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {
         sink.info(
                 "kafka_exporter_build",
                 "Placeholder for dashboards that use this kafka_exporter metric to discover nodes",

@@ -19,13 +19,15 @@ final class PrometheusMetricSink extends MetricSink {
     }
 
     @Override
-    <T> void gauges(String name, String help, MetricRows<T> rows, ToDoubleFunction<T> value) {
+    public <T> void gauges(
+            String name, String help, MetricRows<T> rows, ToDoubleFunction<T> value) {
         writeHeader(name, help, "gauge");
         rows.writeTo(buffer, name, value);
     }
 
     @Override
-    <T> void counters(String name, String help, MetricRows<T> rows, ToDoubleFunction<T> value) {
+    public <T> void counters(
+            String name, String help, MetricRows<T> rows, ToDoubleFunction<T> value) {
         writeHeader(openMetrics ? name : name + "_total", help, "counter");
         rows.writeTo(buffer, name + "_total", value);
     }

@@ -66,7 +66,7 @@ public final class QuorumMetrics extends MetricSource {
     }
 
     @Override
-    void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {
+    protected void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {
         var quorum = status.get();
         boolean isLeader = quorum.leaderId() == nodeId;
         sink.gauges(

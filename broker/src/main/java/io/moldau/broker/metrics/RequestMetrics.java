@@ -42,7 +42,7 @@ public final class RequestMetrics extends MetricSource {
     }
 
     @Override
-    void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {
+    protected void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {
         var times = requestTimes.snapshot();
         summary(
                 "requestqueuetimems",

@@ -18,7 +18,7 @@ public final class SecurityMetrics extends MetricSource {
     }
 
     @Override
-    void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {
+    protected void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {
         sink.gauges(
                 "moldau_certificate_days_left",
                 "Days until the listener's certificate expires",

@@ -7,14 +7,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Limits the number of series in a scrape and reports how many were dropped. Not thread-safe.
-final class SeriesLimit {
+public final class SeriesLimit {
     private static final Logger LOGGER = LoggerFactory.getLogger(SeriesLimit.class);
 
     private final Map<String, Integer> droppedByKind = new TreeMap<>();
 
     /// Returns the first `max` rows. They are the same in every scrape unless rows are added or
     /// removed.
-    <T> MetricRows<T> limit(String kind, MetricRows<T> rows, int max) {
+    public <T> MetricRows<T> limit(String kind, MetricRows<T> rows, int max) {
         int dropped = Math.max(0, rows.size() - max);
         recordDropped(kind, max, dropped);
         return rows.limit(max);

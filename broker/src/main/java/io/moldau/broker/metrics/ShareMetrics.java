@@ -25,7 +25,7 @@ public final class ShareMetrics extends MetricSource {
     }
 
     @Override
-    void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {
+    protected void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {
         var sorted =
                 statuses.get().stream()
                         .sorted(

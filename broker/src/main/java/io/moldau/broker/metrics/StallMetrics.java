@@ -55,7 +55,7 @@ public final class StallMetrics extends MetricSource {
     }
 
     @Override
-    void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {
+    protected void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {
         sink.gauges(
                 "moldau_disk_stalled_seconds",
                 "For how long work on the directory has made no progress",

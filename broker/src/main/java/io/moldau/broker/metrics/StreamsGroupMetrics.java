@@ -34,7 +34,7 @@ public final class StreamsGroupMetrics extends MetricSource {
     }
 
     @Override
-    void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {
+    protected void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {
         MetricRows<StreamsGroupView> rows =
                 seriesLimit.limit(
                         "streams groups",

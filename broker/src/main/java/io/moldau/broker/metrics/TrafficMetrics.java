@@ -21,7 +21,7 @@ public final class TrafficMetrics extends MetricSource {
     }
 
     @Override
-    void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {
+    protected void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {
         var traffic = snapshots.get();
         var entries = new ArrayList<>(traffic.byTopic().entrySet());
         entries.add(new SimpleImmutableEntry<>("", traffic.all()));

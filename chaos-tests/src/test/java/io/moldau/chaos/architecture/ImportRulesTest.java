@@ -115,6 +115,23 @@ class ImportRulesTest {
     }
 
     @Test
+    void coreDoesNotImportMigrationOrAdministration() {
+        String[] outsideCore = {
+            "..broker.link..", "..broker.kafkaimport..", "..broker.admin..", "..broker.app.."
+        };
+
+        noClasses()
+                .that()
+                .resideInAPackage("io.moldau.broker..")
+                .and()
+                .resideOutsideOfPackages(outsideCore)
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(outsideCore)
+                .check(classes);
+    }
+
+    @Test
     void everyPackageBelongsToALayer() {
         assertThat(classes).filteredOn(type -> layerOf(type).isEmpty()).isEmpty();
     }

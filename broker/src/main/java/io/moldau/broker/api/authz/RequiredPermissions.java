@@ -20,8 +20,8 @@ import static org.apache.kafka.common.acl.AclOperation.DESCRIBE_CONFIGS;
 import static org.apache.kafka.common.acl.AclOperation.READ;
 import static org.apache.kafka.common.acl.AclOperation.WRITE;
 
+import io.moldau.broker.api.EnvelopePayload;
 import io.moldau.broker.api.RequestHandler;
-import io.moldau.broker.api.cluster.PageRequestHandler;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -304,13 +304,13 @@ final class RequiredPermissions {
         register(ApiKeys.ALTER_USER_SCRAM_CREDENTIALS, require(ALTER, cluster()));
     }
 
-    /// A diagnostic page is authorized with the permission of its route when it is read.
     private static AuthorizationCheck<EnvelopeRequestData, EnvelopeResponseData> envelopeCheck() {
-        var others = LinkAuthorization.check();
-        return (context, request, next) ->
-                PageRequestHandler.targetOf(request).isPresent()
-                        ? next.apply(request)
-                        : others.apply(context, request, next);
+        return (context, request, next) -> {
+            var operation = EnvelopePayload.of(request).operation();
+            AuthorizationCheck<EnvelopeRequestData, EnvelopeResponseData> check =
+                    operation == null ? allowAll() : require(operation, cluster());
+            return check.apply(context, request, next);
+        };
     }
 
     private void registerClusterApis() {

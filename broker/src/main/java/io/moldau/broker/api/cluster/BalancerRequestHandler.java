@@ -1,9 +1,6 @@
 package io.moldau.broker.api.cluster;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.moldau.broker.api.MetadataAccess;
-import io.moldau.broker.api.RequestContext;
-import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.balancer.BalancerService;
 import io.moldau.metadata.BalancerCommand;
 import io.moldau.metadata.MetadataCommand.ChangeBalancer;
@@ -13,60 +10,27 @@ import io.moldau.metadata.codec.BalancerStatusCodec;
 import io.moldau.proto.balancer.BalancerChange;
 import io.moldau.proto.balancer.BalancerRequest;
 import io.moldau.proto.balancer.BalancerResponse;
-import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.InvalidMetadataException;
 import org.apache.kafka.common.errors.RetriableException;
-import org.apache.kafka.common.message.EnvelopeRequestData;
-import org.apache.kafka.common.message.EnvelopeResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/// `Envelope`, API key 58, version 0, as the carrier of a `BalancerRequest` of `balancer.proto`.
-/// Any other payload is passed to the [LinkRequestHandler].
-public final class BalancerRequestHandler
-        implements RequestHandler<EnvelopeRequestData, EnvelopeResponseData> {
+/// Serves a `BalancerRequest` of `balancer.proto`, which arrives in an Envelope request.
+public final class BalancerRequestHandler {
     private final BalancerService balancer;
     private final MetadataAccess metadata;
-    private final LinkRequestHandler links;
 
-    public BalancerRequestHandler(
-            BalancerService balancer, MetadataAccess metadata, LinkRequestHandler links) {
+    public BalancerRequestHandler(BalancerService balancer, MetadataAccess metadata) {
         this.balancer = balancer;
         this.metadata = metadata;
-        this.links = links;
     }
 
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.ENVELOPE;
-    }
-
-    @Override
-    public boolean isAdvertised() {
-        return false;
-    }
-
-    @Override
-    public boolean keepsRequestBuffer() {
-        return links.keepsRequestBuffer();
-    }
-
-    @Override
-    public CompletableFuture<EnvelopeResponseData> handle(
-            RequestContext context, EnvelopeRequestData envelope) {
-        BalancerRequest request;
-        try {
-            request = BalancerRequest.parseFrom(envelope.requestData().duplicate());
-        } catch (InvalidProtocolBufferException _) {
-            return CompletableFuture.completedFuture(
-                    errorResponse(envelope, Errors.INVALID_REQUEST, ""));
-        }
+    public CompletableFuture<BalancerResponse> handle(BalancerRequest request) {
         return switch (request.getKindCase()) {
-            case DESCRIBE -> wrap(describe(request.getDescribe().getPreview()));
-            case DESCRIBE_IMPAIRMENTS -> wrap(CompletableFuture.completedFuture(impairments()));
-            case CHANGE -> wrap(change(request.getChange()));
-            case KIND_NOT_SET -> links.handle(context, envelope);
+            case DESCRIBE -> describe(request.getDescribe().getPreview());
+            case DESCRIBE_IMPAIRMENTS -> CompletableFuture.completedFuture(impairments());
+            case CHANGE -> change(request.getChange());
+            case KIND_NOT_SET -> throw new IllegalArgumentException("the request has no kind");
         };
     }
 
@@ -118,18 +82,5 @@ public final class BalancerRequestHandler
 
     private static BalancerResponse error(String message, boolean retriable) {
         return BalancerResponse.newBuilder().setError(message).setRetriable(retriable).build();
-    }
-
-    private static CompletableFuture<EnvelopeResponseData> wrap(
-            CompletableFuture<BalancerResponse> pending) {
-        return pending.thenApply(response ->
-                new EnvelopeResponseData()
-                        .setResponseData(ByteBuffer.wrap(response.toByteArray())));
-    }
-
-    @Override
-    public EnvelopeResponseData errorResponse(
-            EnvelopeRequestData request, Errors error, String message) {
-        return links.errorResponse(request, error, message);
     }
 }

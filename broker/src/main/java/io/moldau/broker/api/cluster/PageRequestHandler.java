@@ -1,34 +1,20 @@
 package io.moldau.broker.api.cluster;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.moldau.broker.api.RequestContext;
-import io.moldau.broker.api.RequestHandler;
 import io.moldau.proto.admin.PageRequest;
 import io.moldau.proto.admin.PageResponse;
-import java.nio.ByteBuffer;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
-import org.apache.kafka.common.message.EnvelopeRequestData;
-import org.apache.kafka.common.message.EnvelopeResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.Errors;
 
-/// `Envelope`, API key 58, version 0, as the carrier of a `PageRequest` of `admin.proto`. Any other
-/// payload is passed to the next handler.
+/// Serves a `PageRequest` of `admin.proto`, which arrives in an Envelope request.
 ///
 /// It lets the commands read the diagnostic pages with credentials that they cannot present over
 /// HTTP: Kerberos, tokens, and a password if the admin endpoint has no TLS.
-public final class PageRequestHandler
-        implements RequestHandler<EnvelopeRequestData, EnvelopeResponseData> {
-    /// The limit of the admin endpoint for the headers of a request.
-    private static final int REQUEST_BYTES_MAX = 16_384;
-
+public final class PageRequestHandler {
     private static final int IN_FLIGHT_MAX = 16;
 
     private final Pages pages;
-    private final RequestHandler<EnvelopeRequestData, EnvelopeResponseData> next;
     private final Semaphore inFlight = new Semaphore(IN_FLIGHT_MAX);
 
     /// The diagnostic pages of this node.
@@ -37,24 +23,8 @@ public final class PageRequestHandler
         CompletableFuture<PageResponse> read(RequestContext client, String target);
     }
 
-    public PageRequestHandler(
-            Pages pages, RequestHandler<EnvelopeRequestData, EnvelopeResponseData> next) {
+    public PageRequestHandler(Pages pages) {
         this.pages = pages;
-        this.next = next;
-    }
-
-    /// Returns the requested page. If there is one, the rest of the payload is ignored.
-    public static Optional<String> targetOf(EnvelopeRequestData envelope) {
-        if (envelope.requestData().remaining() > REQUEST_BYTES_MAX) {
-            return Optional.empty();
-        }
-        try {
-            return Optional.of(
-                            PageRequest.parseFrom(envelope.requestData().duplicate()).getTarget())
-                    .filter(target -> !target.isEmpty());
-        } catch (InvalidProtocolBufferException _) {
-            return Optional.empty();
-        }
     }
 
     /// Returns a response with status 503.
@@ -66,41 +36,10 @@ public final class PageRequestHandler
                         .build());
     }
 
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.ENVELOPE;
-    }
-
-    @Override
-    public boolean isAdvertised() {
-        return false;
-    }
-
-    @Override
-    public boolean keepsRequestBuffer() {
-        return true;
-    }
-
-    @Override
-    public CompletableFuture<EnvelopeResponseData> handle(
-            RequestContext context, EnvelopeRequestData envelope) {
-        var target = targetOf(envelope);
-        if (target.isEmpty()) {
-            return next.handle(context, envelope);
-        }
-        var page =
-                inFlight.tryAcquire()
-                        ? pages.read(context, target.get())
-                                .whenComplete((_, _) -> inFlight.release())
-                        : unavailable("The node is serving too many diagnostic pages. Try again.");
-        return page.thenApply(response ->
-                new EnvelopeResponseData()
-                        .setResponseData(ByteBuffer.wrap(response.toByteArray())));
-    }
-
-    @Override
-    public EnvelopeResponseData errorResponse(
-            EnvelopeRequestData request, Errors error, String message) {
-        return next.errorResponse(request, error, message);
+    public CompletableFuture<PageResponse> handle(RequestContext context, PageRequest request) {
+        return inFlight.tryAcquire()
+                ? pages.read(context, request.getTarget())
+                        .whenComplete((_, _) -> inFlight.release())
+                : unavailable("The node is serving too many diagnostic pages. Try again.");
     }
 }

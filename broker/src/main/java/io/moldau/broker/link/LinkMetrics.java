@@ -1,7 +1,11 @@
-package io.moldau.broker.metrics;
+package io.moldau.broker.link;
 
 import io.moldau.broker.link.LinkManager.LinkStats;
 import io.moldau.broker.link.copy.LinkedTopicStats;
+import io.moldau.broker.metrics.MetricRows;
+import io.moldau.broker.metrics.MetricSink;
+import io.moldau.broker.metrics.MetricSource;
+import io.moldau.broker.metrics.SeriesLimit;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -16,7 +20,7 @@ public final class LinkMetrics extends MetricSource {
     }
 
     @Override
-    void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {
+    protected void collect(MetricSink sink, SeriesLimit seriesLimit, long nowNanos) {
         var all = stats.get();
         var links = MetricRows.of(all, link -> List.of("link", link.link()));
         sink.counters(

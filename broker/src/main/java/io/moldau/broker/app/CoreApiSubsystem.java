@@ -1,0 +1,58 @@
+package io.moldau.broker.app;
+
+import io.moldau.broker.api.EnvelopeHandler;
+import io.moldau.broker.api.HandlerDependencies;
+import io.moldau.broker.api.RequestHandler;
+import io.moldau.broker.api.cluster.ClusterHandlers;
+import io.moldau.broker.api.cluster.PageRequestHandler;
+import io.moldau.broker.api.config.ConfigHandlers;
+import io.moldau.broker.api.records.RecordHandlers;
+import io.moldau.broker.api.topic.TopicHandlers;
+import io.moldau.broker.config.LogDirSettings;
+import io.moldau.broker.telemetry.ClientTelemetry;
+import io.moldau.proto.admin.PageRequest;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The requests that involve several subsystems: records, topics, configs, the cluster and the
+/// diagnostic pages.
+record CoreApiSubsystem(
+        ClusterMembership membership,
+        StorageSubsystem storage,
+        CoordinatorSubsystem coordinators,
+        ClientSecurity authentication,
+        ClientTelemetry telemetry,
+        AdminEndpoint admin)
+        implements Subsystem {
+    @Override
+    public List<RequestHandler<?, ?>> handlers(
+            HandlerDependencies shared, AuthorizationSetup access) {
+        var replicas = storage.replicaManager();
+        var handlers = new ArrayList<>(TopicHandlers.create(shared));
+        handlers.addAll(
+                RecordHandlers.create(
+                        shared, replicas, coordinators.transactions(), access.readableTopics()));
+        handlers.addAll(
+                ConfigHandlers.create(
+                        shared,
+                        config ->
+                                LogDirSettings.validationError(config)
+                                        .or(() -> authentication.validationError(config)),
+                        authentication.certificates()::validities));
+        handlers.addAll(
+                ClusterHandlers.create(
+                        shared,
+                        membership.quorum()::describe,
+                        new QuorumVoterChanges(membership),
+                        replicas,
+                        storage.mover(),
+                        telemetry));
+        return handlers;
+    }
+
+    @Override
+    public List<EnvelopeHandler.Service<?>> envelopeServices(HandlerDependencies shared) {
+        var pages = new PageRequestHandler(admin::readPage);
+        return List.of(new EnvelopeHandler.Service<>(PageRequest.class, pages::handle));
+    }
+}
