@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.Nullable;
 
@@ -204,6 +205,18 @@ public final class InMemoryMetadataStore implements MetadataStore {
     public synchronized void dropInFlight() {
         failInFlight();
         held.clear();
+    }
+
+    /// Applies the oldest held command, and keeps holding the others.
+    public synchronized void releaseFirst() {
+        held.remove().run();
+    }
+
+    /// Rejects the held commands without applying them.
+    public synchronized void rejectInFlight(Errors error) {
+        held.clear();
+        List.copyOf(inFlight)
+                .forEach(future -> future.complete(new Outcome.Rejected(error, error.message())));
     }
 
     public synchronized int heldCount() {

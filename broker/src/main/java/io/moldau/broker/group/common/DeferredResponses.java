@@ -1,10 +1,9 @@
 package io.moldau.broker.group.common;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 
 /// Responses that are held until the member changes that they report are saved, so that they remain
@@ -12,28 +11,30 @@ import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 public final class DeferredResponses {
     private List<Deferred<?>> responses = new ArrayList<>();
 
-    /// @param memberIds the members whose addition, change or removal must be saved first
-    private record Deferred<T>(
-            Collection<String> memberIds, T response, CompletableFuture<T> future) {
+    private record Deferred<T>(BooleanSupplier isSaved, T response, CompletableFuture<T> future) {
         void complete() {
             future.complete(response);
         }
     }
 
-    public <T> CompletableFuture<T> add(Collection<String> memberIds, T response) {
-        var deferred = new Deferred<>(memberIds, response, new CompletableFuture<T>());
+    /// Completes with the response once `isSaved` is true, which is tested now and after each save.
+    public <T> CompletableFuture<T> when(BooleanSupplier isSaved, T response) {
+        if (isSaved.getAsBoolean()) {
+            return CompletableFuture.completedFuture(response);
+        }
+        var deferred = new Deferred<>(isSaved, response, new CompletableFuture<T>());
         responses.add(deferred);
         return deferred.future();
     }
 
-    /// Completes the responses whose members are all saved.
-    public void completeSaved(Predicate<String> isSaved) {
-        var saved =
-                responses.stream()
-                        .filter(deferred -> deferred.memberIds().stream().allMatch(isSaved))
-                        .toList();
+    void completeSaved() {
+        var saved = responses.stream().filter(each -> each.isSaved().getAsBoolean()).toList();
         responses.removeAll(saved);
         saved.forEach(Deferred::complete);
+    }
+
+    public void completeAll() {
+        take().responses.forEach(Deferred::complete);
     }
 
     /// Fails all responses with a retriable error, because the outcome of the save is unknown.

@@ -247,10 +247,6 @@ public final class ConsumerGroup {
         return members.isSaved(memberId);
     }
 
-    public boolean isSaved() {
-        return members.isSaved();
-    }
-
     /// Returns the ids of the members that were added, changed or removed since the last save
     /// began.
     public Set<String> unsaved() {

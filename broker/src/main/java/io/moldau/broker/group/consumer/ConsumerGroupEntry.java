@@ -1,7 +1,6 @@
 package io.moldau.broker.group.consumer;
 
 import io.moldau.broker.coordinator.CommandWriter;
-import io.moldau.broker.coordinator.CoordinatorRuntime;
 import io.moldau.broker.group.classic.Caller;
 import io.moldau.broker.group.classic.ClassicRequestHandler;
 import io.moldau.broker.group.classic.ClassicSubscriptions;
@@ -11,8 +10,9 @@ import io.moldau.broker.group.classic.GroupResponse;
 import io.moldau.broker.group.common.DeferredResponses;
 import io.moldau.broker.group.common.Group;
 import io.moldau.broker.group.common.GroupContext;
-import io.moldau.broker.group.common.GroupEntry;
+import io.moldau.broker.group.common.HeartbeatGroupEntry;
 import io.moldau.metadata.GroupImage;
+import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.Outcome;
 import java.util.Collection;
 import java.util.List;
@@ -23,15 +23,12 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// A loaded consumer group. It saves the changed members, holds responses until the changes that
-/// they report are saved, and converts the group to a classic group.
-final class ConsumerGroupEntry extends GroupEntry implements ClassicRequestHandler {
+/// A loaded consumer group. It also serves classic members, and converts the group to a classic
+/// group.
+final class ConsumerGroupEntry extends HeartbeatGroupEntry implements ClassicRequestHandler {
     private final ConsumerGroup group;
     private final ConsumerGroupAdapter adapter;
-    private final GroupContext context;
-    private final CoordinatorRuntime<GroupEntry> runtime;
     private final ConsumerGroupType type;
-    private final DeferredResponses deferredResponses = new DeferredResponses();
     private final ClassicMemberProcessor classicMembers;
 
     ConsumerGroupEntry(
@@ -39,11 +36,9 @@ final class ConsumerGroupEntry extends GroupEntry implements ClassicRequestHandl
             int coordinatorEpoch,
             GroupContext context,
             ConsumerGroupType type) {
-        super(coordinatorEpoch);
+        super(coordinatorEpoch, context);
         this.group = group;
         this.adapter = new ConsumerGroupAdapter(group);
-        this.context = context;
-        this.runtime = context.runtime();
         this.type = type;
         this.classicMembers =
                 new ClassicMemberProcessor(
@@ -134,16 +129,6 @@ final class ConsumerGroupEntry extends GroupEntry implements ClassicRequestHandl
         afterStep();
     }
 
-    @Override
-    public void onResigned() {
-        deferredResponses.fail(notCoordinator(id()));
-    }
-
-    @Override
-    public void onSettingsChanged() {
-        // The current settings are passed with each heartbeat.
-    }
-
     /// Records new rebalances, then downgrades the group or saves its changes. Must be called after
     /// every step.
     void afterStep() {
@@ -153,8 +138,7 @@ final class ConsumerGroupEntry extends GroupEntry implements ClassicRequestHandl
                 && settings().migration().allowsDowngrade()) {
             downgrade();
         } else {
-            saveMembers();
-            runtime.unloadOrSchedule(this);
+            saveAndSchedule();
         }
     }
 
@@ -176,7 +160,7 @@ final class ConsumerGroupEntry extends GroupEntry implements ClassicRequestHandl
 
     private void onDowngradeSaved(DeferredResponses deferred, Outcome outcome) {
         switch (outcome) {
-            case Outcome.Accepted _ -> deferred.completeSaved(_ -> true);
+            case Outcome.Accepted _ -> deferred.completeAll();
             case Outcome.Rejected(var error, _) when error == Errors.COORDINATOR_NOT_AVAILABLE ->
                     deferred.failWithUnknownOutcome();
             case Outcome.Rejected _ -> deferred.fail(notCoordinator(id()));
@@ -189,46 +173,22 @@ final class ConsumerGroupEntry extends GroupEntry implements ClassicRequestHandl
     ///
     /// @param memberIds the members whose addition, change or removal must be saved first
     <T> CompletableFuture<T> whenSaved(Collection<String> memberIds, T response) {
-        return memberIds.stream().allMatch(group::isSaved)
-                ? CompletableFuture.completedFuture(response)
-                : deferredResponses.add(memberIds, response);
-    }
-
-    /// Saves the changed members, with one save in flight at a time. The next save contains the
-    /// changes made meanwhile and those whose outcome is unknown. A group that was deleted or
-    /// replaced is not saved, because that would overwrite its successor.
-    private void saveMembers() {
-        if (isDead() || !runtime.isLoaded(this)) {
-            deferredResponses.failWithUnknownOutcome();
-        } else if (group.mayBeginSave()) {
-            var change = group.beginSave(coordinatorEpoch());
-            CommandWriter.logFailure(
-                    this,
-                    context.commandWriter().submit(this, change).thenAccept(this::onMembersSaved));
-        }
-    }
-
-    private void onMembersSaved(Outcome outcome) {
-        group.onSaveCompleted(outcome instanceof Outcome.Accepted);
-        switch (outcome) {
-            case Outcome.Accepted _ -> {
-                deferredResponses.completeSaved(group::isSaved);
-                saveMembers();
-            }
-            case Outcome.Rejected(var error, _) when error == Errors.COORDINATOR_NOT_AVAILABLE -> {
-                deferredResponses.failWithUnknownOutcome();
-                if (runtime.isLoaded(this)) {
-                    context.commandWriter().afterBackoff(this::saveMembers);
-                }
-            }
-            case Outcome.Rejected _ -> deferredResponses.fail(notCoordinator(id()));
-        }
-        runtime.unloadOrSchedule(this);
+        return deferredResponses.when(() -> memberIds.stream().allMatch(group::isSaved), response);
     }
 
     @Override
-    protected boolean hasUnsavedChanges() {
-        return !isDead() && !group.isSaved();
+    protected boolean hasChangesToSave() {
+        return group.mayBeginSave();
+    }
+
+    @Override
+    protected MetadataCommand beginSave() {
+        return group.beginSave(coordinatorEpoch());
+    }
+
+    @Override
+    protected void onSaveCompleted(boolean isAccepted) {
+        group.onSaveCompleted(isAccepted);
     }
 
     // ---- usage ----

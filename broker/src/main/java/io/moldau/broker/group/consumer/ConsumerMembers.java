@@ -132,10 +132,6 @@ final class ConsumerMembers {
         return Set.copyOf(unsaved);
     }
 
-    boolean isSaved() {
-        return unsaved.isEmpty() && inFlight.isEmpty();
-    }
-
     /// Returns true if there are unsaved changes and no save is in flight.
     boolean mayBeginSave() {
         return !unsaved.isEmpty() && inFlight.isEmpty();

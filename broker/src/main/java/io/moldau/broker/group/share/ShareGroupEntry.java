@@ -1,35 +1,31 @@
 package io.moldau.broker.group.share;
 
-import io.moldau.broker.coordinator.CommandWriter;
 import io.moldau.broker.group.common.Group;
 import io.moldau.broker.group.common.GroupContext;
-import io.moldau.broker.group.common.GroupEntry;
+import io.moldau.broker.group.common.HeartbeatGroupEntry;
+import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.ChangeShareGroup;
-import io.moldau.metadata.Outcome;
 import io.moldau.metadata.share.ShareGroupChange;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
-import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// A loaded share group. It saves the group's changes, one command at a time, and holds responses
-/// until they are saved, so that a member's share partitions exist before it learns of them.
-final class ShareGroupEntry extends GroupEntry {
+/// A loaded share group. A response waits for all earlier changes of the group, so that a member's
+/// share partitions exist before it learns of them.
+final class ShareGroupEntry extends HeartbeatGroupEntry {
     private final ShareGroup group;
     private final ShareGroupAdapter adapter;
-    private final GroupContext context;
 
-    /// Completes when the save in flight does; null if there is none.
-    private @Nullable CompletableFuture<Void> currentSave;
+    private @Nullable ShareGroupChange changeInFlight;
 
-    private CompletableFuture<Void> nextSave = new CompletableFuture<>();
+    // Saves are numbered from 1.
+    private long lastBegunSave;
+    private long lastAcceptedSave;
 
     ShareGroupEntry(ShareGroup group, int coordinatorEpoch, GroupContext context) {
-        super(coordinatorEpoch);
+        super(coordinatorEpoch, context);
         this.group = group;
         this.adapter = new ShareGroupAdapter(group);
-        this.context = context;
     }
 
     @Override
@@ -46,79 +42,38 @@ final class ShareGroupEntry extends GroupEntry {
     /// @return completes on the serial executor once the current state is saved
     CompletableFuture<Void> afterStep() {
         context.recorder().onReassigned(id(), group.takeRebalanceEvents());
-        var saved =
-                group.isUnsaved()
-                        ? nextSave
-                        : Objects.requireNonNullElseGet(
-                                currentSave, () -> CompletableFuture.<Void>completedFuture(null));
-        save();
-        context.runtime().unloadOrSchedule(this);
+        long requiredSave = group.isUnsaved() ? lastBegunSave + 1 : lastBegunSave;
+        var saved = deferredResponses.<Void>when(() -> lastAcceptedSave >= requiredSave, null);
+        saveAndSchedule();
         return saved;
     }
 
-    /// A group that was deleted or unloaded is not saved, because that would overwrite its
-    /// successor.
-    private void save() {
-        if (isDead() || !context.runtime().isLoaded(this)) {
-            takeNextSave().completeExceptionally(notSaved());
-        } else if (currentSave == null && group.isUnsaved()) {
-            var change = group.takeChange();
-            var save = takeNextSave();
-            currentSave = save;
-            CommandWriter.logFailure(
-                    this,
-                    context.commandWriter()
-                            .submit(this, new ChangeShareGroup(change, coordinatorEpoch()))
-                            .thenAccept(outcome -> onSaved(change, outcome, save)));
-        }
-    }
-
-    private CompletableFuture<Void> takeNextSave() {
-        var taken = nextSave;
-        nextSave = new CompletableFuture<>();
-        return taken;
-    }
-
-    private void onSaved(ShareGroupChange change, Outcome outcome, CompletableFuture<Void> save) {
-        currentSave = null;
-        if (outcome instanceof Outcome.Rejected(var error, _)) {
-            group.onNotSaved(change);
-            save.completeExceptionally(
-                    error == Errors.NOT_COORDINATOR ? notCoordinator(id()) : notSaved());
-            context.commandWriter().afterBackoff(this::save);
-        } else {
-            save.complete(null);
-            save();
-        }
-        context.runtime().unloadOrSchedule(this);
-    }
-
-    private static RuntimeException notSaved() {
-        return new CoordinatorNotAvailableException("The group's state could not be saved.");
+    @Override
+    protected boolean hasChangesToSave() {
+        return group.isUnsaved();
     }
 
     @Override
-    protected boolean hasUnsavedChanges() {
-        return !isDead() && (currentSave != null || group.isUnsaved());
+    protected MetadataCommand beginSave() {
+        lastBegunSave++;
+        changeInFlight = group.takeChange();
+        return new ChangeShareGroup(changeInFlight, coordinatorEpoch());
+    }
+
+    @Override
+    protected void onSaveCompleted(boolean isAccepted) {
+        if (isAccepted) {
+            lastAcceptedSave = lastBegunSave;
+        } else {
+            group.onNotSaved(Objects.requireNonNull(changeInFlight));
+        }
+        changeInFlight = null;
     }
 
     @Override
     public void onTimer() {
         group.expire(context.nowMs());
         var _ = afterStep();
-    }
-
-    @Override
-    public void onResigned() {
-        takeNextSave().completeExceptionally(notCoordinator(id()));
-        if (currentSave != null) {
-            currentSave.completeExceptionally(notCoordinator(id()));
-        }
-    }
-
-    @Override
-    public void onSettingsChanged() {
-        // The current settings are passed with each heartbeat.
     }
 
     @Override

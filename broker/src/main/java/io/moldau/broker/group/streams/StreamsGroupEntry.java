@@ -1,49 +1,33 @@
 package io.moldau.broker.group.streams;
 
 import com.google.protobuf.ByteString;
-import io.moldau.broker.coordinator.CommandWriter;
-import io.moldau.broker.coordinator.CoordinatorRuntime;
 import io.moldau.broker.group.classic.Caller;
 import io.moldau.broker.group.classic.ClassicRequestHandler;
 import io.moldau.broker.group.classic.FutureCaller;
 import io.moldau.broker.group.classic.GroupEvent;
 import io.moldau.broker.group.classic.GroupResponse;
-import io.moldau.broker.group.common.DeferredResponses;
 import io.moldau.broker.group.common.GroupContext;
-import io.moldau.broker.group.common.GroupEntry;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.broker.group.common.HeartbeatGroupEntry;
 import io.moldau.metadata.GroupImage;
+import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.ChangeStreamsGroup;
-import io.moldau.metadata.Outcome;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.Errors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
-/// A loaded streams group. It saves the group's changes and holds responses until the changes that
-/// they report are saved.
-final class StreamsGroupEntry extends GroupEntry implements ClassicRequestHandler {
-    private static final Logger LOGGER = LoggerFactory.getLogger(StreamsGroupEntry.class);
-    private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.ERROR);
-
+/// A loaded streams group.
+final class StreamsGroupEntry extends HeartbeatGroupEntry implements ClassicRequestHandler {
     private final StreamsGroup group;
-    private final GroupContext context;
-    private final CoordinatorRuntime<GroupEntry> runtime;
     private final StreamsGroupType type;
-    private final DeferredResponses deferredResponses = new DeferredResponses();
 
     /// The group's part of the [ReportedOffsetBudget].
     private long chargedOffsets;
 
     StreamsGroupEntry(
             StreamsGroup group, int coordinatorEpoch, GroupContext context, StreamsGroupType type) {
-        super(coordinatorEpoch);
+        super(coordinatorEpoch, context);
         this.group = group;
-        this.context = context;
-        this.runtime = context.runtime();
         this.type = type;
     }
 
@@ -158,12 +142,7 @@ final class StreamsGroupEntry extends GroupEntry implements ClassicRequestHandle
     @Override
     public void onResigned() {
         chargeOffsets(0);
-        deferredResponses.fail(notCoordinator(id()));
-    }
-
-    @Override
-    public void onSettingsChanged() {
-        // The current settings are passed with each heartbeat.
+        super.onResigned();
     }
 
     private void chargeOffsets(long count) {
@@ -176,59 +155,29 @@ final class StreamsGroupEntry extends GroupEntry implements ClassicRequestHandle
         var events = group.takeRebalanceEvents();
         type.countRebalances(events.size());
         context.recorder().onReassigned(id(), events);
-        save();
-        runtime.unloadOrSchedule(this);
+        saveAndSchedule();
     }
 
     // ---- saving ----
 
     /// Completes with the response once it would remain valid after a coordinator failover.
     private <T> CompletableFuture<T> whenSaved(String memberId, T response) {
-        return group.unsaved().isSaved(memberId)
-                ? CompletableFuture.completedFuture(response)
-                : deferredResponses.add(List.of(memberId), response);
-    }
-
-    /// Saves the changes, with one save in flight at a time. A group that was deleted or replaced
-    /// is not saved, because that would overwrite its successor.
-    private void save() {
-        if (isDead() || !runtime.isLoaded(this)) {
-            deferredResponses.failWithUnknownOutcome();
-        } else if (group.unsaved().mayBeginSave()) {
-            var command = new ChangeStreamsGroup(group.beginSave(), coordinatorEpoch());
-            CommandWriter.logFailure(
-                    this, context.commandWriter().submit(this, command).thenAccept(this::onSaved));
-        }
-    }
-
-    private void onSaved(Outcome outcome) {
-        group.unsaved().onSaveCompleted(outcome instanceof Outcome.Accepted);
-        switch (outcome) {
-            case Outcome.Accepted _ -> {
-                deferredResponses.completeSaved(group.unsaved()::isSaved);
-                save();
-            }
-            case Outcome.Rejected(var error, _) when error == Errors.NOT_COORDINATOR ->
-                    deferredResponses.fail(notCoordinator(id()));
-            case Outcome.Rejected(var error, var message) -> {
-                if (error != Errors.COORDINATOR_NOT_AVAILABLE) {
-                    FAILURES.event(id())
-                            .addKeyValue("group", id())
-                            .addKeyValue("reason", message)
-                            .log("streams group could not be saved");
-                }
-                deferredResponses.failWithUnknownOutcome();
-                if (runtime.isLoaded(this)) {
-                    context.commandWriter().afterBackoff(this::save);
-                }
-            }
-        }
-        runtime.unloadOrSchedule(this);
+        return deferredResponses.when(() -> group.unsaved().isSaved(memberId), response);
     }
 
     @Override
-    protected boolean hasUnsavedChanges() {
-        return !isDead() && !group.unsaved().isSaved();
+    protected boolean hasChangesToSave() {
+        return group.unsaved().mayBeginSave();
+    }
+
+    @Override
+    protected MetadataCommand beginSave() {
+        return new ChangeStreamsGroup(group.beginSave(), coordinatorEpoch());
+    }
+
+    @Override
+    protected void onSaveCompleted(boolean isAccepted) {
+        group.unsaved().onSaveCompleted(isAccepted);
     }
 
     @Override

@@ -47,10 +47,6 @@ final class UnsavedChanges {
         return !pending.ids.contains(id) && (inFlight == null || !inFlight.ids.contains(id));
     }
 
-    boolean isSaved() {
-        return pending.ids.isEmpty() && inFlight == null;
-    }
-
     boolean mayBeginSave() {
         return !pending.ids.isEmpty() && inFlight == null;
     }
