@@ -18,8 +18,7 @@ final class RatisThreads {
         for (var group : server.getGroupIds()) {
             var division = server.getDivision(group);
             if (division.getInfo().isListener()) {
-                named(division.getMemberId() + "-FollowerState")
-                        .forEach(RatisThreads::interruptAndJoin);
+                electionTimers(division).forEach(RatisThreads::interruptAndJoin);
             }
         }
     }
@@ -36,11 +35,19 @@ final class RatisThreads {
     /// Interrupts the log writer if it is waiting for work, but not while it is writing. The writer
     /// checks for shutdown only once a second, and closing the server waits for it.
     static void wakeLogWriter(RaftServer.Division division) {
-        for (var thread : named(division.getMemberId() + "-SegmentedRaftLogWorker")) {
+        for (var thread : logWriters(division)) {
             if (thread.getState() == State.TIMED_WAITING) {
                 thread.interrupt();
             }
         }
+    }
+
+    static List<Thread> electionTimers(RaftServer.Division division) {
+        return named(division.getMemberId() + "-FollowerState");
+    }
+
+    static List<Thread> logWriters(RaftServer.Division division) {
+        return named(division.getMemberId() + "-SegmentedRaftLogWorker");
     }
 
     private static List<Thread> named(String prefix) {
