@@ -252,10 +252,15 @@ public final class ClusterImage {
     }
 
     public @Nullable PartitionImage partition(String topic, int partition) {
-        var image = topic(topic);
-        return image == null || !image.hasPartition(partition)
-                ? null
-                : image.partitions().get(partition);
+        return partitionOf(topic(topic), partition);
+    }
+
+    public @Nullable PartitionImage partition(PartitionId id) {
+        return partitionOf(topic(id.topicId()), id.partition());
+    }
+
+    private static @Nullable PartitionImage partitionOf(@Nullable TopicImage topic, int index) {
+        return topic == null || !topic.hasPartition(index) ? null : topic.partitions().get(index);
     }
 
     /// Returns the configuration overrides of a resource, or an empty map. The name of a BROKER

@@ -6,9 +6,13 @@ import io.moldau.metadata.share.SharePartitionUpdate;
 import io.moldau.metadata.share.ShareStartOffset;
 import io.moldau.metadata.streams.StreamsGroupChange;
 import io.moldau.proto.link.LinkChange;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBinding;
@@ -318,7 +322,26 @@ public sealed interface MetadataCommand {
     ///
     /// @param topics the partitions, or `null` for all partitions of the cluster
     record ElectLeaders(ElectionType type, @Nullable List<TopicPartitions> topics)
-            implements MetadataCommand {}
+            implements MetadataCommand {
+        /// Returns an unclean election for the selected partitions; empty if there are none.
+        public static Optional<MetadataCommand> unclean(
+                Iterable<TopicImage> topics, BiPredicate<TopicImage, Integer> isSelected) {
+            var selected = new ArrayList<TopicPartitions>();
+            for (var topic : topics) {
+                var partitions =
+                        IntStream.range(0, topic.partitions().size())
+                                .boxed()
+                                .filter(i -> isSelected.test(topic, i))
+                                .toList();
+                if (!partitions.isEmpty()) {
+                    selected.add(new TopicPartitions(topic.name(), partitions));
+                }
+            }
+            return selected.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(new ElectLeaders(ElectionType.UNCLEAN, selected));
+        }
+    }
 
     /// Starts or cancels partition reassignments.
     ///

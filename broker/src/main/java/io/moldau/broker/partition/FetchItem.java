@@ -4,6 +4,7 @@ import io.moldau.log.PartitionLog;
 import io.moldau.log.segment.AbortedTransaction;
 import io.moldau.log.segment.FileSlice;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
 import java.util.List;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
@@ -240,8 +241,8 @@ public final class FetchItem {
     /// @param image the current metadata, or null if it is unknown. [Partition#leadership] does not
     ///   suffice, because it stops changing when the replica is removed from this node.
     public void confirmOutOfRange(@Nullable ClusterImage image) {
-        var topic = image == null ? null : image.topic(partition.topicId());
-        var current = topic == null ? null : topic.partitions().get(partition.name().partition());
+        var id = new PartitionId(partition.topicId(), partition.name().partition());
+        var current = image == null ? null : image.partition(id);
         if (current == null) {
             fail(Errors.NOT_LEADER_OR_FOLLOWER, partition.leadership());
         } else if (current.leaderEpoch() != leaderEpoch) {

@@ -7,9 +7,7 @@ import io.moldau.broker.replica.ReplicaLogHandle;
 import io.moldau.env.Tasks;
 import io.moldau.log.AppendMode;
 import io.moldau.log.AppendResult;
-import io.moldau.log.batch.TxnEndMarker;
 import io.moldau.metadata.DecidedTransaction;
-import io.moldau.metadata.Links;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
@@ -79,20 +77,8 @@ final class LeaderAppender {
     }
 
     private AppendResult write(DecidedTransaction decided) {
-        var producer = decided.producer();
-        boolean isFiller = producer.producerId() == Links.REVERSE_PRODUCER_ID;
-        if (linkCheck.isCopy()) {
-            // No transaction of this cluster has records here, so none needs a marker.
-            long committed = replica.highWatermark();
-            return isFiller
-                    ? linkCheck.readOnly()
-                    : new AppendResult.Duplicate(committed, committed - 1, -1);
-        }
-        // The reversed link of another cluster fills the offsets without a record in this way.
-        return isFiller
-                ? replica.appendMarker(
-                        new TxnEndMarker(producer.producerId(), producer.epoch(), 0, false))
-                : transactions.writeMarker(decided);
+        var result = linkCheck.interceptMarker(decided.producer());
+        return result != null ? result : transactions.writeMarker(decided);
     }
 
     private void respond(

@@ -4,16 +4,18 @@ import io.moldau.broker.replica.Replica;
 import io.moldau.log.AppendResult;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.batch.BatchLayout;
+import io.moldau.log.batch.TxnEndMarker;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.Links;
+import io.moldau.metadata.ProducerEpoch;
 import io.moldau.proto.link.LinkedTopic;
 import java.nio.ByteBuffer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Rejects the writes to a partition that a cluster link does not allow. Confined to the
-/// partition's shard thread.
+/// Rejects the writes to a partition that a cluster link does not allow, and writes the markers of
+/// a reversed link. Confined to the partition's shard thread.
 final class LinkWriteCheck {
     private final String topicName;
     private final Replica replica;
@@ -57,7 +59,20 @@ final class LinkWriteCheck {
         return checkProducerId(records, links.earlyProducerIdEnd(), topic.getPromotedEpoch());
     }
 
-    AppendResult readOnly() {
+    /// Returns the result of a marker that involves a link, or null if it ends an ordinary
+    /// transaction.
+    @Nullable AppendResult interceptMarker(ProducerEpoch producer) {
+        if (producer.producerId() == Links.REVERSE_PRODUCER_ID) {
+            // The reversed link of another cluster fills the offsets without a record in this way.
+            var filler = new TxnEndMarker(producer.producerId(), producer.epoch(), 0, false);
+            return isCopy() ? readOnly() : replica.appendMarker(filler);
+        }
+        // No transaction of this cluster has records in a copy, so none needs a marker.
+        long committed = replica.highWatermark();
+        return isCopy() ? new AppendResult.Duplicate(committed, committed - 1, -1) : null;
+    }
+
+    private AppendResult readOnly() {
         return LeaderAppender.rejected(
                 Errors.POLICY_VIOLATION,
                 "%s is a read-only copy that a cluster link fills: write to the link's source, or run 'moldau link promote'"

@@ -18,7 +18,7 @@ import io.moldau.metadata.MetadataCommand.AlterPartition;
 import io.moldau.metadata.MetadataCommand.LeaveIsr;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
-import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.decision.MetadataMachine;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
@@ -146,7 +146,8 @@ public final class ReplicationService implements AutoCloseable {
         public void leaveIsr(
                 Uuid topicId, int index, boolean mayHaveLostRecords, boolean needsNewEpoch) {
             var image = replicaManager.image();
-            var current = partitionIn(image, topicId, index);
+            var id = new PartitionId(topicId, index);
+            var current = image.partition(id);
             if (current == null) {
                 return;
             }
@@ -159,8 +160,7 @@ public final class ReplicationService implements AutoCloseable {
                             index,
                             current.leaderEpoch(),
                             mayHaveLostRecords);
-            var predicted =
-                    partitionIn(MetadataMachine.decide(command, image).image(), topicId, index);
+            var predicted = MetadataMachine.decide(command, image).image().partition(id);
             boolean isEffective =
                     !current.equals(predicted) && (needsNewEpoch || predicted.leader() != self);
             if (!isEffective) {
@@ -179,11 +179,6 @@ public final class ReplicationService implements AutoCloseable {
                                         .log("request to leave the ISR failed; will retry");
                                 return null;
                             });
-        }
-
-        private @Nullable PartitionImage partitionIn(ClusterImage image, Uuid topicId, int index) {
-            var topic = image.topic(topicId);
-            return topic == null ? null : topic.partitions().get(index);
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.moldau.broker.security;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.moldau.peer.PemKeys;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,12 +37,6 @@ final class Pem {
     private static final Pattern HEADER = Pattern.compile("[\\w-]+:[ \\t]*\\S+");
 
     private static final HexFormat HEX = HexFormat.of();
-    private static final int SEQUENCE = 0x30;
-    private static final int OCTET_STRING = 0x04;
-    private static final int EC_PARAMETERS = 0xa0;
-    private static final String VERSION_0 = "020100";
-    private static final String RSA_ENCRYPTION = "06092a864886f70d0101010500";
-    private static final String EC_PUBLIC_KEY = "06072a8648ce3d0201";
 
     private Pem() {}
 
@@ -79,8 +74,7 @@ final class Pem {
         var key = decrypted(block, password);
         return switch (label) {
             case "PRIVATE KEY", ENCRYPTED_KEY -> format(label, key);
-            case "RSA PRIVATE KEY" -> pkcs8(HEX.parseHex(RSA_ENCRYPTION), key);
-            case "EC PRIVATE KEY" -> pkcs8(concat(HEX.parseHex(EC_PUBLIC_KEY), curve(key)), key);
+            case "RSA PRIVATE KEY", "EC PRIVATE KEY" -> PemKeys.toPkcs8(format(label, key));
             default ->
                     throw new InvalidKeyException(
                             "the format %s is not supported; convert it with openssl pkcs8 -topk8"
@@ -142,57 +136,6 @@ final class Pem {
         } catch (GeneralSecurityException wrongPassword) {
             throw new InvalidKeyException("ssl.key.password does not decrypt the private key");
         }
-    }
-
-    private static String pkcs8(byte[] algorithm, byte[] key) {
-        var info =
-                concat(HEX.parseHex(VERSION_0), der(SEQUENCE, algorithm), der(OCTET_STRING, key));
-        return format("PRIVATE KEY", der(SEQUENCE, info));
-    }
-
-    /// The curve of a SEC1 key, which is the field with tag [0].
-    private static byte[] curve(byte[] key) throws InvalidKeyException {
-        for (int at = Element.at(key, 0).start(); at < key.length; ) {
-            var element = Element.at(key, at);
-            if (element.tag() == EC_PARAMETERS) {
-                return Arrays.copyOfRange(key, element.start(), element.end());
-            }
-            at = element.end();
-        }
-        throw new InvalidKeyException("the EC private key does not name its curve");
-    }
-
-    /// A DER element, with the bounds of its content.
-    private record Element(int tag, int start, int end) {
-        static Element at(byte[] der, int offset) throws InvalidKeyException {
-            int start = offset + 2;
-            int length = start <= der.length ? der[offset + 1] & 0xff : 0;
-            int lengthBytes = length < 0x80 ? 0 : length - 0x80;
-            if (lengthBytes > 0 && lengthBytes <= 2 && start + lengthBytes <= der.length) {
-                length = 0;
-                for (int i = 0; i < lengthBytes; i++) {
-                    length = (length << 8) | (der[start + i] & 0xff);
-                }
-            }
-            start += lengthBytes;
-            if (lengthBytes > 2 || start + length > der.length) {
-                throw new InvalidKeyException("the EC private key is corrupt");
-            }
-            return new Element(der[offset] & 0xff, start, start + length);
-        }
-    }
-
-    private static byte[] der(int tag, byte[] content) {
-        int length = content.length;
-        byte[] header =
-                length < 0x80
-                        ? new byte[] {(byte) tag, (byte) length}
-                        : length < 0x100
-                                ? new byte[] {(byte) tag, (byte) 0x81, (byte) length}
-                                : new byte[] {
-                                    (byte) tag, (byte) 0x82, (byte) (length >> 8), (byte) length
-                                };
-        return concat(header, content);
     }
 
     private static byte[] concat(byte[]... parts) {

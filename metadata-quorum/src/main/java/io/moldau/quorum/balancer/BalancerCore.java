@@ -271,7 +271,7 @@ public final class BalancerCore {
     private void addSteps(long nowMs, List<Move> moves) {
         var admission = disks.admission(image, settings.thresholds());
         for (var step : queue.poll(image, running, settings.movesPerNode(), admission)) {
-            var partition = Objects.requireNonNull(RunningMoves.partitionOf(step.id(), image));
+            var partition = Objects.requireNonNull(image.partition(step.id()));
             moves.add(
                     new Move(step.id(), partition.partitionEpoch(), step.target(), step.reason()));
             running.onSubmitted(step, nowMs);

@@ -117,7 +117,7 @@ final class DiskGuard {
         var reserved = new IdentityHashMap<Disk, Long>();
         var overLimit = new HashSet<PartitionId>();
         for (var move : running.all().stream().sorted(order).toList()) {
-            var partition = Objects.requireNonNull(RunningMoves.partitionOf(move.id, image));
+            var partition = Objects.requireNonNull(image.partition(move.id));
             for (int nodeId : move.adding) {
                 var disk = diskOf(nodeId, move.id);
                 long remaining = sizeOf(move.id) - reports.sizeOf(nodeId, move.id);

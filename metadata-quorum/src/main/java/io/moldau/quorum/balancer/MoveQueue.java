@@ -44,7 +44,7 @@ final class MoveQueue {
             ClusterImage image, RunningMoves running, int movesPerNode, DiskGuard.Admission disks) {
         var slots = new Slots(movesPerNode * SMALL_MOVES);
         for (var move : running.all()) {
-            var partition = RunningMoves.partitionOf(move.id, image);
+            var partition = image.partition(move.id);
             if (partition != null && isCopying(partition, image)) {
                 slots.take(move.reason, partition.leader(), move.adding, move.totalBytes);
             }
@@ -57,7 +57,7 @@ final class MoveQueue {
                 remaining.add(step);
                 continue;
             }
-            var partition = RunningMoves.partitionOf(step.id(), image);
+            var partition = image.partition(step.id());
             if (partition != null && partition.targetReplicas().equals(step.source())) {
                 busy.add(step.id());
                 boolean isNext =

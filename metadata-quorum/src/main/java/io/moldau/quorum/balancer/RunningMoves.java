@@ -42,13 +42,6 @@ final class RunningMoves {
     /// @param partition the partition if the move has reached its target, otherwise null
     record Ended(Move move, @Nullable PartitionImage partition) {}
 
-    static @Nullable PartitionImage partitionOf(PartitionId id, ClusterImage image) {
-        var topic = image.topic(id.topicId());
-        return topic == null || !topic.hasPartition(id.partition())
-                ? null
-                : topic.partitions().get(id.partition());
-    }
-
     Collection<Move> all() {
         return moves.values();
     }
@@ -77,7 +70,7 @@ final class RunningMoves {
         image = latest;
         var ended = new ArrayList<Ended>();
         for (var move : moves.values()) {
-            var partition = partitionOf(move.id, image);
+            var partition = image.partition(move.id);
             var reason = partition == null ? null : image.balancer().moveOf(move.id, partition);
             if (partition != null && reason != null) {
                 move.reason = reason;

@@ -193,7 +193,7 @@ record StatusBuilder(
     }
 
     private Move describe(RunningMoves.Move move) {
-        var partition = Objects.requireNonNull(RunningMoves.partitionOf(move.id, image));
+        var partition = Objects.requireNonNull(image.partition(move.id));
         return new Move(
                 nameOf(move.id),
                 move.id.partition(),

@@ -3,9 +3,7 @@ package io.moldau.quorum.controller;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand.AlterReassignments;
 import io.moldau.metadata.MetadataCommand.ElectLeaders;
-import io.moldau.metadata.MetadataCommand.ElectionType;
 import io.moldau.metadata.MetadataCommand.Reassignment;
-import io.moldau.metadata.MetadataCommand.TopicPartitions;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.TopicImage;
@@ -15,7 +13,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 import org.apache.kafka.common.internals.Topic;
 
 /// Increases the replication factor of the internal topics as nodes join. A cluster that starts
@@ -74,19 +71,10 @@ final class InternalTopicExpander {
     /// coordinator. An unclean election loses nothing, because internal topics hold no records.
     private void electWhereNoReplicaIsEligible(
             TopicImage topic, ClusterImage image, List<ControllerEffect> effects) {
-        var stuck =
-                IntStream.range(0, topic.partitions().size())
-                        .filter(i -> needsUncleanElection(topic.partitions().get(i), image))
-                        .boxed()
-                        .toList();
-        if (!stuck.isEmpty()) {
-            requests.submit(
-                    "elect " + topic.name(),
-                    new ElectLeaders(
-                            ElectionType.UNCLEAN,
-                            List.of(new TopicPartitions(topic.name(), stuck))),
-                    effects);
-        }
+        ElectLeaders.unclean(
+                        List.of(topic),
+                        (_, i) -> needsUncleanElection(topic.partitions().get(i), image))
+                .ifPresent(election -> requests.submit("elect " + topic.name(), election, effects));
     }
 
     private static boolean needsUncleanElection(PartitionImage partition, ClusterImage image) {

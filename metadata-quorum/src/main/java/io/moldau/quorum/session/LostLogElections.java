@@ -3,12 +3,10 @@ package io.moldau.quorum.session;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.ElectLeaders;
-import io.moldau.metadata.MetadataCommand.ElectionType;
-import io.moldau.metadata.MetadataCommand.TopicPartitions;
 import io.moldau.metadata.PartitionImage;
-import java.util.ArrayList;
+import io.moldau.metadata.TopicImage;
 import java.util.List;
-import java.util.stream.IntStream;
+import java.util.function.BiPredicate;
 import org.apache.kafka.common.TopicPartition;
 
 /// Keeps the records that a reassignment has copied from an only replica whose log is lost.
@@ -24,26 +22,12 @@ final class LostLogElections {
     ///
     /// @param image an image that includes the registration
     static List<MetadataCommand> of(NodeRegistration registration, ClusterImage image) {
-        var topics = new ArrayList<TopicPartitions>();
-        for (var topic : image.topics()) {
-            var partitions =
-                    IntStream.range(0, topic.partitions().size())
-                            .filter(i ->
-                                    awaitsOnlyReplica(
-                                            topic.partitions().get(i), registration.nodeId()))
-                            .filter(i ->
-                                    registration
-                                            .isLogMissing()
-                                            .test(new TopicPartition(topic.name(), i), topic.id()))
-                            .boxed()
-                            .toList();
-            if (!partitions.isEmpty()) {
-                topics.add(new TopicPartitions(topic.name(), partitions));
-            }
-        }
-        return topics.isEmpty()
-                ? List.of()
-                : List.of(new ElectLeaders(ElectionType.UNCLEAN, topics));
+        var isMissing = registration.isLogMissing();
+        BiPredicate<TopicImage, Integer> isLost =
+                (topic, i) ->
+                        awaitsOnlyReplica(topic.partitions().get(i), registration.nodeId())
+                                && isMissing.test(new TopicPartition(topic.name(), i), topic.id());
+        return ElectLeaders.unclean(image.topics(), isLost).stream().toList();
     }
 
     private static boolean awaitsOnlyReplica(PartitionImage partition, int nodeId) {

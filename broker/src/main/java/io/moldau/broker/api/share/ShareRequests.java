@@ -164,10 +164,7 @@ public record ShareRequests(
         if (error == null || error.error() != Errors.NOT_LEADER_OR_FOLLOWER) {
             return null;
         }
-        var topic = partitions.image().topic(item.id().topicId());
-        return topic == null || !topic.hasPartition(item.id().partition())
-                ? null
-                : topic.partitions().get(item.id().partition());
+        return partitions.image().partition(item.id());
     }
 
     LeaderHints hints(RequestContext context) {
